@@ -115,9 +115,6 @@ export function warnOfSuspectSlot({ title, copies, chosen, before, suspicions = 
   );
 }
 
-export const suspicionsOf = (slots: readonly CopySlot[]): Suspicion[] =>
-  slots.flatMap(({ suspicions = [] }) => suspicions);
-
 /** Returns a warning if a newer backup matches the pattern, but is not part of the series. */
 export function warnOfNewerMatch(
   { title, copies }: Pick<CopySlot, 'title' | 'copies'>,

@@ -16,6 +16,7 @@ export const StandardStep = z.enum([
   'overwrite',
   'confirm-data',
   'cutover',
+  'hand-over-jobs',
 ]);
 export type StandardStep = z.infer<typeof StandardStep>;
 

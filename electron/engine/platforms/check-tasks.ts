@@ -45,10 +45,10 @@ function describeSoftware(workload: Workload, snapshot: Snapshot): string {
 }
 
 export const chooseSnapshot: RebuildTask = async (context) => {
-  const { args, store, system, isLive, findRestorePoint, findSuspicions, print } = context;
+  const { args, store, system, isLive, findRestorePoint, records, print } = context;
   const chosen = args['snapshot'] ?? '';
   const madeAt = await findRestorePoint();
-  const suspicions = (await findSuspicions?.()) ?? [];
+  const suspicions = records?.listSuspicions(system.system) ?? [];
   const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
   const why =
     chosen === '' && madeAt !== null

@@ -6,7 +6,7 @@ import { stageRequestOf, type StepBlock } from '../../contract/step.ts';
 import { isMainDatabase } from '../databases/registry.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshots/store/changes.ts';
-import type { Suspicion } from '../../contract/suspicion.ts';
+import { findSuspicion, type Suspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { SHORTEST_HINTED } from '../snapshots/store/digest-reading.ts';
 
@@ -35,12 +35,19 @@ export function selectSnapshot(
       hint: `Use the full id. To list the snapshots, run: blackstart system snapshots ${system}`,
     });
   }
-  const snapshot =
-    chosen === '' && madeAt !== null ? store.forBackup(system, madeAt, suspicions)[0] : store.latest(system);
+  const snapshot = chosen === '' ? findDefault(store, system, madeAt, suspicions) : store.latest(system);
   if (snapshot !== undefined && snapshot !== null) return snapshot;
   throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
     hint: `To list the snapshots, run: blackstart system snapshots ${system}`,
   });
+}
+
+/** A system without a backup gets its latest snapshot that is not suspect, if it has one. */
+function findDefault(store: SnapshotCatalog, system: string, madeAt: number | null, suspicions: readonly Suspicion[]) {
+  if (madeAt !== null) return store.forBackup(system, madeAt, suspicions)[0];
+  const isClean = ({ taken_at }: Snapshot): boolean => findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
+  const clean = suspicions.length === 0 ? undefined : store.list(system).findLast(isClean);
+  return clean ?? store.latest(system);
 }
 
 /** Returns a note if the software changed around the time of the backup, so that another snapshot may be the right one. */

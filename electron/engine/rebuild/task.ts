@@ -51,8 +51,6 @@ export interface TaskContext {
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
-  /** Returns the periods in which the system's snapshots are suspect. Absent unless the run is live. */
-  findSuspicions?: () => Promise<Suspicion[]>;
   /** Returns the selected snapshot, with the sizes that its data will have when it is restored. */
   measure: () => Promise<Snapshot>;
   /** Null unless the run is live. */
@@ -98,6 +96,8 @@ export interface RebuiltServices {
 }
 
 export interface RebuildRecords {
+  /** Returns the periods in which the system's snapshots are suspect. */
+  listSuspicions(system: string): readonly Suspicion[];
   /** Returns the entries of `PlatformReport.present` that other systems of the incident have put on the target. */
   listNeighbourContent(): string[];
   /** Includes what earlier runs of the incident kept on the same target. */

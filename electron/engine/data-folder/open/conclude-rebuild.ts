@@ -19,6 +19,7 @@ import { findIncident } from '../../recovery/incident/incidents.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readNewSites, recordNewSite, recordSiteEvent, type RemainingWork } from '../../recovery/incident/new-sites.ts';
 import type { RunView } from '../../../contract/run.ts';
+import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -60,10 +61,12 @@ export function createRebuildRecords(
     readonly incidents: Incidents;
     readonly runs: RunManager;
     readonly journal: Journal;
+    suspicions(): Suspicions;
   },
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
+    listSuspicions: (system) => folder.suspicions().get(system) ?? [],
     listNeighbourContent() {
       const { created, changedValues } = folder.runs.stateOf(run);
       // A changed parameter may have moved the run to another target than its plan's.

@@ -1,5 +1,5 @@
 /** Finds the snapshot that a rebuild would use, and whether the operator may review it before its run starts. */
-import { suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { timeOfData } from '../../../contract/copies.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { SystemOutlook } from '../../../contract/incident-start.ts';
 import type { RunPreparation } from '../../../contract/run-methods.ts';
@@ -13,16 +13,16 @@ import type { PlannedSystem } from './plan-incident.ts';
 
 /** The check of the target reports a snapshot that is missing or corrupt. */
 export function findSnapshot(
-  { dataDir }: DataFolder,
+  folder: DataFolder,
   { system, runbook, params }: PlannedSystem,
   { copies }: RunPreparation,
 ): SystemOutlook['snapshot'] {
   if (!isRebuild(runbook)) return null;
-  const catalog = new SnapshotCatalog(dataDir);
+  const catalog = new SnapshotCatalog(folder.dataDir);
   const leading = leadingRestore(withExposedParams(runbook).steps)?.copy;
   const chosen = copies.find(({ name }) => leading === `{{${name}}}`)?.chosen;
   const madeAt = chosen == null ? null : timeOfData(chosen);
-  const suspicions = suspicionsOf(copies);
+  const suspicions = folder.suspicions().get(system) ?? [];
   const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt, suspicions));
   if (snapshot === null) return null;
   const changes = changesSinceAccepted(catalog, snapshot);

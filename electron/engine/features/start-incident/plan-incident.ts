@@ -159,7 +159,10 @@ function resolveRestorePoint(
   joined: IncidentRecord | undefined,
   now: number,
 ): string | null {
-  if (wanted === LATEST || timeline.systems.length === 0) return null;
+  if (timeline.systems.length === 0) return null;
+  // Without backups of their own, the systems have no other clue to when the attack began.
+  const hasNoBackups = timeline.systems.every(({ tracks }) => tracks.length === 0);
+  if (wanted === LATEST) return hasNoBackups && joined?.is_attack === true ? commonRestorePoint(joined) : null;
   if (wanted === LAST_CLEAN) return timeline.last_clean ?? refuseWithoutCleanPoint();
   const typed = parseIncidentTime('--restore-point', wanted, now);
   if (typed !== null) return snapToRestorePoint(timeline, typed);

@@ -92,7 +92,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
       ...buildStages(loaded, order),
       ...importStages,
       { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
-      { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
+      { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },
     ],
     imports,
     inPlace,
@@ -102,6 +102,10 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
 function listChecks({ deployment, hasHealthCheck }: RebuildRequest): ListedStep[] {
   const check = hasHealthCheck ? 'health-check' : 'confirm-data';
   return modelOf(deployment).site === 'server' ? [check, 'compare'] : [check];
+}
+
+function listHandover(deployment: Deployment): ListedStep[] {
+  return modelOf(deployment).hasOnlyJobs ? ['hand-over-jobs'] : ['hand-over', 'cutover'];
 }
 
 function titleOf({ kind, name }: DataItem): string {

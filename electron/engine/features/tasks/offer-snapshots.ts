@@ -2,11 +2,12 @@
 import type { SnapshotChoice } from '../../../contract/rebuild.ts';
 import type { StartRequest } from '../../recovery/run/manager/start.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
-import { changesSinceAccepted, leadingRestore } from '../../rebuild/select-snapshot.ts';
+import { changesSinceAccepted, leadingRestore, selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { timeOfData } from '../../../contract/copies.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
+import { nullIfRefused } from '../../../contract/errors.ts';
 
 export async function offerSnapshots(
   folder: DataFolder,
@@ -19,8 +20,9 @@ export async function offerSnapshots(
   const copy = mode === 'live' ? slot?.chosen : slot?.copies[0];
   const catalog = new SnapshotCatalog(folder.dataDir);
   const { system } = front;
-  const suspicions = suspicionsOf(slots);
-  const belongs = copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy), suspicions)[0];
+  const suspicions = folder.suspicions().get(system) ?? [];
+  const madeAt = copy == null ? null : timeOfData(copy);
+  const belongs = nullIfRefused(() => selectSnapshot(catalog, system, '', madeAt, suspicions));
   const { accepted } = catalog.history(system);
   return {
     belongs: belongs?.id ?? null,

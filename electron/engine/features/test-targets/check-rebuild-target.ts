@@ -1,5 +1,5 @@
 /** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
-import { type CopySlot, suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { type CopySlot, timeOfData } from '../../../contract/copies.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RebuildCheck } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -71,7 +71,7 @@ async function check(
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
   const madeAt = leading == null ? null : timeOfData(leading);
   const snapshot = withRestoredSizes(
-    selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt, suspicionsOf(slots)),
+    selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt, folder.suspicions().get(system.system)),
     runbook,
     slots,
   );

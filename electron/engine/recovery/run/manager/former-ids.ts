@@ -4,11 +4,14 @@
 import { pathInScope, type RunPlan, runbookOf } from '../state/plan.ts';
 import type { FormerIds } from '../../../../contract/runbook.ts';
 import { idOfListed } from '../../../runbooks/system-file/rebuild/listed-steps.ts';
+import { isRebuild } from '../../../../contract/step.ts';
 
 /** Returns the current path of a step, or null if it was removed. Unknown paths are returned unchanged. */
 export function currentStepPath(plan: RunPlan, path: string): string | null {
   const found = follow(plan, '', path);
   if (found === null || plan.byPath.has(found)) return found;
+  // One answers file serves all systems of a server, and its jobs have no cutover.
+  if (path === 'cutover' && isRebuild(plan)) return null;
   const listed = found.replace(/[^/]+$/u, idOfListed);
   return plan.byPath.has(listed) ? listed : path;
 }

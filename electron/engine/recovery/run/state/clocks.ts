@@ -10,6 +10,7 @@ import { outageStart } from './cadence.ts';
 import { comparisonOf, type RunState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -113,10 +114,12 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
 
 /** A system without backups may have had data. Only a comparison with production shows that none is missing. */
 function hasNoData(run: RunState): boolean {
+  const { backups = {}, snapshot } = run.plan.snapshot.root.runbook.system?.definition ?? {};
+  if (Object.keys(backups).length > 0) return false;
+  if (modelOf(snapshot)?.hasOnlyJobs) return true;
   const compared = comparisonOf(run);
   if (compared === undefined || compared.not_ready.length > 0) return false;
-  if (compared.uncompared.some((part) => part === 'files' || part === 'databases')) return false;
-  return Object.keys(run.plan.snapshot.root.runbook.system?.definition.backups ?? {}).length === 0;
+  return !compared.uncompared.some((part) => part === 'files' || part === 'databases');
 }
 
 /** Uses the clock as it was set when the run started, because the incident start does too. */

@@ -18,7 +18,6 @@ import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
-import { suspicionsOf } from '../../../../contract/copies.ts';
 import type { HealthCheck } from '../../../../contract/application.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
@@ -90,7 +89,6 @@ async function createTaskContext(
       return toCommandResult(outcome, mask);
     },
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
-    ...(isLive ? { findSuspicions: async () => suspicionsOf(await context.offerRestorePoints()) } : {}),
     measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerRestorePoints() : []),
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     comparing: comparisonOfRun(context, step),

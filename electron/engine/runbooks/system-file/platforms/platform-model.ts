@@ -59,6 +59,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   keepsOwners: boolean;
   /** True if a workload can have host names that a snapshot does not list. */
   hasAliases: boolean;
+  /** Such a system has neither data nor users. */
+  hasOnlyJobs?: true;
   /** True if a running workload without an image is a fault. Otherwise it needs none, or the source reports a gap. */
   requiresImages: boolean;
   /** True if volumes are filled through a temporary workload, which needs a stored image with a shell. */

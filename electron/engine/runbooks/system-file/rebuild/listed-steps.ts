@@ -49,6 +49,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   'confirm-data': manual('health-check', HEALTH_CHECK, CONFIRM_DATA, 'lacks_baseline'),
   compare: automated('compare', 'Compare with production'),
   'hand-over': automated('hand-over', 'List DNS changes and paused services', { when: LIVE }),
+  'hand-over-jobs': { ...automated('hand-over', 'List the paused jobs', { when: LIVE }), restores_service: true },
   cutover: {
     ...manual('cutover', 'Switch users to the new site', 'Users reach the new site.', LIVE),
     budget: '15m',

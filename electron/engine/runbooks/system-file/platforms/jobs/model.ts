@@ -12,6 +12,7 @@ export const JOBS_MODEL: PlatformModel<SettingsOf<'jobs'>, HostJobs> = {
   software: 'program',
   hasContainers: false,
   keepsOwners: false,
+  hasOnlyJobs: true,
   hasAliases: false,
   requiresImages: false,
   nameOf: () => HOST_JOBS,
