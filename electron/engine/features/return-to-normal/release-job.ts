@@ -17,12 +17,14 @@ import { fillArgv } from '../../recovery/run/steps/programs.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { findJob } from './find-item.ts';
+import type { PausedJob } from '../../../contract/rebuild.ts';
+import { nameSystems } from '../../../contract/outage-open-items.ts';
 
 const TIMEOUT_MS = 10 * 60_000;
 
 /**
  * Does nothing if the job has been released.
- * @throws EngineError `not-found`, `usage` if the item is not a job, or `bad` if the command fails
+ * @throws EngineError `not-found`, `usage` if the item is not a job, or `bad` if it is too early or the command fails
  */
 export async function releaseJob(
   folder: DataFolder,
@@ -31,6 +33,7 @@ export async function releaseJob(
   const { journal, options } = folder;
   const { job, rebuild } = findJob(journal, incident, item);
   if (rebuild === undefined) return;
+  if (job.backup !== undefined && job.backup.is_wal !== true) requireOthersRecovered(folder, incident, rebuild, job);
   const request = createRequest(folder, rebuild, job.release);
   recordSiteEvent(journal, { type: 'normal.releasing', data: { rebuild, item } }, by);
   const { ok, reason, ssh } = await folder.runTool({ ...request, signal });
@@ -47,6 +50,21 @@ export async function releaseJob(
     `The release of ${job.name} on ${job.site} failed. ${toSentence(reason ?? 'It was stopped')}`,
     {
       hint: `Fix the cause, and release it again.${toSee}`,
+    },
+  );
+}
+
+/** The job would back up a half-restored server, and could prune the restore point that another system still needs. */
+function requireOthersRecovered({ incidents }: DataFolder, incident: string, rebuild: string, job: PausedJob): void {
+  const { closed, members } = incidents.show(incident);
+  const waiting = members.filter(({ state, run }) => state !== 'recovered' && run?.id !== rebuild);
+  if (closed !== null || waiting.length === 0) return;
+  const names = nameSystems(waiting.map(({ system }) => system));
+  throw new EngineError(
+    'bad',
+    `${job.name} stays paused, because the recovery of ${names} still needs the old backups.`,
+    {
+      hint: 'Finish that recovery or close the incident, then release it again.',
     },
   );
 }

@@ -9,6 +9,8 @@ import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { createCompany, START } from './company.ts';
 import { mkdirSync } from 'node:fs';
+import { releaseJob } from '../../../../electron/engine/features/return-to-normal/release-job.ts';
+import { recordNewSite } from '../../../../electron/engine/recovery/incident/new-sites.ts';
 
 useCheapScryptStandIn();
 
@@ -72,4 +74,14 @@ it('has no cutover and no data, but accepts the answers of the other systems', a
   const { steps, rpo } = folder.runs.view(id);
   expect(steps.filter(({ restores_service }) => restores_service)).toMatchObject([{ id: 'hand-over' }]);
   expect(rpo.has_no_data).toBe(true);
+});
+
+it('keeps the backup job paused while another system is down', async () => {
+  const { folder } = await createServer();
+  const { id: incident } = folder.incidents.open({ ...START, title: 'Fire', by: 'kim', runbooks: ['shop-restore'] });
+  const site = { rebuild: 'of-jobs', incident, system: 'jobs', address: 'this laptop', has_backups: false };
+  const paused = [{ name: 'backup', release: 'true', backup: { destination: null } }];
+  recordNewSite(folder.journal, site, { dns: [], paused, comparison: null });
+  const request = { incident, item: 'jobs/backup', by: 'kim', signal: new AbortController().signal };
+  await expect(releaseJob(folder, request)).rejects.toThrow('the recovery of Shop still needs the old backups');
 });
