@@ -19,7 +19,10 @@ export function inspectionScript(snapshot: Snapshot, ofPlatform: readonly string
     `disk folder-${index} ${shellWord(name)}`,
     ifFilled(name, `filled ${index}`),
   ]);
-  return ['{', COMMON, ...folders, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
+  const mounts = (snapshot.links?.mounts ?? []).map(
+    ({ path }, index) => `findmnt --mountpoint ${shellWord(path)} >/dev/null || echo lacks-mount ${index}`,
+  );
+  return ['{', COMMON, ...folders, ...mounts, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
 }
 
 export interface Listener {

@@ -7,7 +7,7 @@ import type { RebuildFinding } from '../../contract/rebuild.ts';
 import { planAddresses } from './addresses.ts';
 import { failed, passed } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
-import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
+import { judgeDisks, judgeMounts, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 import { judgeTargetClock } from './judge-target-clock.ts';
 import { offerPackages } from './offer-packages.ts';
@@ -47,6 +47,7 @@ export async function inspectHost(
       ...judgeProcessor(inspected),
       ...offer.findings,
       ...judgeDisks(disks, wasEmpty),
+      ...judgeMounts(inspected),
       ...judgePorts(inspected, report, map),
       ...findings,
     ],

@@ -19,6 +19,7 @@ import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts
 import { SAMPLE_KEY, sampleFile, sampleImage, sampleWorkload, storeSnapshot } from '../../support/snapshots.ts';
 import { sampleShop, SHOP_SETTINGS } from '../rebuild/sample-shop.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+import { NO_LINKS } from '../../../electron/contract/links.ts';
 
 useCheapScryptStandIn();
 
@@ -63,6 +64,15 @@ describe('the target check', () => {
     const { findings, is_occupied, addresses, target_address } = await check(EMPTY_HOST);
     expect(findings.filter(({ outcome }) => outcome !== 'pass').map(({ about }) => about)).toEqual(['software']);
     expect([is_occupied, addresses]).toEqual([false, { '192.0.2.10': target_address }]);
+  });
+
+  it('warns of network storage that is not mounted', async () => {
+    const mounts = ['/', dataDir].map((path) => ({ path, type: 'nfs', source: 'nas:/media' }));
+    const onNas = { ...snapshot, links: { ...NO_LINKS, mounts } };
+    const stdout = execFileSync('sh', { input: inspectionScript(onNas, []), encoding: 'utf8' });
+    const { findings } = await check(stdout, { snapshot: onNas });
+    const unmounted = findings.filter(({ text }) => text.startsWith('Nothing is mounted'));
+    expect(unmounted).toMatchObject([{ outcome: 'warn', text: expect.stringContaining(dataDir) }]);
   });
 
   it('only warns if the clocks differ', async () => {
