@@ -189,7 +189,7 @@ describe('the packaged app', () => {
     expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
     await driveRun(page, DEMO_DRIVE_OPTIONS, 240_000);
     expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
-    expect(await page.locator('.clock.rto').textContent()).toContain('RTO met');
+    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('RTO met');
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
   }, 300_000);
 });
