@@ -1,5 +1,5 @@
 /** Prints the age of this laptop's kits, and the command that each one needs. */
-import { SHARE_SNAPSHOT_KEY } from '../contract/add-system.ts';
+import { SHARE_SNAPSHOT_KEY } from '../contract/setup-commands.ts';
 import { isKitCurrent, type KitStatus } from '../contract/kit.ts';
 import type { Session } from './session.ts';
 

@@ -1,5 +1,5 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
-import { addSandboxArgs } from '../contract/add-system.ts';
+import { addSandboxArgs } from '../contract/setup-commands.ts';
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';

@@ -177,8 +177,6 @@ export const AddedSystem = z.object({
 });
 export type AddedSystem = z.infer<typeof AddedSystem>;
 
-export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
-
 export const NOT_PART_OF_SYSTEM = 'Not part of this system';
 
 export const SOURCE_LABELS: Readonly<Record<SourceKind, string>> = {
@@ -193,17 +191,6 @@ export const WITHOUT_SANDBOX =
 
 export const lacksSandbox = ({ source }: SystemProposal, { sandbox }: AddSettings): boolean =>
   source === 'kubernetes' && sandbox === '';
-
-/** Returns what a system still needs for a full rehearsal, as arguments of `blackstart`. */
-export const addSandboxArgs = (system: string): string[] => [
-  'system',
-  'add',
-  system,
-  '--sandbox',
-  'kubernetes://CONTEXT',
-  '--sandbox-registry',
-  'HOST:PORT',
-];
 
 export const nightlyAccessOf = ({ source }: Pick<SystemProposal, 'source'>): string =>
   source === 'kubernetes' ? 'a read-only role' : 'a read-only SSH key';

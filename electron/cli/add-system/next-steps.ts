@@ -1,12 +1,7 @@
 /** Prints what is left to do after `system add`. */
 import type { AddedServer } from '../../contract/add-server.ts';
-import {
-  type AddedSystem,
-  addSandboxArgs,
-  lacksSandbox,
-  nightlyAccessOf,
-  SHARE_SNAPSHOT_KEY,
-} from '../../contract/add-system.ts';
+import { type AddedSystem, lacksSandbox, nightlyAccessOf } from '../../contract/add-system.ts';
+import { addSandboxArgs, SHARE_SNAPSHOT_KEY } from '../../contract/setup-commands.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { addServerArgs } from '../print-unprotected.ts';
 import type { Session } from '../session.ts';

@@ -1,5 +1,8 @@
 /** A secret in memory. Pass the handle around, never the value. */
 
+/** The source name for a secret entered by the user. */
+export const TYPED_BY_PERSON = 'prompt';
+
 export interface SecretHandle {
   readonly name: string;
   readonly length: number; // In bytes.

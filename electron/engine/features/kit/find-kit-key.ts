@@ -1,5 +1,5 @@
 /** Finds the escrowed key whose shares open a kit that is packed now. */
-import { SHARE_SNAPSHOT_KEY } from '../../../contract/add-system.ts';
+import { SHARE_SNAPSHOT_KEY } from '../../../contract/setup-commands.ts';
 import { isUnusableShare } from '../../../contract/escrow-register.ts';
 import type { KitGap, KitKey } from '../../../contract/kit.ts';
 import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';

@@ -2,7 +2,8 @@
 import { useState } from 'react';
 import { type AddedServer, selectedDetails } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import { addSandboxArgs, lacksSandbox, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/add-system.ts';
+import { lacksSandbox } from '../../../../electron/contract/add-system.ts';
+import { addSandboxArgs, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/setup-commands.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { useNavigation } from '../../app/navigation.ts';

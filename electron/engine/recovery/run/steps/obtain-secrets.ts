@@ -10,9 +10,6 @@ import type { RunContext } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import { findStepSecrets, selectPrograms } from './programs.ts';
 
-/** The source name for a secret entered by the user. */
-export const TYPED_BY_PERSON = 'prompt';
-
 /** A secret that is not declared in the front matter can only be supplied at a prompt. */
 const PROMPT_ONLY: SecretSpec = { sources: ['prompt'] };
 

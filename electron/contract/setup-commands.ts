@@ -1,0 +1,14 @@
+/** Commands that finish a system's setup. `status` prints them, and must not load the schemas for adding a system. */
+
+export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
+
+/** Returns what a system still needs for a full rehearsal, as arguments of `blackstart`. */
+export const addSandboxArgs = (system: string): string[] => [
+  'system',
+  'add',
+  system,
+  '--sandbox',
+  'kubernetes://CONTEXT',
+  '--sandbox-registry',
+  'HOST:PORT',
+];
