@@ -38,7 +38,7 @@ export function requireWritableFolder(path: string): void {
 
 interface SaveOptions {
   untried?: Untried;
-  /** Records a changed runbook as an addition of its own, even if this laptop already lists it. */
+  /** Records a changed runbook as an addition of its own, even if it was added before. */
   linksAgain?: boolean;
 }
 
@@ -56,10 +56,12 @@ export async function saveAndLink(
   try {
     for (const plan of plans) savePlan(plan, untried);
     const listed = library.list().map(({ path }) => path);
+    // A runbook in a folder from --runbooks is listed without being added. Adding it would duplicate its id.
+    const addedPaths = added.list().flatMap(({ runbooks }) => runbooks.map(({ path }) => path));
     for (const plan of plans) {
       const { path, author, replaces } = plan;
       const isNew = !listed.includes(path);
-      if (isNew || (linksAgain && replaces !== digests.get(plan)))
+      if (isNew || (linksAgain && addedPaths.includes(path) && replaces !== digests.get(plan)))
         await added.add({ path, digest: added.plan(path).digest, link: true, sign: false, by: author.owner });
       if (isNew) linked.push(plan);
     }
