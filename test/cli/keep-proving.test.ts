@@ -159,7 +159,8 @@ describe('prove --all', () => {
     const database = makeCopy(1, 12);
     cli.write('notes.txt', 'Ask the keeper.');
     pack();
-    await cli.run('prove', 'site.tar', '--save', '--no-rehearse', '--into', 'own', ...OWN);
+    const saved = await cli.run('prove', 'site.tar', '--save', '--no-rehearse', '--into', 'own', ...OWN);
+    expect(saved.status, saved.stderr).toBe(0);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).status).toBe(0);
     expect(posts).toEqual([]);
     new Database(join(cli.folder, 'nas', database)).exec('DELETE FROM pages').close();
