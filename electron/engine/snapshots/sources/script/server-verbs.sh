@@ -124,7 +124,8 @@ do_package_use() {
       "/etc/${stem:-$1}"*) added_config "$folder" "$shipped" | sed 's/^/config|/' ;;
       /etc/*)
         case $folder in *.d | /etc/cron* | /etc/default | /etc/systemd) continue ;; esac
-        [ -d "$folder" ] && [ "$(do_owners "$folder")" = "$1: $folder" ] || continue
+        [ -d "$folder" ] || continue
+        [ "$(do_owners "$folder")" = "$1: $folder" ] || continue
         added_config "$folder" "$shipped" | sed 's/^/config|/'
         ;;
       "/var/lib/${stem:-$1}"*) [ -z "$(find "$folder" -xdev -type f -size +0 | head -n 1)" ] || echo "data|$folder" ;;
