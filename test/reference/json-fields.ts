@@ -6,8 +6,8 @@ import { ROOT } from '../../scripts/places.mjs';
 export interface Field {
   /** Ends in `[]` for an array, and in `?` if the field may be absent. */
   label: string;
-  /** The fields of an object, or of an array's elements. Only one level is read. */
-  inner: string[];
+  /** The fields of an object, or of an array's elements, in each variant of the document. Only one level is read. */
+  shapes: string[][];
 }
 
 /** Where a command's handler is set. */
@@ -95,13 +95,17 @@ export function createFieldReader(files: readonly string[]): (at: HandlerLocatio
     return [...properties].map(([name, symbols]) => {
       const isOptional =
         symbols.length < members.length || symbols.some(({ flags }) => (flags & ts.SymbolFlags.Optional) !== 0);
-      if (isNested) return { label: `${name}${isOptional ? '?' : ''}`, inner: [] };
-      const [value] = symbols.map((symbol) => checker.getTypeOfSymbol(symbol).getNonNullableType());
-      const element = value !== undefined && checker.isArrayLikeType(value) ? value.getNumberIndexType() : undefined;
-      const object = element ?? value;
+      if (isNested) return { label: `${name}${isOptional ? '?' : ''}`, shapes: [] };
+      const types = symbols.map((symbol) => checker.getTypeOfSymbol(symbol));
+      // JSON omits a field whose value is undefined.
+      const values = types
+        .filter(({ flags }) => (flags & ts.TypeFlags.Undefined) === 0)
+        .map((one) => one.getNonNullableType());
+      const elements = values.map((value) => (checker.isArrayLikeType(value) ? value.getNumberIndexType() : undefined));
+      const objects = values.map((value, index) => fieldsOf(elements[index] ?? value, true).map(({ label }) => label));
       return {
-        label: `${name}${element === undefined ? '' : '[]'}${isOptional ? '?' : ''}`,
-        inner: object === undefined ? [] : fieldsOf(object, true).map(({ label }) => label),
+        label: `${name}${elements[0] === undefined ? '' : '[]'}${isOptional || values.length < types.length ? '?' : ''}`,
+        shapes: objects.filter((labels) => labels.length > 0),
       };
     });
   }

@@ -29,7 +29,7 @@ const objects = Map.groupBy(
   commands.flatMap(({ command }) =>
     documentsOf(command)
       .flat()
-      .filter(({ inner }) => inner.length > 0)
+      .flatMap(({ label, shapes }) => shapes.map((inner) => ({ label, inner })))
       .map(({ label, inner }) => ({ name: label.replace(/\W+$/u, ''), inner, command: wordsOf(command).join(' ') })),
   ),
   ({ inner }) => inner.toSorted().join(' '),

@@ -13,8 +13,9 @@ it('docs/reference.md is up to date; to regenerate it, run "npm run reference"',
   execFileSync(process.execPath, ['--no-warnings', join(ROOT, 'test', 'reference', 'write-reference.ts'), fresh]);
   const page = readFileSync(fresh, 'utf8');
   expect(page).toMatch(
-    /^- `recover \[SYSTEM\.{3}\]`.*\n.*`--incident-start TIME`.*\n {2}- JSON: `run`, or `incident`$/mu,
+    /^- `recover \[SYSTEM\.{3}\]`.*\n.*`--incident-start TIME`.*\n {2}- JSON: `run`, or `incident outcome`$/mu,
   );
   expect(page).toMatch(/^\| `run[ `].* rto rpo /mu);
+  expect(page.match(/^\| `proposal[ `].*\| system add \|/gmu), 'of one system, and of a server').toHaveLength(2);
   expect(readFileSync(join(ROOT, 'docs', 'reference.md'), 'utf8').replaceAll('\r\n', '\n')).toBe(page);
 });
