@@ -56,6 +56,9 @@ const textsOf = ({ files }: Reading): Record<string, string> =>
   );
 const essenceOf = (reading: Reading) => [textsOf(reading), reading.deployment.workloads, reading.deployment.gaps];
 
+const stopByName = (name: string): string =>
+  shellCommand(fillArgs(switchCommand({ compose: '/absent', find_by: 'name' }, 'stop', [name]), {}));
+
 async function readWithKey(settings: ComposeSettings): Promise<Reading> {
   const request = { ...requestOf(settings), system: settings.compose };
   const key = await COMPOSE_PLATFORM.prepareReadOnlyAccess(folder(), request, signal);
@@ -143,8 +146,13 @@ describe('containers on a host', { timeout: 240_000 }, () => {
     ofKiosk = await readWithKey(kiosk);
     expect([...ofBoard.deployment.gaps, ...ofKiosk.deployment.gaps]).toEqual([]);
     expect(ofKiosk.deployment.data.map((item) => item.id)).toEqual(['volume:menu']);
-    const stop = switchCommand({ compose: '/absent', find_by: 'name' }, 'stop', ['kiosk']);
-    expect(await host.run(`${shellCommand(stop)}; docker ps`)).not.toContain('kiosk');
+    expect(await host.run(`${stopByName('kiosk')}; docker ps`)).not.toContain('kiosk');
+  });
+
+  it('does not stop one that the engine would delete with its volume', async () => {
+    await host.run(`${RUN} --rm --name till -v /receipts busybox:1 sleep 900`);
+    expect(await host.run(`${stopByName('till')} 2>&1 || echo refused`)).toMatch(/till would delete.*refused/su);
+    expect(await host.run('docker stop till')).toContain('till');
   });
 
   it('rebuilds it before the owner of its network, although the subnet is taken', async () => {

@@ -1,6 +1,7 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
 import type { TargetOf } from '../../../../contract/system.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 import { parseAnonymousVolume } from './anonymous-volumes.ts';
 import { asShellLine } from './command-wrappers.ts';
@@ -52,12 +53,15 @@ export function findEngineContainers(place: Project, service: string, which: 'al
   return `${silentPodmanCompose(place, ['ps', '--quiet'])}; ids=$(${ps}) && ${ofProject}`;
 }
 
+export const STOP_KEPT = scriptFile(new URL('./stop-kept.sh', import.meta.url));
+
 /** Returns a command that stops or starts services. Its output is not needed. */
 export function switchCommand(place: Project, verb: 'stop' | 'start', services: readonly string[]): string[] {
   const { engine = 'docker', find_by } = place;
   if (find_by !== undefined) {
     const lists = services.map((service) => findEngineContainers(place, service, 'all'));
-    return ['sh', '-c', `ids=$(${lists.join(' && ')}) || exit; [ -z "$ids" ] || ${engine} ${verb} $ids`];
+    const action = verb === 'stop' ? `${STOP_KEPT.replaceAll('{{', '{{{{')}\nstop_kept ${engine}` : `${engine} start`;
+    return ['sh', '-c', `ids=$(${lists.join(' && ')}) || exit; [ -n "$ids" ] || exit 0\n${action} $ids`];
   }
   const args = [...(verb === 'stop' ? ['stop'] : ['up', '--detach', '--no-deps']), ...services];
   return engine === 'podman' ? ['sh', '-c', silentPodmanCompose(place, args)] : [...composeProgram(place), ...args];

@@ -1,7 +1,7 @@
 /** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { asShellLine } from '../../targets/command-wrappers.ts';
-import { composeProgram, serviceContainers } from '../../targets/compose.ts';
+import { composeProgram, serviceContainers, STOP_KEPT } from '../../targets/compose.ts';
 import { script } from '../../../../databases/core/load-target.ts';
 import { installFiles, reinstallFiles } from '../../rebuild/install-files.ts';
 import { MARK_PAUSED } from '../../rebuild/paused-services.ts';
@@ -78,7 +78,7 @@ const isStandalone = ({ system: { snapshot } }: RebuildSite): boolean =>
 function setAsideContainer(site: RebuildSite, engine: Engine): StepAction[] {
   const action = {
     title: 'Stop and rename a container with the same name, if there is one',
-    run: site.there(forEachInput(2, withEngine(engine, SET_ASIDE_CONTAINER)), true),
+    run: site.there(forEachInput(2, withEngine(engine, `${STOP_KEPT}\n${SET_ASIDE_CONTAINER}`)), true),
     by_hand: 'The input is the project name, then the container name.',
     ...task('compose-set-aside'),
   };
