@@ -81,7 +81,10 @@ beforeAll(async () => {
   Object.assign(site, { rebuild: run.id, incident: run.incident?.id });
   const paused = [
     { name: 'backup', release: `echo backup >>${at('log')}`, backup: { destination: '/mnt/nas/restic' } },
-    { name: 'mailer', release: `cat ${cli.write('.env', SECRET)} >&2; cd ${at('spool')} && echo mailer >>../log` },
+    {
+      name: 'mailer',
+      release: `cat ${cli.write('.env', SECRET)} >&2; printf '\\nblackstart: The %s is new.' spool >&2; cd ${at('spool')} && echo mailer >>../log`,
+    },
   ];
   const comparison = { differences: [{ id: row.difference.id, item: row.item }], is_complete: true };
   await record((journal) => recordNewSite(journal, site, { dns: [], paused, comparison }));
@@ -122,6 +125,7 @@ it('counts only a stored refresh of the new site, and a release only with its re
 it('continues after a failed release, keeps its output secret, and repeats only that one', async () => {
   const { status, stdout, stderr } = await cli.run('normal', 'release', '--all', '--yes');
   expect(status).toBe(EXIT.bad);
+  expect(stdout).toContain('The spool is new.');
   expect(`${stdout}${stderr}`).not.toContain(SECRET);
   expect(filesWith(cli.data, SECRET)).toEqual([]);
   expect(await states()).toMatchObject({ 'notes/mailer': 'failed', 'notes/backup': 'done' });

@@ -21,6 +21,7 @@ import type { PausedJob } from '../../../contract/rebuild.ts';
 import { nameSystems } from '../../../contract/outage-open-items.ts';
 
 const TIMEOUT_MS = 10 * 60_000;
+const MAX_MESSAGES_LENGTH = 1000;
 
 /**
  * Does nothing if the job has been released.
@@ -36,22 +37,29 @@ export async function releaseJob(
   if (job.backup !== undefined && job.backup.is_wal !== true) requireOthersRecovered(folder, incident, rebuild, job);
   const request = createRequest(folder, rebuild, job.release);
   recordSiteEvent(journal, { type: 'normal.releasing', data: { rebuild, item } }, by);
-  const { ok, reason, ssh } = await folder.runTool({ ...request, signal });
+  const { ok, reason, ssh, stderr } = await folder.runTool({ ...request, signal });
   signal.throwIfAborted();
   const at = formatMinute(iso(options.clock.now()));
-  const text = ok ? `Released by ${by} on ${at}.` : `The release on ${at} did not succeed. Release it again.`;
+  const notes = readOwnMessages(stderr.text);
+  const result = ok ? `Released by ${by} on ${at}.` : `The release on ${at} did not succeed. Release it again.`;
+  const text = `${result}${notes}`;
   const data = { rebuild, item, state: ok ? 'done' : 'failed', text, is_manual: false } as const;
   recordSiteEvent(journal, { type: 'normal.result', data }, by);
   if (ok) return;
-  // The output can quote the site's secrets, so it is neither recorded nor shown.
   const toSee = ssh === undefined ? ` To see the cause, run the command yourself: ${job.release}` : '';
   throw new EngineError(
     'bad',
     `The release of ${job.name} on ${job.site} failed. ${toSentence(reason ?? 'It was stopped')}`,
     {
-      hint: `Fix the cause, and release it again.${toSee}`,
+      hint: `Fix the cause, and release it again.${notes === '' ? toSee : notes}`,
     },
   );
+}
+
+/** Returns what our release script has reported. Other output can quote the site's secrets, so it is never shown. */
+function readOwnMessages(stderr: string): string {
+  const messages = stderr.match(/(?<=^blackstart:) .*/gmu) ?? [];
+  return messages.join('').slice(0, MAX_MESSAGES_LENGTH).toWellFormed();
 }
 
 /** The job would back up a half-restored server, and could prune the restore point that another system still needs. */

@@ -9,8 +9,13 @@ IFS='
 '
 is_complete=yes
 
+# Return to normal shows only the lines with this prefix.
+tell() {
+  printf 'blackstart: %s\n' "$1" >&2
+}
+
 lacks() {
-  printf '%s\n' "$1" >&2
+  tell "$1"
   is_complete=
 }
 
@@ -87,7 +92,7 @@ elif [ -n "$is_complete" ]; then
   cron_runs || start_cron || lacks 'cron is not running, and could not be started.'
 fi
 if [ -z "$is_complete" ] && [ "$1" != --force ]; then
-  echo "The job $job stays paused. To release it anyway, run: sh $0 --force" >&2
+  tell "To release $job anyway, run: sh $0 --force"
   exit 1
 fi
 
@@ -101,11 +106,11 @@ for path in $files; do
     mkdir -p -- "${path%/*}/"
     cp -pP -- "$copies$path" "$path"
   elif [ ! -h "$path" ] && ! cmp -s -- "$copies$path" "$path"; then
-    printf '%s\n' "Warning: $path came back with another system, and differs from the job's copy in $copies."
+    tell "Warning: $path came back with another system, and differs from the job's copy in $copies."
   fi
 done
 for path in $destinations; do
-  [ -e "$path" ] || printf '%s\n' "Warning: the backup destination $path does not exist on this server yet."
+  [ -e "$path" ] || tell "Warning: the backup destination $path does not exist on this server yet."
 done
 
 case $kind in
