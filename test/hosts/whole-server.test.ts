@@ -44,7 +44,8 @@ it('makes every system Ready with one command and at most three answers', SLOW, 
     gitea: ['proxy'],
     intranet: ['proxy'],
   });
-  expect(await admin.run('system', 'inventory')).toMatchObject({ servers: [{ not_protected: [], problems: [] }] });
+  const items: unknown = expect.not.arrayContaining([expect.objectContaining({ state: 'not-protected' })]);
+  expect(await admin.run('system', 'inventory')).toMatchObject({ servers: [{ items, problems: [] }] });
   // Production's worker sent this one.
   expect(lab.mail.messages).toHaveLength(1);
   expect(office.nas.digests()).toEqual(backups);
