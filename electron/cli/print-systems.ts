@@ -76,8 +76,9 @@ export function printRow(terminal: Terminal, row: SystemRow): void {
   );
   const isUntested = lost === null && row.backup === null && row.prerequisites.backups.state === 'not-checked';
   const until = isUntested ? ', until a backup is verified on this laptop' : '';
+  const unmeasured = row.prerequisites.backups.state === 'not-needed' ? 'no backup needed' : 'unknown';
   terminal.line(
-    `  Data loss:     ${lost === null ? 'unknown' : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`,
+    `  Data loss:     ${lost === null ? unmeasured : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`,
   );
   if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
 }

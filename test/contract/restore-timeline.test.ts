@@ -252,3 +252,11 @@ describe('without an attack', () => {
     expect(listRestorePoints(of(db, uploads)).map(({ from }) => from)).toEqual([at('02:00'), at('02:10')]);
   });
 });
+
+it.each([
+  { has_no_data: true, lost_s: 2400 },
+  { has_no_data: false, lost_s: null },
+])('knows the data loss beside a system without backups only if that has no data: %j', ({ has_no_data, lost_s }) => {
+  const systems = [system('shop', [track('db', { '05:00': 'verified' })]), system('proxy', [], { has_no_data })];
+  expect(selectRestorePoint({ systems }, at('05:00'), OUTAGE)).toMatchObject({ lost_s });
+});

@@ -62,6 +62,8 @@ export const TimelineSystem = z.object({
   runbook: z.string(),
   rpo_s: z.number().nullable(),
   tracks: z.array(TimelineTrack),
+  /** It restores nothing, and its latest snapshot lists no data that is not excluded. */
+  has_no_data: z.boolean().optional(),
   /** Oldest first. Empty unless the runbook rebuilds the system. */
   snapshots: z.array(DatedSnapshot.extend({ is_corrupt: z.boolean().optional() })),
   /** The periods in which its backups and snapshots are suspect, including those that have ended. */

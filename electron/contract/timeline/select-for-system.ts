@@ -22,7 +22,7 @@ export function selectForSystem(system: TimelineSystem, at: number, outage: numb
   const snapshot = pickSnapshot(system, backups, at);
   const losses = backups.map((one) => secondsLost(one, walTarget, outage));
   const isKnown = backups.length > 0 && backups.length === system.tracks.length && !losses.includes(null);
-  const lost = isKnown ? Math.max(...losses.map((seconds) => seconds ?? 0)) : null;
+  const lost = isKnown || system.has_no_data === true ? Math.max(0, ...losses.map((seconds) => seconds ?? 0)) : null;
   const warnings = [
     ...backups.flatMap((one) => warnOfBackup(system, one, outage)),
     ...warnOfSystem(system, pick, snapshot),

@@ -12,6 +12,7 @@ import {
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { snapshotAvailableRunbooks } from '../../recovery/run/manager/judge-start.ts';
 import { leadingRestore } from '../../rebuild/select-snapshot.ts';
@@ -71,12 +72,15 @@ async function read(
     });
     const catalog = new SnapshotCatalog(folder.dataDir);
     const snapshots = isRebuild(written) ? catalog.dated(front.system) : [];
+    const latest = snapshots.length === 0 ? null : attempt(() => catalog.latest(front.system));
+    const excluded = Object.keys(runbook.system?.definition.snapshot?.exclude ?? {});
     return {
       system: front.system,
       title: runbook.system?.title ?? front.title,
       runbook: id,
       rpo_s: optionalSeconds(front.targets?.rpo),
       tracks,
+      has_no_data: tracks.length === 0 && latest !== null && latest.data.every((item) => excluded.includes(item.id)),
       snapshots: snapshots.map((one) => ({ ...one, is_corrupt: !catalog.isIntact(front.system, one.id) })),
       suspicions: [...own],
     };
