@@ -6,7 +6,7 @@ import { FORM } from './texts.ts';
 interface PathFieldProps extends TextFieldProps {
   folder?: boolean;
   /** Called instead of `onChange` when a path is selected in the file dialog. */
-  onPick?(path: string): void;
+  onPick?(path: string): unknown;
 }
 
 /** A path input with a browse button. */

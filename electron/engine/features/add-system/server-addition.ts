@@ -297,11 +297,10 @@ export class ServerAddition {
     const links = this.#link();
     const additions = this.#additions(this.#ordered(links));
     const unreadable = this.#rows.filter((row) => row.failure !== undefined && !this.#leftovers.isIgnored(row));
-    if (additions.length === 0 && this.#rows.every(({ added }) => added === undefined))
-      throw (
-        unreadable[0]?.failure ??
-        new EngineError('usage', 'No system is selected, so nothing was added.', { hint: 'Select at least one.' })
-      );
+    if (additions.length === 0 && this.#rows.every(({ added }) => added === undefined)) {
+      if (unreadable[0] !== undefined) throw unreadable[0].failure;
+      throw new EngineError('usage', 'No system is selected, so nothing was added.', { hint: 'Select at least one.' });
+    }
     requireValidSettings(additions);
     for (const { id, addition } of this.#rows.filter(isSelected)) {
       this.doubtedRow = id;

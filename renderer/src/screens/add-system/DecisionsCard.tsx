@@ -11,7 +11,7 @@ import { DATA, DECISIONS } from './texts.ts';
 interface Props {
   proposal: ServerProposal;
   onData(question: DataQuestion): void;
-  onSelect(row: string): void;
+  onSelect(row: string): unknown;
   ignore(item: string, reason: string): Promise<void>;
 }
 type Remedy = [label: string, run: () => void];

@@ -11,8 +11,8 @@ interface Props {
   /** The row whose details are shown. */
   shown: string | null;
   isBusy: boolean;
-  onSelect(row: string, isSelected: boolean): void;
-  onShow(row: string | null): void;
+  onSelect(row: string, isSelected: boolean): unknown;
+  onShow(row: string | null): unknown;
 }
 
 export function RowsCard({ proposal: { rows, needs_backups }, shown, isBusy, onSelect, onShow }: Props) {
