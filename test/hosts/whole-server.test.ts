@@ -12,10 +12,12 @@ import { CRM_DATABASE_PASSWORD } from '../support/hosts/projects/office/applicat
 import { runCronJob } from '../support/hosts/projects/office/cron-jobs.ts';
 import { SITES } from '../support/hosts/projects/office/proxies.ts';
 import { openBrowser, UNTIL_UP } from '../support/hosts/projects/project.ts';
+import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const NEW_CUSTOMER = 'Lantern Works';
+const REDIS_BUILD = "docker inspect --format '{{.Config.Labels.build}}' crm-redis-1";
 
 let admin: OfficeAdmin;
 let second: Host;
@@ -64,10 +66,15 @@ it('releases the jobs, and is then ordinary production with a green nightly run'
   await runCronJob(second, 'crm');
   await expect.poll(() => lab.mail.messages.at(-1)).toContain('Subject: Invoice');
 
+  const registry = await startRegistry(lab);
+  await registry.publishUpdate(second, 'redis', 'patched');
+  await second.run('cd /srv/crm; docker compose pull redis');
+  await registry.host.destroy();
   await second.run('for project in proxy postgres gitea crm; do cd /srv/$project; docker compose up --detach; done');
   for (const { hostName } of Object.values(SITES)) await openBrowser(lab, hostName, second.address)('/', ...UNTIL_UP);
   await second.run(`cd /srv/crm; docker compose exec -T web crm customer '${NEW_CUSTOMER}'`);
   await admin.expectWorking(second);
+  expect(await second.run(REDIS_BUILD)).toBe('patched\n');
 
   await admin.run('normal', 'refresh', '--yes', '--by', 'Kim');
   await runCronJob(second, 'backup');
@@ -94,6 +101,7 @@ it('rebuilds the new server from its own backup, and has stored no secret in the
   await second.destroy();
   const third = await admin.lab.startHost({ ...OFFICE_HOST, name: 'app3' });
   expect((await admin.recover(third)).customers).toContain(NEW_CUSTOMER);
+  expect(await third.run(REDIS_BUILD)).toBe('patched\n');
   for (const secret of [RESTIC_PASSWORD, NAS_PASSWORD, CRM_DATABASE_PASSWORD, GITEA_SECRET_KEY])
     expect(filesWith(admin.cli.folder, secret)).toEqual([]);
 });

@@ -28,6 +28,8 @@ export interface Registry extends RegistryOptions {
   push(name: ImageName, tag?: string): Promise<void>;
   /** Pushes the images, and makes the host pull them, so that they have registry digests there. */
   pullOn(host: Host, ...names: ImageName[]): Promise<void>;
+  /** Publishes a newer build of a Docker Hub image that the host has, for the host to pull. It has the label `build`. */
+  publishUpdate(host: Host, name: ImageName, build: string): Promise<void>;
 }
 
 export async function startRegistry(lab: HostLab, options: RegistryOptions = {}): Promise<Registry> {
@@ -70,6 +72,13 @@ export async function startRegistry(lab: HostLab, options: RegistryOptions = {})
         await push(name);
         await client.run(`${client.engine ?? 'docker'} pull --quiet ${IMAGES[name].tag}`);
       }
+    },
+    async publishUpdate(client, name, build) {
+      await useMirror(client, address);
+      const { tag } = IMAGES[name];
+      const update = tag.replace('docker.io', address);
+      await client.run(`echo 'FROM ${tag}' | docker build --label build=${build} --tag ${update} -
+        docker push ${update}; docker rmi ${update}`);
     },
   };
 }
