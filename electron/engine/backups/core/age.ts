@@ -1,6 +1,6 @@
 /** Checks an age against a limit, allowing for clock skew. */
 import { durationSeconds, addPeriod } from '../../../contract/scalars.ts';
-import { formatDuration } from '../../../contract/wording.ts';
+import { formatDuration, iso } from '../../../contract/wording.ts';
 import { fail, unknown, type Verdict } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
@@ -42,4 +42,9 @@ export function formatPeriod(period: string): string {
 /** A future date may be caused by this laptop's clock, so the outcome is unknown rather than a failure. */
 export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: BackupFacts): Verdict {
   return reason === 'too-old' ? fail(summary, evidence) : unknown('clock', summary, evidence);
+}
+
+/** A result can be recorded hours after the read, so the age alone does not date a backup. */
+export function timeFacts(madeMs: number, nowMs: number): { made_at: string; age_s: number } {
+  return { made_at: iso(madeMs), age_s: ageSeconds(madeMs, nowMs) };
 }

@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';
-import { ageSeconds } from '../core/age.ts';
+import { timeFacts } from '../core/age.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RepositoryRestorePoint, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
@@ -129,13 +129,16 @@ async function readLatest(
       `the repository contains no ${reader.noun}${spec.stanza === undefined ? '' : ` for ${spec.stanza}`}`,
       'empty',
     );
-  const age = ageSeconds(newest.madeMs, context.clock.now());
   reading.label = `The ${reader.noun} ${newest.name}`;
   reading.timing = exactTiming(
     newest.madeMs,
     snapshots.map(({ madeMs }) => madeMs),
   );
-  reading.note({ snapshot: newest.name, snapshots: snapshots.length, age_s: age });
+  reading.note({
+    snapshot: newest.name,
+    snapshots: snapshots.length,
+    ...timeFacts(newest.madeMs, context.clock.now()),
+  });
   const { size, ...opened } = await reader.open(newest);
   reading.note({ size });
   if (size === 0) return reading.fail('listed', reader.program, faultEmpty('the backup is empty (0 bytes)'));

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { pluralize, formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
-import { ageSeconds } from '../core/age.ts';
+import { timeFacts } from '../core/age.ts';
 import { type BackupContext, requireSecret } from '../core/context.ts';
 import { diskFull, saysDiskFull } from '../core/laptop-faults.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../core/run-program.ts';
@@ -375,7 +375,7 @@ function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size:
     tags: newest.tags ?? [],
     size,
     snapshots: snapshots.length,
-    age_s: ageSeconds(Date.parse(newest.time), now),
+    ...timeFacts(Date.parse(newest.time), now),
   };
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createPrivateTemporaryFolder, createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { unpackCompanions } from '../restore-points/companion-files.ts';
 import { detectOtherContent } from '../restore-points/detect-other-content.ts';
-import { ageSeconds } from '../core/age.ts';
+import { timeFacts } from '../core/age.ts';
 import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
 import { levelFailed, levelVerified, type LevelResult, levelUnverified } from '../core/ladder.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -84,11 +84,7 @@ export async function readFile(
 function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupTime): void {
   dating.madeAt = madeAt;
   reading.timing = { ...madeAt, copies: [madeAt.at, ...found.others] };
-  reading.note({
-    age_s: ageSeconds(madeAt.at, context.clock.now()),
-    made_at: new Date(madeAt.at).toISOString(),
-    dated_by: madeAt.by,
-  });
+  reading.note({ ...timeFacts(madeAt.at, context.clock.now()), dated_by: madeAt.by });
 }
 
 async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void> {

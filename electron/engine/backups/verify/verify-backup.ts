@@ -66,7 +66,8 @@ export async function verifyBackup(
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
   const comparison = compareWithReference(kept, series, copy, {
-    stamp: evidence.made_at,
+    // A repository's restore points have unique names, and their stored ids do not include the time.
+    stamp: evidence.dated_by === undefined ? undefined : evidence.made_at,
     against: isComplete ? against : 'nothing',
     isComplete,
     isInScope,

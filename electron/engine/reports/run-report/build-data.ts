@@ -30,6 +30,8 @@ const Evidence = z.looseObject({
   sha256: z.string().nullish(),
   size: z.number().nullish(),
   age_s: z.number().nullish(),
+  made_at: z.string().nullish(),
+  dated_by: z.string().nullish(), // Only a file has it.
   snapshot: z.string().nullish(),
   label: z.string().nullish(), // The backup tool's own name for the backup.
   streamed: z.boolean().nullish(),
@@ -161,8 +163,14 @@ function levelIndex({ level }: Backup): number {
   return LADDER.findIndex((one) => one === level);
 }
 
+/** A file's time is derived from its age, as in the reports that are already signed. */
+function takenAt({ made_at, dated_by, age_s }: Evidence, checkedAt: string | null): string | null {
+  if (made_at != null && dated_by == null) return made_at;
+  return checkedAt === null || age_s == null ? null : new Date(Date.parse(checkedAt) - age_s * 1000).toISOString();
+}
+
 function backupRow({ check, at, evidence }: Found): Backup {
-  const { path, level, sha256, size, age_s, label, snapshot, streamed } = evidence;
+  const { path, level, sha256, size, label, snapshot, streamed } = evidence;
   return {
     check,
     id: label ?? snapshot?.replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1') ?? (path ? basename(path) : check),
@@ -172,7 +180,7 @@ function backupRow({ check, at, evidence }: Found): Backup {
     level: level ?? 'not proven',
     ...(streamed === true && isRestoredLevel(level) ? { is_read_only: true } : {}),
     checked_at: at,
-    taken_at: at === null || typeof age_s !== 'number' ? null : new Date(Date.parse(at) - age_s * 1000).toISOString(),
+    taken_at: takenAt(evidence, at),
   };
 }
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { isFile } from '../../../base/files/file-access.ts';
-import { ageSeconds } from '../../core/age.ts';
+import { timeFacts } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
@@ -129,7 +129,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     label: backup.id,
     size: backup.size,
     backups: backups.length,
-    age_s: ageSeconds(backup.endedMs, context.clock.now()),
+    ...timeFacts(backup.endedMs, context.clock.now()),
     wal_max: wal.newest,
     ...(isCloudLayout(backup) ? { barman_cloud: true } : {}),
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),

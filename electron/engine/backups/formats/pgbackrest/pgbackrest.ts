@@ -3,7 +3,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { basename, dirname, join, relative } from 'node:path';
 import { isFolder } from '../../../base/files/file-access.ts';
-import { ageSeconds } from '../../core/age.ts';
+import { timeFacts } from '../../core/age.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
 import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
@@ -372,7 +372,7 @@ function factsOfBackup(info: RepositoryInfo, now: number): BackupFacts {
     sha256: null,
     size: info.size,
     backups: info.backups,
-    age_s: ageSeconds(info.stopMs, now),
+    ...timeFacts(info.stopMs, now),
     wal_max: info.walMax,
   };
 }

@@ -1,12 +1,11 @@
 /** Reads a pg_basebackup backup together with its separate WAL archive. */
-import { iso } from '../../../../contract/wording.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
 import { noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
 import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import { neededWal, openWalFolder, verifyWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { findWalGap } from '../../contents/postgres-files/wal-names.ts';
-import { ageSeconds } from '../../core/age.ts';
+import { timeFacts } from '../../core/age.ts';
 import { FaultError } from '../../core/fault.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import type { ReadTask } from '../../core/reading.ts';
@@ -56,7 +55,7 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
   const newest = wal.segments.at(-1) ?? null;
   if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
   reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest });
-  reading.note({ made_at: iso(endedMs), age_s: ageSeconds(endedMs, context.clock.now()), dated_by: 'its WAL' });
+  reading.note({ ...timeFacts(endedMs, context.clock.now()), dated_by: 'its WAL' });
   reading.set('listed', levelVerified('reading the data files', `${found.detail}, WAL up to ${newest ?? 'none'}`));
   if (reading.wants('intact')) reading.set('intact', found.intact);
   await noteRecoverableTime(task, {
