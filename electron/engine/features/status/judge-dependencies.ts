@@ -8,6 +8,18 @@ type Finding = Pick<SystemRow, 'verdict' | 'because' | 'fix'>;
 
 export type JudgedDependency = Pick<SystemRow, 'system' | 'verdict' | 'because'>;
 
+/** A system also loses what the system with its database loses. Null if either is unknown. */
+export function withDatabaseLoss(
+  own: readonly (number | null)[],
+  dependencies: readonly Pick<SystemRow, 'system' | 'lost_s'>[],
+  covered: SystemLinks['covered'],
+): number | null {
+  const holders = covered.flatMap(({ system, need }) => (need.kind === 'database' ? system : []));
+  const shared = dependencies.filter(({ system }) => holders.includes(system));
+  const losses = [...own, ...shared.map(({ lost_s }) => lost_s)];
+  return losses.length > 0 && losses.every((loss) => loss !== null) ? Math.max(...losses) : null;
+}
+
 /** A reason under `not_needed` does not waive these, and neither does an override. */
 export function withUnmetNeeds(
   prerequisites: SystemRow['prerequisites'],

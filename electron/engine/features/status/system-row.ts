@@ -37,6 +37,7 @@ import type { SystemComparisons } from '../../../contract/production-comparison.
 import { hasFailedComparison } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
+import { withDatabaseLoss } from './judge-dependencies.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -130,6 +131,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const dependsOnClock = reports.some(
     ({ wrong_clock, checks }) => wrong_clock !== undefined && checks.some((one) => one.depends_on_clock),
   );
+  const ownLoss = series.length === 0 ? [] : [backups.lostSeconds];
   const judged = judgeSystem({
     system,
     required,
@@ -160,7 +162,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     recovery_time: time,
-    lost_s: dependsOnClock ? null : backups.lostSeconds,
+    lost_s: dependsOnClock ? null : withDatabaseLoss(ownLoss, dependencies, links?.covered ?? []),
     ...objectives,
     ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 import { createNeed } from '../../../../electron/contract/links.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
@@ -89,6 +90,16 @@ describe('a system that needs others', () => {
       verdict: 'not-ready',
       because: 'It depends on Host jobs, which is not ready. It is lost.',
     });
+  });
+
+  it("loses as much data as its database's system, but not as its proxy", () => {
+    const covered = [{ need, system: 'store', text: '' }];
+    const lossWith = (own: number[], lost_s: number | null, system = 'store') =>
+      withDatabaseLoss(own, [{ system, lost_s }], covered);
+    expect(lossWith([60], 900)).toBe(900);
+    expect(lossWith([], 900)).toBe(900);
+    expect(lossWith([60], null)).toBeNull();
+    expect(lossWith([60], 900, 'proxy')).toBe(60);
   });
 
   it('says that a route from outside the server was not compared', () => {
