@@ -98,7 +98,7 @@ export type FoundBackup = z.infer<typeof FoundBackup>;
 
 export const TlsSurvey = z.object({
   /** With `on-server`, something outside the system terminates TLS, and it is unknown for whom. */
-  ends: z.enum(['in-system', 'at-proxy', 'for-others', 'on-server', 'nowhere', 'unknown']),
+  ends: z.enum(['in-system', 'at-proxy', 'local-ca', 'for-others', 'on-server', 'nowhere', 'unknown']),
   /** The ports that answered a handshake. `owner` is the container or the process, or empty. */
   listeners: z.array(z.object({ port: z.int(), owner: z.string() })),
 });
@@ -348,7 +348,7 @@ export const WITHOUT_MASTER_KEY =
   'All secrets are stored. The Keys check tries them on any encrypted value in the backups.';
 
 export const isTlsSettled = ({ tls: { ends } }: SystemProposal): boolean =>
-  ends === 'at-proxy' || ends === 'for-others';
+  ['at-proxy', 'local-ca', 'for-others'].includes(ends);
 
 /** Says what was measured on the server. Returns null if the system's certificates say it. */
 export function describeTls({ tls: { ends, listeners }, certificates }: SystemProposal): string | null {
@@ -357,6 +357,7 @@ export function describeTls({ tls: { ends, listeners }, certificates }: SystemPr
     listeners.map(({ port, owner }) => (owner === '' ? `port ${port}` : `port ${port} (${owner})`)),
   );
   if (ends === 'at-proxy') return 'The proxy in front of this system has its certificate.';
+  if (ends === 'local-ca') return 'This proxy issues certificates with its local CA, which is restored with its data.';
   if (ends === 'for-others') return 'Nothing on the server serves this system over TLS.';
   if (ends === 'nowhere') return 'No port on the server answered a TLS handshake.';
   if (ends === 'on-server') return `Something outside this system terminates TLS on ${ports}. ${decision}`;

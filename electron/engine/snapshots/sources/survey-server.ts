@@ -82,9 +82,17 @@ const LOOPBACK_OF_WILDCARD = new Map([
 
 const endpointOf = ({ address, port }: Listener): string => `${LOOPBACK_OF_WILDCARD.get(address) ?? address}:${port}`;
 
+/** Returns null unless the configuration shows where TLS ends. */
+export async function findTlsEnd(deployment: Deployment): Promise<TlsSurvey['ends'] | null> {
+  if (proxiedTlsNames(deployment).length > 0) return 'at-proxy';
+  const hasAuthority = deployment.links?.proxies.some(({ authority }) => authority !== undefined) === true;
+  if (hasAuthority && deployment.certificates.length === 0) return 'local-ca';
+  return (await mayTerminateTls(deployment)) ? 'in-system' : null;
+}
+
 async function surveyTls(host: ProductionHost, deployment: Deployment): Promise<TlsSurvey> {
-  if (proxiedTlsNames(deployment).length > 0) return { ends: 'at-proxy', listeners: [] };
-  if (await mayTerminateTls(deployment)) return { ends: 'in-system', listeners: [] };
+  const ends = await findTlsEnd(deployment);
+  if (ends !== null) return { ends, listeners: [] };
   const [engine = ''] = runtimeFacts(deployment).containerLookup ?? [];
   const listing = await host.ask('listeners', [engine]);
   const all = parseListeners(listing.stdout.toString());
