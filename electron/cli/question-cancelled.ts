@@ -8,6 +8,9 @@ export class QuestionCancelled extends Error {
 /** Turns a cancelled prompt into EngineError `waiting`, so it is not reported as a bug. Other errors are unchanged. */
 export function asEngineError(thrown: unknown): unknown {
   return thrown instanceof QuestionCancelled
-    ? new EngineError('waiting', 'The prompt was cancelled.', { hint: 'Run the command again to continue.' })
+    ? new EngineError('waiting', 'The prompt was cancelled.', {
+        reason: 'prompt-cancelled',
+        hint: 'Run the command again to continue.',
+      })
     : thrown;
 }

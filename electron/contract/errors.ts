@@ -21,6 +21,7 @@ export type ErrorCode = z.infer<typeof ErrorCode>;
 /** Identifies errors that callers handle specially. Callers must never match on the message text. */
 export const ErrorReason = z.enum([
   'not-signed', // the folder has no manifest
+  'prompt-cancelled', // the user pressed Ctrl-C or Ctrl-D at a prompt
   'not-a-kit', // the manifest only covers runbooks
   'time-not-covered', // the backup cannot be recovered to the requested point in time
   'unknown-signer', // signed by a key that this laptop does not know

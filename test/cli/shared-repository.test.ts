@@ -5,6 +5,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { withSharedReads } from '../../electron/engine/backups/core/shared-reads.ts';
@@ -54,6 +55,12 @@ it('reads a shared repository once for an addition and once a night, and judges 
   resticInitStandIn(join(cli.folder, 'nas'), PASSWORD);
   backUp();
 
+  const asking = ['system', 'add', 'notes', '--from', 'notes/compose.yaml', '--backups', 'nas', '--no-nightly'];
+  const terminal = spawnInTerminal([...asking, '--data-dir', cli.data], { env, cwd: cli.folder });
+  await terminal.at('Passphrase', '\u0003');
+  expect(await terminal.atAny(['blackstart: The prompt was cancelled', 'Press Enter'])).toContain('cancelled');
+  expect((await terminal.end()).status).toBe(5);
+
   const add = async (name: string, ...more: string[]): Promise<string[]> => {
     const from = ['--from', `${name}/compose.yaml`, '--backup-for', 'data=nas'];
     const { stderr } = await cli.run('system', 'add', name, ...from, '--yes', '--no-rehearse', ...VAULT, ...more);
@@ -69,6 +76,10 @@ it('reads a shared repository once for an addition and once a night, and judges 
   const night = async (): Promise<string[]> => {
     const { stdout } = await cli.run('prove', '--all', '--json', ...VAULT);
     const { backups } = NightlyResult.loose().parse(JSON.parse(stdout));
+    const listed = run(real, 'snapshots', '--json', '--no-cache', '--no-lock', '-r', 'nas').toString();
+    const times = [...listed.matchAll(/"time":"([^"]+)"/gu)].map(([, time = '']) => new Date(time).toISOString());
+    // The second system's result is recorded long after the read.
+    expect(times).toEqual(expect.arrayContaining(backups.map(({ made_at }) => made_at)));
     return backups.map(({ runbook, copy, outcome }) => `${runbook.replace(/-.*/u, '')} ${copy} ${outcome}`);
   };
   backUp();

@@ -192,7 +192,8 @@ export class FoundBackups {
       } catch (thrown) {
         signal.throwIfAborted();
         const backup = seen.at(-1);
-        if (!(thrown instanceof EngineError) || (source === given && backup === undefined)) throw thrown;
+        if (!(thrown instanceof EngineError) || thrown.reason === 'prompt-cancelled') throw thrown;
+        if (source === given && backup === undefined) throw thrown;
         const found = { name: backup?.name ?? source.at, source: { ...source, at: backup?.pattern ?? source.at } };
         this.#found.set(keyOf(found.source), {
           ...found,
