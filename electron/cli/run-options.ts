@@ -42,6 +42,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         '--to <address>',
         'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
       )
+      .option('--sudo', 'accepted, but not needed: a rebuild detects whether the new login needs sudo')
       .option('--restore-point <time>', 'one restore point for all backups and snapshots: a time, or "last-clean"')
       .option('--attack', 'list the secrets to rotate, even if no backup shows signs of ransomware')
       .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")

@@ -17,6 +17,7 @@ import {
 import { lacksInternet, lastMessage } from './log-evidence.ts';
 import { isMeasuredService, type MeasuredServices } from './measured.ts';
 import { compareJob } from './compare-job.ts';
+import { ROOT_HINT } from '../root-hint.ts';
 
 export function compareServices(compared: Compared<MeasuredServices>, occasion: Occasion): ComparisonRow[] {
   if (occasion.subject === 'backup') return [];
@@ -74,7 +75,7 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
   if (found.health === 'unhealthy') return expected(cells, 'unhealthy in production too');
   if (awaitsHealthCheck(pair)) return notCompared(cells, 'Its own health check had no result yet.');
   if (found.ports === null && (production.ports ?? []).length > 0)
-    return notCompared(cells, 'Its ports could not be read. Log in as root, or set "sudo: true" for the host.');
+    return notCompared(cells, `Its ports could not be read. ${ROOT_HINT}`);
   return matching(cells);
 }
 

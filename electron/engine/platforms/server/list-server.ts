@@ -4,6 +4,7 @@ import type { ProductionHost } from '../../snapshots/sources/production-host.ts'
 import { findPackages } from '../systemd/read/packages.ts';
 import { parseListeners, type Port } from '../systemd/read/sockets.ts';
 import { kindOfUnit, listUnits, type Unit } from '../systemd/read/units.ts';
+import { ROOT_HINT } from '../../baselines/root-hint.ts';
 
 export interface ListedContainer {
   id: string;
@@ -103,7 +104,7 @@ export function parseListing(output: string, sockets: string): Omit<ServerListin
   const problems = valuesOf(output, 'unlisted').map(
     (engine) => `The containers of ${engine} could not be listed. Check that it runs, and that the login may use it.`,
   );
-  if (!isRoot) problems.push('The ports and cron jobs of other accounts were not listed. Log in as root, or use sudo.');
+  if (!isRoot) problems.push(`The ports and cron jobs of other accounts were not listed. ${ROOT_HINT}`);
   return {
     containers,
     listeners: parseProcesses(output, sockets).filter(({ process }) => isRoot || process !== null),

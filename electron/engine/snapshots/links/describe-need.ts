@@ -2,6 +2,7 @@
 
 import { isOfJob, type Need, type OutsideRoute } from '../../../contract/links.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
+import { ROOT_HINT } from '../../baselines/root-hint.ts';
 
 const MAX_NAMES = 6;
 
@@ -40,7 +41,7 @@ function describeFix({ at }: Need): string {
   if ('host' in at) return 'Add that server.';
   if ('unit' in at) return `Add ${at.unit} as a system.`;
   return at.program === ''
-    ? 'To identify it, log in as root, or set "sudo: true" for the host.'
+    ? `It could not be identified. ${ROOT_HINT}`
     : `Run ${at.program} as a systemd service, add that as a system, and refresh this one.`;
 }
 

@@ -2,6 +2,7 @@
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import type { Unreadable } from './host-files.ts';
+import { ROOT_HINT } from '../../baselines/root-hint.ts';
 
 const MAX_GAPS = 100;
 const ORDER = ['fail', 'unknown', 'warn'];
@@ -26,7 +27,7 @@ export function unreadableGap(
 ): SnapshotGap {
   const texts = {
     missing: `${path} does not exist, so a rebuild would lack it. Restore it, or remove the reference to it.`,
-    denied: `${path} cannot be read (permission denied). Log in as root, or set "sudo: true" for the host.`,
+    denied: `${path} cannot be read (permission denied). ${ROOT_HINT}`,
     refused: `${path} is outside the scope of the read-only key. To update the scope, run: blackstart system access NAME`,
     outside: `${path} is outside the folder of the Compose file. Move it into that folder, or read the project from its host.`,
     failed: `${path} cannot be read (${detail}). Fix this on the host, then refresh the snapshot.`,

@@ -7,6 +7,7 @@ import { lastWords } from '../../../base/tool/last-words.ts';
 import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { labelOf } from './container-labels.ts';
+import { ROOT_HINT } from '../../../baselines/root-hint.ts';
 
 const Text = z.string().catch('');
 const Flag = z.boolean().catch(false);
@@ -127,7 +128,7 @@ export function parseContainers(answer: HostAnswer, engine: string, address: str
   if (/permission denied/iu.test(answer.stderr))
     throw new EngineError('refused', `The account on ${address} has no access to ${name}.`, {
       reason,
-      hint: 'Log in as root, add the account to the docker group, or set "sudo: true" for the host.',
+      hint: `${ROOT_HINT} Or add the account to the docker group.`,
     });
   const detail = answer.status === 0 ? 'its answer is not valid' : lastWords(answer.stderr);
   throw new EngineError('bad', `${name} on ${address} could not list its containers (${detail}).`, {

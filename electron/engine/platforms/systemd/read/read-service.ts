@@ -5,6 +5,7 @@ import { gap, unreadableGap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type Endpoint, parseListen } from './sockets.ts';
 import { Properties, splitWords, type Unit } from './units.ts';
+import { ROOT_HINT } from '../../../baselines/root-hint.ts';
 
 export interface Member extends Unit {
   role: Workload['role'];
@@ -85,7 +86,7 @@ export async function readService(
       gap(
         'images',
         'unknown',
-        `The process of ${name} cannot be inspected, so its program and ports are unknown. Log in as root, or set "sudo: true" for the host.`,
+        `The process of ${name} cannot be inspected, so its program and ports are unknown. ${ROOT_HINT}`,
       ),
     );
   return {

@@ -4,6 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { findPackages } from './packages.ts';
+import { ROOT_HINT } from '../../../baselines/root-hint.ts';
 
 export interface Unit {
   name: string;
@@ -107,7 +108,7 @@ async function askUnits(host: ProductionHost): Promise<UnitList> {
       'refused',
       `The units on ${host.address} could not be listed (${lastWords(listed.stderr)}).`,
       {
-        hint: 'Log in as root, or set "sudo: true" for the host.',
+        hint: ROOT_HINT,
       },
     );
   const packages = await findPackages(

@@ -19,6 +19,7 @@ import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
 import { shortDigest } from '../../../../baselines/short-digest.ts';
 import { NO_DATABASE } from './verbs.ts';
+import { ROOT_HINT } from '../../../../baselines/root-hint.ts';
 
 export interface DatabaseAccess {
   /** Runs the engine's measuring script next to the server. Returns null if the server is not running. */
@@ -46,7 +47,7 @@ const REASONS = {
   failed: 'Its server could not be queried. Allow the administrator to log in locally.',
   refused: 'The read-only key cannot measure it. To update the key, run: blackstart system access NAME',
   tooLarge: 'The database files of this system are too many or too large to sample.',
-  unreadable: 'Its file is not readable. Log in as root, or set "sudo: true" for the host.',
+  unreadable: `Its file is not readable. ${ROOT_HINT}`,
 };
 
 export async function measureDatabasesWith(

@@ -17,6 +17,7 @@ import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
 import { ListingParser } from './listing-parser.ts';
 import { readDetails, type WantedDetails } from './read-details.ts';
+import { ROOT_HINT } from '../../../../baselines/root-hint.ts';
 
 export interface LocatedItem {
   item: DataItem;
@@ -137,7 +138,7 @@ function explainFailure({ status, stderr, isRefused }: HostAnswer, path: string)
     return 'The script of the read-only SSH key cannot measure it. To update the script, run: blackstart system access NAME';
   if (status === STATUS.noPrintf) return 'The host lacks GNU find. Install findutils and coreutils there.';
   if (status === STATUS.noFolder) return `The folder ${path} was not found on the host.`;
-  return `The folder ${path} could not be listed (${lastWords(stderr)}). Log in as root, or set "sudo: true" for the host.`;
+  return `The folder ${path} could not be listed (${lastWords(stderr)}). ${ROOT_HINT}`;
 }
 
 /** With the status 1 and no message, find has only met files that were deleted meanwhile. */
