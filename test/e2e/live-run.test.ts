@@ -394,7 +394,7 @@ describe('the run', () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === END.close);
     expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 1 h');
     expect(await page.getByRole('list', { name: 'Warnings' }).innerText()).toMatch(
-      /1 step failed[^]*1 step was overridden/u,
+      /1 step failed[^]*“Move the second gate” was overridden/u,
     );
     expect(await page.locator('.outcome.c-amber').count()).toBe(1);
     await look('end');
