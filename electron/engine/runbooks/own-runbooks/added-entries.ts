@@ -5,6 +5,7 @@ import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { openNote } from '../../base/signed-note/note.ts';
+import { isFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entryOf, type LibraryEntry, type LibraryOptions } from '../format/library.ts';
 import { checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from '../format/manifest.ts';
@@ -66,12 +67,19 @@ function judge(
   try {
     const { text, signedBy } = openNote(readBlobText(journal.blobs, addition.signature.sha256) ?? '', verifiers);
     const { files, bytes } = surveyFiles(place, entries);
-    if (formatSignedList(files) === text)
-      return { signature: { state: 'signed', signers: signedBy.map(({ name }) => name) }, files: bytes };
+    const signers = signedBy.map(({ name }) => name);
+    const signed: RunbookSignatures = { signature: { state: 'signed', signers }, files: bytes };
+    if (formatSignedList(files) === text) return signed;
     // The folder may have been re-signed since.
     const ofFolder = place.file === null ? checkRunbookSignatures(place.folder, verifiers, verify) : NOT_SIGNED;
     if (ofFolder.signature.state === 'signed') return ofFolder;
-    const { changed, added, removed } = compareFiles(readRecordedFiles(journal, addition), files);
+    const recorded = readRecordedFiles(journal, addition);
+    const { changed, added, removed } = compareFiles(recorded, files);
+    // Earlier releases also signed a neighbouring file whose name was a word of a generated command.
+    const isUnused = (path: string): boolean =>
+      place.file !== null && /^[\w-]+$/u.test(path) && isFile(join(place.folder, path));
+    const isIntact = changed.length + added.length === 0 && removed.length > 0 && removed.every(isUnused);
+    if (isIntact && formatSignedList(recorded) === text) return signed;
     const how = changed.length > 0 ? 'changed' : added.length > 0 ? 'added' : 'removed';
     return altered(`${changed[0] ?? added[0] ?? removed[0] ?? 'A file'} was ${how} after the runbook was signed.`);
   } catch (thrown) {

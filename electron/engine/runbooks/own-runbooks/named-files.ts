@@ -2,6 +2,7 @@
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { isPartOfRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -42,14 +43,17 @@ export function findNamedFiles(runbook: Runbook): ByUse<string> {
   return { all: find(all), data: find(data), secrets: find(secrets), live: find(live) };
 }
 
+const isGenerated = (block: StepBlock): boolean => isPartOfRebuild(block) || stageRequestOf(block) !== undefined;
+
 function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
   const { front, checks, steps, audiences } = runbook;
   const { keys = [], live = [] } = runbook.system?.files ?? {};
   const params = shownParams(runbook).map(([, param]) => param);
   // A step's `at` is a target name, not a path.
-  const placed = steps.flatMap(({ block, rehearsed }) =>
-    [block, rehearsed ?? []].flat().map((one) => ({ ...one, at: undefined })),
-  );
+  const withoutTarget = (block: StepBlock) => ({ ...block, at: undefined });
+  const stepBlocks = steps.flatMap(({ block, rehearsed }) => [block, rehearsed ?? []].flat());
+  const generated = stepBlocks.filter(isGenerated).map(withoutTarget);
+  const placed = stepBlocks.filter((block) => !isGenerated(block)).map(withoutTarget);
   const blocks = [...checks.map(({ block }) => block), ...placed];
   const composeFiles = live.map((path) => `${path}/{docker-,}compose*.{yml,yaml}`);
   const probes = blocks.map((block) =>
@@ -73,8 +77,11 @@ function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
       ),
     );
   };
+  // A bare word in a generated command, such as `env`, only names a file if it comes from the system file.
+  const written = new Set(named([runbook.system?.definition, 'command']).map(({ pattern }) => pattern));
+  const ofGenerated = named([generated, 'text']).filter((one) => !one.isFileOnly || written.has(one.pattern));
   return {
-    all: named([[params, blocks, audiences], 'text'], [[folders, composeFiles], 'path']),
+    all: [...named([[params, blocks, audiences], 'text'], [[folders, composeFiles], 'path']), ...ofGenerated],
     live: named([live, 'path']),
     data: named([data, 'path']),
     secrets: named([Object.values(front.secrets ?? {}), 'text'], [[credentials, keys], 'path']),
