@@ -94,6 +94,12 @@ export type DifferentRow = ComparisonRow & { difference: Difference };
 export const isOpenDifference = (row: ComparisonRow): row is DifferentRow =>
   row.difference !== undefined && row.difference.accepted === undefined;
 
+/** A rebuild can match without these, so whatever reports the match must name them. */
+export const listUncomparedUrls = (rows: readonly ComparisonRow[]): string[] =>
+  rows.flatMap(({ part, result, item }) =>
+    part === 'sites' && result === 'not-compared' && URL.canParse(item) ? item : [],
+  );
+
 /** Returns the worst effect of the differences that nobody has accepted. */
 export function effectOf(rows: readonly ComparisonRow[]): Difference['effect'] | null {
   const open = rows.filter(isOpenDifference);

@@ -10,8 +10,10 @@ import {
   SNAPSHOT_CHECK_PREFIX,
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
+import { listUncomparedUrls } from '../../../contract/production-comparison.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import { DAY_MS, formatAgo, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
+import { listSome } from '../../backups/contents/list-some.ts';
 import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
 import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import type { Downtime } from './downtime.ts';
@@ -292,8 +294,10 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
 function describePass(passed: Attempt, facts: VerdictFacts): string {
   if (!isFullyCompared(passed.coverage)) return `passed its health check. ${whyNotCompared(passed, facts)}`.trim();
   const accepted = listOpenDifferences(passed.coverage, new Map()).length;
-  if (accepted === 0) return 'matched production.';
-  return `matched production except for ${pluralize(accepted, 'accepted difference', 'accepted differences')}.`;
+  const urls = listUncomparedUrls(facts.comparisons.load(passed.coverage.comparison)?.rows ?? []);
+  const rest = urls.length === 0 ? '' : ` Not compared: ${listSome(urls)}.`;
+  if (accepted === 0) return `matched production.${rest}`;
+  return `matched production except for ${pluralize(accepted, 'accepted difference', 'accepted differences')}.${rest}`;
 }
 
 /** Says how to get the comparison. Returns an empty text for a system without snapshots, which is not rebuilt. */

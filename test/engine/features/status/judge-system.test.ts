@@ -288,7 +288,7 @@ describe('the comparison with production', () => {
     const comparison = {
       blob: { sha256: '', size: stored.push(rows) - 1 },
       has_baseline: true,
-      uncompared: rows.flatMap(({ result, part }) => (result === 'not-compared' ? part : [])),
+      uncompared: rows.flatMap(({ result, part }) => (result === 'not-compared' && part !== 'sites' ? part : [])),
       not_ready: idsWith('not-ready'),
       at_risk: idsWith('at-risk'),
       has_failed: rows.includes(MISSING),
@@ -335,6 +335,11 @@ describe('the comparison with production', () => {
 
   it('says how to get what was not compared', () => {
     expect(judgeRuns([run(1, compared(UNREAD))]).because).toContain('Folder scans. Log in as root.');
+  });
+
+  it('names a site that was not compared beside a match', () => {
+    const site = notCompared({ ...cells, part: 'sites', item: 'https://wiki.example.com/' }, 'It failed.');
+    expect(judgeRuns([run(1, compared(site))]).because).toContain('Not compared: https://wiki.example.com/.');
   });
 
   it('counts a failed nightly rehearsal and its time only after the acceptance', () => {

@@ -38,7 +38,13 @@ export async function measureSites(
   if (request.site !== 'production')
     return Promise.all(wanted.map((site) => requestSite(host, request, instances, site)));
   const routed = await Promise.all(
-    listRoutedSites(request, instances).map((site) => requestSite(host, request, instances, site)),
+    listRoutedSites(request, instances).map(async (site) => {
+      const first = await requestSite(host, request, instances, site);
+      // A route is known to be a site, and an idle application can be too slow for the first request.
+      return first.page === null && first.unmeasured === undefined
+        ? requestSite(host, request, instances, site)
+        : first;
+    }),
   );
   // A login page of the proxy can hide the application, so its own ports are measured too.
   const published = await discoverSites(host, request, instances, true);
