@@ -82,6 +82,8 @@ export const AddedServer = z.object({
 });
 export type AddedServer = z.infer<typeof AddedServer>;
 
+export const NOTHING_ADDED: AddedServer = { systems: [], failed: [], linked: [], next_servers: [], nightly: null };
+
 export const selectedDetails = ({ rows }: Pick<ServerProposal, 'rows'>): NonNullable<ProposedRow['details']>[] =>
   rows.flatMap(({ details }) => details ?? []);
 

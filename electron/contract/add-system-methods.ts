@@ -7,13 +7,18 @@ import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
 import { BackupSource, RestoreTestProgress } from './prove.ts';
 import { SourceKind } from './system.ts';
+import { KnownSecret, ProposedCheck } from './proposed-check.ts';
+import { SystemAnswers } from './system-answers.ts';
 
+const Filled = z.string().trim().min(1);
 /** Why an item needs no protection. Null withdraws the decision. */
-const Reason = z.string().trim().min(1).max(500).nullable();
+const Reason = Filled.max(500).nullable();
 
 /** The window adds one server at a time. The engine holds its state, so that leaving the screen loses nothing. */
 export const AddView = z.object({
   request: ScanRequest.nullable(),
+  /** The id of the restore test that is added instead of a scan. Once added, that of the test with its checks. */
+  test: z.string().nullable(),
   by: z.string(),
   work: RestoreTestProgress.pick({ doing: true, done_bytes: true, total_bytes: true }).nullable(),
   error: ErrorEnvelope.nullable(),
@@ -39,7 +44,7 @@ export const ADD_SYSTEM_METHODS = {
   'add.view': { params: none, result: AddView },
   /** Scanning the same source again keeps the settings and the tested backups. */
   'add.scan': {
-    params: z.strictObject({ request: ScanRequest, by: z.string().trim().min(1), trust: Fingerprint.optional() }),
+    params: z.strictObject({ request: ScanRequest, by: Filled, trust: Fingerprint.optional() }),
     result: none,
   },
   'add.select': { params: z.strictObject({ row: z.string(), is_selected: z.boolean() }), result: none },
@@ -63,6 +68,22 @@ export const ADD_SYSTEM_METHODS = {
   },
   /** Saves, checks and rehearses the selected systems. `nightly` is the consent to schedule the nightly run. */
   'add.confirm': { params: z.strictObject({ nightly: z.boolean() }), result: none },
+  /** Like `add.confirm`, for a restore test. The answers replace the scan. */
+  'add.without-source': {
+    params: z.strictObject({
+      test: z.string(),
+      checks: z.array(ProposedCheck),
+      secret: KnownSecret.optional(),
+      name: Filled,
+      into: Filled,
+      by: Filled,
+      answers: SystemAnswers,
+      depends_on: z.array(z.string().max(200)).max(100),
+      rehearse: z.boolean(),
+      nightly: z.boolean(),
+    }),
+    result: none,
+  },
   'add.sign': { params: none, result: none },
   'add.cancel': { params: none, result: none },
   /** Forgets everything that was read and entered. */

@@ -155,9 +155,11 @@ export type SystemProposal = z.infer<typeof SystemProposal>;
 
 export const AddedSystem = z.object({
   system: z.string(),
-  /** The id of the rebuild runbook. */
+  /** The id of the rebuild runbook. A system without a source only has a restore runbook, and no snapshot. */
   runbook: z.string(),
-  snapshot: z.string(),
+  snapshot: z.string().nullable(),
+  /** Without a source: what the checks and the rehearsal have tested. */
+  notes: z.array(z.object({ tone: z.enum(['green', 'amber', 'red']), text: z.string() })).optional(),
   files: z.array(z.object({ path: z.string(), text: z.string() })),
   /** The paths to pass to `runbook add` to sign the files. */
   sign_paths: z.array(z.string()),

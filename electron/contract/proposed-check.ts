@@ -65,13 +65,6 @@ export const KeptRunbook = z.object({
 });
 export type KeptRunbook = z.infer<typeof KeptRunbook>;
 
-/** Describes what a successful rehearsal covered. */
-export function describeTried({ steps }: KeptRunbook): string {
-  return steps.every(({ tried }) => tried)
-    ? 'The commands in these steps just ran successfully on this laptop.'
-    : 'The data was restored to temporary locations on this laptop. The other steps act on the live system, which a rehearsal never touches.';
-}
-
 /** Returns text such as "1,200 rows" or "2 days". */
 export function formatAmount(amount: number, unit: ProposedCheck['unit']): string {
   const whole = Math.round(amount);

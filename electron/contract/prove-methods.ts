@@ -6,14 +6,15 @@ import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
 import { RestorePointSearch, TimerSystem, WebhookService } from './nightly.ts';
-import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
+import { ProposedCheck } from './proposed-check.ts';
 import { BackupProof, BackupSource, RestoreTestProgress, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
-import { OwnSystem, SystemAnswers, SystemPart } from './system-answers.ts';
+import { OwnSystem, SystemPart } from './system-answers.ts';
+import { ServerProposal } from './add-server.ts';
 
 /** The window's single long-running task. It is kept after it ends, until a page has shown the result. */
 export const ProveActivity = z.object({
-  task: z.enum(['restore', 'keep', 'search']),
+  task: z.enum(['restore', 'search']),
   name: z.string(),
   source: BackupSource,
   state: z.enum(['running', 'stopping', 'ended']),
@@ -38,8 +39,7 @@ const RestoreTestView = z.object({
   systems: z.array(OwnSystem),
   /** Default folder for saving a runbook. */
   folder: z.string(),
-  /** The runbook generated from this test since the window was opened. */
-  kept: KeptRunbook.nullable(),
+  nightly: ServerProposal.shape.nightly,
   /** The runbook that contains its checks, if that runbook is still on this laptop. */
   runbook: z.string().nullable(),
   search: RestorePointSearch.extend({ table: z.string().nullable() }).nullable(),
@@ -81,18 +81,6 @@ export const PROVE_METHODS = {
       copy: z.string().optional(),
       words: Filled.optional(),
       full_size: Size.optional(),
-    }),
-    result: none,
-  },
-  'prove.keep': {
-    params: id.extend({
-      checks: z.array(ProposedCheck),
-      secret: KnownSecret.optional(),
-      name: Filled,
-      into: Filled,
-      answers: SystemAnswers,
-      depends_on: z.array(z.string().max(200)).max(100).optional(),
-      rehearse: z.boolean().optional(),
     }),
     result: none,
   },

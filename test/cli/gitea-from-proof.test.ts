@@ -27,7 +27,7 @@ const keysOf = (...hosts: SshHost[]) => ({
 
 async function answerQuestions(cli: CommandFolder, home: string, { jump, host }: JumpedHost): Promise<void> {
   const env = { PATH: process.env['PATH'] ?? '', HOME: home };
-  const kim = spawnInTerminal(['prove', 'nas', '--by', 'Kim', '--data-dir', cli.data], {
+  const kim = spawnInTerminal(['prove', 'nas', '--no-nightly', '--by', 'Kim', '--data-dir', cli.data], {
     cwd: cli.folder,
     env,
     patienceMs: 600_000,
@@ -44,7 +44,7 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
   await kim.at('Service to stop', 'gitea');
   await kim.at('Health check', `${GITEA_ADDRESS}/api/v1/users/ada`);
   await kim.at('Expected text', '"login":"ada"');
-  await enter('Contact to notify', 'Rehearse now');
+  await enter('Contact to notify', 'Rehearse now', 'Press Enter to add forge:');
   await kim.at('Sign both files', 'y');
   const { status, shown } = await kim.end();
   expect(status, shown).toBe(0);

@@ -222,7 +222,7 @@ describe('a saved system', { timeout: 240_000 }, () => {
     const parts = [{ id: offerParts(proof)[0]?.id ?? '', to: join(cli.folder, 'pgdata'), owner: '' }];
     const outcomes: string[][] = [];
     try {
-      const kept = await addWithoutSource(folder, {
+      const { kept } = await addWithoutSource(folder, {
         backups: [{ proof, checks: [] }],
         name: 'shop',
         into: join(cli.folder, 'shop'),

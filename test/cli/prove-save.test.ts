@@ -112,7 +112,7 @@ it('prompts at a terminal, and verifies the key without storing the secret', asy
     note: Buffer.concat([nonce, cipher.update('smtp-secret'), cipher.final(), cipher.getAuthTag()]).toString('base64'),
   });
   cli.write('app.key', `${key.toString('hex')}\n`);
-  const person = spawnInTerminal(['prove', 'nas {{x}}', '--data-dir', cli.data], {
+  const person = spawnInTerminal(['prove', 'nas {{x}}', '--no-nightly', '--data-dir', cli.data], {
     cwd: cli.folder,
     env: { PATH: process.env['PATH'] ?? '' },
   });
@@ -138,10 +138,11 @@ it('prompts at a terminal, and verifies the key without storing the secret', asy
     ])
       await person.at(question, '');
     await person.at('Rehearse now', 'n');
+    await person.at('Press Enter to add shop:', '');
   }
-  await person.at('Not tested: Restore database');
   await person.at('Sign both files', '');
   const { shown } = await person.end();
+  expect(shown).toMatch(/Not tested: .*Restore database/u);
   const system = readFileSync(join(cli.folder, 'shop.system.yaml'), 'utf8');
   expect(system).toMatch(/: 1000\b.*app_key:/su);
   expect(shown + system + cli.text()).not.toMatch(/smtp-secret|plain_sha256/u);

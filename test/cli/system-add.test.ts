@@ -232,18 +232,32 @@ it('needs no backup for a system without data', async () => {
   });
 });
 
-it.runIf(process.platform === 'linux')(
-  'schedules the nightly test with --nightly, but not with --yes alone',
-  async () => {
+it('adds a system from its backups alone, once it is confirmed', async () => {
+  const cli = shop();
+  expect(errorOf(await cli.add('--backups', 'nas')).code).toBe('waiting');
+  expect(errorOf(await cli.add('--backups', 'nas', '--yes', '--paused', 'web')).code).toBe('usage');
+  expect(cli.written()).toEqual([]);
+  const added = await cli.add('--backups', 'nas', '--yes', '--sign');
+  expect(added.json()).toMatchObject({ runbook: 'shop-restore', snapshot: null, signed: true, proofs: [{}, {}] });
+  expect([added.status, cli.written()]).toEqual([0, ['shop.runbook.md', 'shop.system.yaml']]);
+});
+
+it.runIf(process.platform === 'linux').each(['system add', 'prove --save'])(
+  '%s schedules the nightly test only with --nightly',
+  async (command) => {
     const home = commandFolder();
     onTestFinished(home.remove);
     // The stand-ins keep the schedule out of this machine's own scheduler.
     const standIns = { systemctl: 'exit 1', crontab: `[ "$1" = -l ] || cat >${home.folder}/table` };
     for (const [name, code] of Object.entries(standIns)) chmodSync(home.write(name, `#!/bin/sh\n${code}\n`), 0o755);
     const cli = shop({ HOME: home.folder, PATH: `${home.folder}:${process.env['PATH'] ?? ''}` });
-    await cli.add(...FROM, '--yes');
+    const run = (backup: string, ...more: string[]) =>
+      command === 'system add'
+        ? cli.add(...FROM, '--yes', ...more)
+        : cli.run('prove', backup, '--save', '--no-rehearse', '--json', ...more);
+    await run('nas/uploads.tar.gz');
     expect(existsSync(join(home.folder, 'table'))).toBe(false);
-    expect((await cli.add('--yes', '--nightly')).json()).toMatchObject({ nightly: { is_scheduled: true } });
+    expect((await run('nas/exports.tar.gz', '--nightly')).json()).toMatchObject({ nightly: { is_scheduled: true } });
     expect(readFileSync(join(home.folder, 'table'), 'utf8')).toMatch(/^30 0?3 /mu);
   },
 );

@@ -14,13 +14,14 @@ import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { DOWNLOAD_MS } from '../support/conda-programs.ts';
 import { folderWithServer } from '../support/kit-server.ts';
-import { driveRun, enterUntil } from '../support/drive-console.ts';
+import { driveRun } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { enrol, write } from '../support/fill-in.ts';
 import { goTo, goToProve } from '../support/go-to.ts';
 import { makeBench } from '../support/probe.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
+import { ADD_SYSTEM, ANSWERS, NIGHTLY, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 
 const OPERATOR = { name: 'Test Operator', roles: 'operator', passphrase: 'amber buoys drift slowly' };
 
@@ -57,12 +58,13 @@ describe('a dump of PostgreSQL 18 in the window', () => {
     await button(CHOSEN.start).click();
     await page.getByRole('heading', { name: KEEP.checks }).waitFor({ timeout: 90_000 });
     expect(await page.getByRole('region', { name: TABLES.label }).innerText()).toMatch(/orders\s+1,342/u);
-    await enterUntil(page, () => page.getByRole('heading', { name: KEEP.title }).isVisible());
-    await page.getByLabel(KEEP.folder, { exact: true }).fill(join(place.folder, 'own'));
-    await page.getByLabel(KEEP.login.port, { exact: true }).fill(port);
-    await page.getByLabel(KEEP.login.user).fill(server.user);
-    await button(KEEP.submit).click();
-    await page.getByText('The data was restored to temporary locations').waitFor({ timeout: 90_000 });
+    await button('Save as system').click();
+    await page.getByLabel(NIGHTLY.offer('')).uncheck();
+    await page.getByLabel(SETTINGS.into, { exact: true }).fill(join(place.folder, 'own'));
+    await page.getByLabel(ANSWERS.login.port, { exact: true }).fill(port);
+    await page.getByLabel(ANSWERS.login.user).fill(server.user);
+    await button(ADD_SYSTEM.add).click();
+    await page.getByText('A rehearsal never touches the live system').waitFor({ timeout: 90_000 });
 
     const screen = await answerStart(page, { runbook: 'shop-restore', mode: 'live', outage: new Date().toISOString() });
     await write(page, screen.getByLabel(TEXTS.passphrase), OPERATOR.passphrase);

@@ -14,7 +14,6 @@ import {
   CHOSEN,
   COMPARED,
   KEEP,
-  KEPT,
   NIGHTLY,
   OLDER,
   PICK,
@@ -29,8 +28,8 @@ import { blackstart } from '../integration/command-line.ts';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { ADD } from '../../renderer/src/screens/runbooks/texts.ts';
 import { goToProve } from '../support/go-to.ts';
+import { ADD_SYSTEM, ADDED, ANSWERS, NIGHTLY as OFFER, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -129,31 +128,41 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('came-back');
   });
 
-  it('saves and signs a changed limit, even if the user leaves the page meanwhile', async () => {
+  it('adds a system with a changed limit and the nightly test, and keeps the answers after an error', async () => {
     const limit = page.getByLabel(/^Threshold: At least .* in orders/u);
     await limit.fill('many');
     await page.getByText(KEEP.needLimits).waitFor();
     await limit.fill('1,111');
-    await enterUntil(page, () => heading(KEEP.title).isVisible());
-    const output = page.getByLabel(KEEP.folder, { exact: true });
-    // The manual shows this screenshot, so the temporary folder is entered after it.
-    await output.fill('~/practice');
+    await enterUntil(page, async () => !(await heading(KEEP.checks).isVisible()));
+    await heading(ANSWERS.title).waitFor();
     await page.getByLabel(/^Target host/u).fill('root@shop.example.com');
+    await page.getByLabel(/^Your name/u).fill('Kim Lee');
+    const nightly = page.getByLabel(OFFER.offer(''));
+    expect(await nightly.isChecked()).toBe(true);
+    // Only systemd is stubbed.
+    await nightly.setChecked(process.platform === 'linux');
+    const output = page.getByLabel(SETTINGS.into, { exact: true });
+    await output.fill(folder);
     await look('keep');
+    writeFileSync(at('shop.runbook.md'), 'mine');
+    await button(ADD_SYSTEM.add).click();
+    await page.getByText('already exists').waitFor();
+    await button(ADD_SYSTEM.cancel).click();
+    await button('Save as system').click();
+    expect(await output.inputValue()).toBe(folder);
     await output.fill(at('own'));
-    await button(KEEP.submit).click();
-    await button(STOP.open).waitFor();
-    await page.keyboard.press('Control+h');
-    await button(PROVING.showResult).click({ timeout: 90_000 });
-    await heading('Shop is verified until').waitFor();
+    await enterUntil(page, async () => !(await button(ADD_SYSTEM.add).isVisible()));
+    await button(ADDED.open).waitFor({ timeout: 90_000 });
+    await page.getByText('Backup shop is verified until').waitFor();
+    await page.getByText(ADDED.unsaved).waitFor();
+    if (process.platform === 'linux') await page.getByText(OFFER.scheduled('03:30')).waitFor();
     await look('kept');
     const system = readFileSync(at('own', 'shop.system.yaml'), 'utf8');
     expect(system).toContain('orders: 1111');
     expect(system).not.toContain(PASSPHRASE);
-    await enterUntil(page, () => heading(ADD.words.sign.title).isVisible());
-    await page.getByLabel(/name/iu).fill('Kim Lee');
-    await page.getByLabel(ADD.sign).check();
-    await enterUntil(page, () => page.getByText(KEPT.signed.word, { exact: true }).isVisible());
+    await button(ADDED.sign('Kim Lee')).press('Space');
+    await page.getByText(ADDED.signed, { exact: true }).waitFor();
+    await button(ADDED.test).click();
   });
 
   it('finds when a table became empty', async () => {
@@ -173,7 +182,10 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   it.runIf(process.platform === 'linux')(
     'schedules the nightly run, and warns that it cannot prompt for the passphrase',
     async () => {
-      await button(KEPT.nightly).click();
+      await button(RESULT.nightly).click();
+      await button(NIGHTLY.remove).click();
+      await page.getByText(NIGHTLY.mayFail).waitFor({ state: 'detached' });
+      await button(RESULT.nightly).click();
       await page.getByLabel(NIGHTLY.at).fill('04:10');
       await hideTemporaryFolder();
       await look('nightly');
@@ -186,7 +198,7 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   );
 
   it('leads to a rehearsal of the runbook', async () => {
-    await button(KEPT.rehearse).click();
+    await button(RESULT.rehearse).click();
     await heading('Rehearse Shop').waitFor();
     await page.keyboard.press('Escape');
   });
@@ -290,6 +302,9 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect((await blackstart(['prove', '--all', '--json'], place)).json()).toMatchObject({
       backups: [{ runbook: 'shop-restore' }],
     });
+    await button(STOP.open).waitFor();
+    await page.keyboard.press('Control+h');
+    await button(PROVING.showProgress).click();
     await button(STOP.open).click();
     await page.getByRole('dialog').getByRole('button', { name: STOP.submit }).click();
     await heading(STOP.stopped.title).waitFor();

@@ -14,6 +14,7 @@ import { launchConsole } from '../support/electron.ts';
 import { goToProve } from '../support/go-to.ts';
 import { takePictures } from '../support/look.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
+import { ADD_SYSTEM, ANSWERS, NIGHTLY, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
 
 const DUMP =
   '--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.t (id integer);\nINSERT INTO public.t VALUES (1);\n\n--\n-- PostgreSQL database dump complete\n--\n\n';
@@ -32,13 +33,14 @@ it('rehearses without isolation only after a person has agreed', { retry: 0, tim
   await button(CHOOSE.open).click();
   await button(CHOSEN.start).click();
   await page.getByRole('heading', { name: KEEP.checks }).waitFor({ timeout: 60_000 });
-  await enterUntil(page, () => page.getByRole('heading', { name: KEEP.title }).isVisible());
-  await page.getByLabel(KEEP.folder, { exact: true }).fill(join(folder, 'own'));
-  const rehearse = page.getByLabel(KEEP.rehearseWithoutIsolation);
+  await button('Save as system').click();
+  await page.getByLabel(NIGHTLY.offer('')).uncheck();
+  await page.getByLabel(SETTINGS.into, { exact: true }).fill(join(folder, 'own'));
+  const rehearse = page.getByLabel(ANSWERS.rehearse(true));
   expect(await rehearse.isChecked()).toBe(false);
   await rehearse.check();
   await look('keep');
-  await button(KEEP.submit).click();
+  await button(ADD_SYSTEM.add).click();
   await page.getByText(NOT_ISOLATED.rehearsal).waitFor({ timeout: 90_000 });
   await look('kept');
 

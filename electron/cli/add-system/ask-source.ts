@@ -10,17 +10,7 @@ import { HostKeyError } from '../../engine/snapshots/sources/host-access.ts';
 import { readNamedKeys } from '../accept-host-keys.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
-import type { Session } from '../session.ts';
-import type { WithProgress } from './draft.ts';
-import type { AddOptions } from './options.ts';
-
-export interface AddContext {
-  session: Session;
-  options: AddOptions & { by: string };
-  /** Null if nobody can be asked. */
-  dialog: Dialog | null;
-  withProgress: WithProgress;
-}
+import type { AddContext } from './context.ts';
 
 export async function scanSource(context: AddContext, name: string): Promise<ServerAddition> {
   const { session, options, dialog, withProgress } = context;

@@ -5,10 +5,12 @@ import { untilAccepted } from '../ask-line.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { askBackups, askCover, askObjectives, changeSetting } from './ask-settings.ts';
-import { Draft, type ServerDraft } from './draft.ts';
+import { Draft, type NightlyOffer, type ServerDraft } from './draft.ts';
 import { printProposal } from './print-proposal.ts';
 import { printDraft } from './print-server.ts';
 import { withCover } from '../../contract/add-system.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 
 async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
   if (state === 'unselected') await server.select(id, true);
@@ -77,10 +79,6 @@ async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): 
 /** Returns true if the proposal may have changed. */
 async function change(dialog: Dialog, server: ServerDraft, typed: string): Promise<boolean> {
   const { proposal, named } = server;
-  if (typed === 't') {
-    server.wantsNightly = !server.wantsNightly && !proposal.nightly.is_scheduled;
-    return false;
-  }
   if (named !== undefined) return changeSetting(dialog, named, typed);
   const row = proposal.rows[Number(typed) - 1];
   if (row !== undefined) return openRow(dialog, server, row);
@@ -93,17 +91,10 @@ async function change(dialog: Dialog, server: ServerDraft, typed: string): Promi
   return true;
 }
 
-function listKeys({ proposal, named, wantsNightly }: ServerDraft): string[] {
-  const ofTable = [
-    ...(proposal.decisions.length === 0 ? [] : ['d1 for the first decision']),
-    'a number for a system',
-    'b for more backups',
-    'o for RTO and RPO',
-  ];
-  return [
-    ...(named === undefined ? ofTable : ['a number to change a setting']),
-    ...(proposal.nightly.is_scheduled ? [] : [`t for ${wantsNightly ? 'no' : 'a'} nightly test`]),
-  ];
+function listKeys({ proposal, named }: ServerDraft): string[] {
+  if (named !== undefined) return ['a number to change a setting'];
+  const decisions = proposal.decisions.length === 0 ? [] : ['d1 for the first decision'];
+  return [...decisions, 'a number for a system', 'b for more backups', 'o for RTO and RPO'];
 }
 
 function describeAction({ named, selected }: ServerDraft): string {
@@ -117,12 +108,37 @@ function describeAction({ named, selected }: ServerDraft): string {
 export async function confirmDraft(dialog: Dialog, server: ServerDraft, isShown: boolean): Promise<void> {
   for (let hasChanged = !isShown; ;) {
     if (hasChanged) printDraft(dialog.session.terminal, server);
-    await dialog.discardTypedLines();
-    dialog.say(`\nType ${listKeys(server).join(', ')}, or q to quit.`);
-    const nightly = server.wantsNightly ? ', and to schedule the nightly test' : '';
-    const typed = (await dialog.ask(`Press Enter to ${describeAction(server)}${nightly}: `)).toLowerCase();
-    if (['y', 'yes', ''].includes(typed)) return;
-    if (['q', 'quit', 'n', 'no'].includes(typed)) throw new QuestionCancelled('declined');
+    const typed = await askConfirmation(dialog, server, describeAction(server), listKeys(server));
+    if (typed === null) return;
     hasChanged = await change(dialog, server, typed);
   }
 }
+
+/**
+ * @returns What was typed instead of confirming, or null.
+ * @throws QuestionCancelled if the user quits.
+ */
+export async function askConfirmation(dialog: Dialog, offer: NightlyOffer, action: string, keys: readonly string[]) {
+  const { is_scheduled: isScheduled } = proposeNightly(dialog.session.writer());
+  for (;;) {
+    await dialog.discardTypedLines();
+    const toggle = isScheduled ? [] : [`t for ${offer.wantsNightly ? 'no' : 'a'} nightly test`];
+    dialog.say(`\nType ${[...keys, ...toggle].join(', ')}, or q to quit.`);
+    const nightly = offer.wantsNightly ? ', and to schedule the nightly test' : '';
+    const typed = (await dialog.ask(`Press Enter to ${action}${nightly}: `)).toLowerCase();
+    if (['y', 'yes', ''].includes(typed)) return null;
+    if (['q', 'quit', 'n', 'no'].includes(typed)) throw new QuestionCancelled('declined');
+    if (typed !== 't') return typed;
+    offer.wantsNightly = !offer.wantsNightly && !isScheduled;
+  }
+}
+
+export const cancelled = (): EngineError =>
+  new EngineError('waiting', 'The command was cancelled, and nothing was added.', {
+    hint: 'Run it again to add the system.',
+  });
+
+export const notConfirmed = (): EngineError =>
+  new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', {
+    hint: 'Add --yes to accept it.',
+  });

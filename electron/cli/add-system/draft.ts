@@ -11,6 +11,8 @@ import type { AddOptions } from './options.ts';
 /** Shows a progress line while `work` runs. */
 export type WithProgress = <T>(work: (search: BackupSearch) => Promise<T>) => Promise<T>;
 
+export type NightlyOffer = Pick<ServerDraft, 'wantsNightly'>;
+
 export class ServerDraft {
   readonly addition: ServerAddition;
   readonly withProgress: WithProgress;

@@ -5,7 +5,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { askBackups, askOpenQuestions } from './ask-settings.ts';
-import type { AddContext } from './ask-source.ts';
+import type { AddContext } from './context.ts';
 import type { Draft, ServerDraft } from './draft.ts';
 import { type AddOptions, findData, optionsOfSystem, requireKnownSystems, splitPair, withOptions } from './options.ts';
 

@@ -12,15 +12,15 @@ import { planSigning, signFiles } from '../../engine/features/system-plan/save-p
 import { printComparisons } from '../comparison-text.ts';
 import { paintAnswer, printRow, printSinglePoints } from '../print-systems.ts';
 import { printUnprotected } from '../print-unprotected.ts';
-import { offerSigning } from '../prove/print-kept.ts';
+import { offerSigning } from './offer-signing.ts';
 import { toSystemJson } from '../system-json.ts';
-import type { AddContext } from './ask-source.ts';
+import type { FinishContext } from './context.ts';
 import type { ServerDraft } from './draft.ts';
 import { hasStopped, printNextSteps } from './next-steps.ts';
-import { toProposalJson } from './print-server.ts';
+import { scheduleNightly } from '../../engine/features/add-system/nightly-offer.ts';
 
 /** The confirmation of a whole server says that it signs. The three files of one system are shown first. */
-async function sign({ session, options, dialog }: AddContext, systems: readonly AddedSystem[]): Promise<boolean> {
+async function sign({ session, options, dialog }: FinishContext, systems: readonly AddedSystem[]): Promise<boolean> {
   const [first] = systems;
   if (first === undefined) return false;
   if (options.sign !== true) {
@@ -42,22 +42,24 @@ async function sign({ session, options, dialog }: AddContext, systems: readonly 
 function describeSaved({ systems }: AddedServer): string {
   const [first, second] = systems;
   if (first === undefined) return 'No new system was added.';
+  const paths = joinWithAnd(systems.flatMap(({ files }) => files.map(({ path }) => path)));
+  if (first.snapshot === null) return `Saved ${paths}.`;
   if (second !== undefined)
     return `Stored the snapshots and files of ${pluralize(systems.length, 'system', 'systems')}.`;
-  return `Stored snapshot ${first.snapshot}, and saved ${joinWithAnd(first.files.map(({ path }) => path))}.`;
+  return `Stored snapshot ${first.snapshot}, and saved ${paths}.`;
 }
 
-function schedule({ session, options, withProgress }: AddContext, draft: ServerDraft, added: AddedServer) {
+function schedule({ session, options, withProgress }: FinishContext) {
   const files = {
     runbooks: (options.runbooks ?? []).map(session.path),
     devicePassphraseFile: options.devicePassphraseFile && session.path(options.devicePassphraseFile),
     vaultPassphraseFile: options.vaultPassphraseFile && session.path(options.vaultPassphraseFile),
   };
-  return withProgress((search) => draft.addition.schedule(added, search, files));
+  return withProgress((search) => scheduleNightly(session.writer(), search, files));
 }
 
 /** Among several systems, those that are ready take one line each. */
-function printResults({ session, options }: AddContext, added: AddedServer, rows: readonly JudgedSystem[]): void {
+function printResults({ session, options }: FinishContext, added: AddedServer, rows: readonly JudgedSystem[]): void {
   const { terminal } = session;
   const brief = rows.filter(({ verdict }) => options.all === true && verdict === 'ready');
   for (const { system, depends_on: names } of added.linked)
@@ -65,11 +67,12 @@ function printResults({ session, options }: AddContext, added: AddedServer, rows
   if (brief.length > 0) terminal.line('');
   for (const row of brief) terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
   for (const row of rows.filter((one) => !brief.includes(one))) {
-    const rehearsal = added.systems.find(({ system }) => system === row.system)?.rehearsal;
+    const { rehearsal, notes = [] } = added.systems.find(({ system }) => system === row.system) ?? {};
     terminal.line('');
     printRow(terminal, row);
     if (rehearsal?.problem != null && rehearsal.differences === undefined)
       terminal.line(terminal.paint('amber', `  ${rehearsal.problem}`));
+    for (const { tone, text } of notes) terminal.line(terminal.paint(tone, `  ${text}`));
     const comparisons = listComparisons(row.loadComparisons());
     if (options.all !== true || listDifferences(comparisons).length > 0)
       printComparisons(session, row.system, comparisons);
@@ -79,34 +82,34 @@ function printResults({ session, options }: AddContext, added: AddedServer, rows
   printSinglePoints(terminal, combineSinglePoints(rows));
 }
 
+/** Without a source there is no `draft`, and the systems were rehearsed when they were saved. */
 export async function finishAdding(
-  context: AddContext,
-  draft: ServerDraft,
+  context: FinishContext,
   saved: AddedServer,
+  { wantsNightly, draft }: { wantsNightly: boolean; draft?: ServerDraft },
   signal: AbortSignal,
-): Promise<ExitStatus> {
+): Promise<{ json: object; status: ExitStatus }> {
   const { session, options, withProgress } = context;
   const { terminal } = session;
-  const proposal = toProposalJson(draft);
   terminal.line('', describeSaved(saved));
   const signed = !signal.aborted && (await sign(context, saved.systems));
-  const mayRehearse = options.rehearse && !signal.aborted && saved.systems.length > 0;
+  const mayRehearse = draft !== undefined && options.rehearse === true && !signal.aborted && saved.systems.length > 0;
   const rehearsed = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
-  const added = draft.wantsNightly && !signal.aborted ? await schedule(context, draft, rehearsed) : rehearsed;
+  const added = wantsNightly && !signal.aborted ? { ...rehearsed, nightly: await schedule(context) } : rehearsed;
   const home = await loadHome(session.reader(), Date.now());
   const rowOf = ({ system }: { system: string }) => home.systems.find((row) => row.system === system);
   const systems = added.systems.map((one) => {
     const row = rowOf(one);
     return { ...one, status: row === undefined ? null : toSystemJson(row), comparisons: row?.loadComparisons() };
   });
-  const site = draft.proposal.server;
+  const site = draft?.proposal.server;
   const servers = home.servers?.filter(({ server }) => server === site) ?? [];
-  const results = options.all === true ? { systems } : { ...systems[0], systems: undefined };
-  terminal.document({ ...added, ...results, signed, ...proposal, servers });
+  const results = options.all === true || systems.length > 1 ? { systems } : { ...systems[0], systems: undefined };
   const rows = [...added.systems, ...added.linked].flatMap((one) => rowOf(one) ?? []);
   printResults(context, added, rows);
   printUnprotected(session, servers);
-  printNextSteps(context, draft, added, signed);
+  printNextSteps(context, draft?.selected ?? [], added, signed);
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
-  return isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
+  const status = isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
+  return { json: { ...added, ...results, signed, servers }, status };
 }

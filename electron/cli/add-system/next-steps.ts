@@ -5,8 +5,9 @@ import { addSandboxArgs, SHARE_SNAPSHOT_KEY } from '../../contract/setup-command
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { addServerArgs } from '../print-unprotected.ts';
 import type { Session } from '../session.ts';
-import type { AddContext } from './ask-source.ts';
-import type { Draft, ServerDraft } from './draft.ts';
+import type { FinishContext } from './context.ts';
+import type { Draft } from './draft.ts';
+import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 
 export const hasStopped = ({ rehearsal }: AddedSystem): boolean =>
   rehearsal?.ok === false && rehearsal.run !== null && rehearsal.differences === undefined;
@@ -26,12 +27,13 @@ function adviseRehearsals(session: Session, drafts: readonly Draft[], systems: r
   advise(session, 'To rehearse the whole rebuild on a sandbox cluster', ...lacking.map(addSandboxArgs));
   const due = systems.filter(({ system, rehearsal }) => rehearsal?.ok !== true && !lacking.includes(system));
   const names = due.map(({ system, runbook }) => (due.length === 1 ? runbook : system));
-  if (names.length > 0) advise(session, 'To rehearse the rebuild', ['rehearse', ...names]);
+  const what = due.some(({ snapshot }) => snapshot === null) ? 'restore' : 'rebuild';
+  if (names.length > 0) advise(session, `To rehearse the ${what}`, ['rehearse', ...names]);
 }
 
-function adviseNightly(session: Session, draft: ServerDraft, { nightly }: AddedServer): void {
+function adviseNightly(session: Session, { nightly }: AddedServer): void {
   const { terminal } = session;
-  const { is_scheduled: isScheduled, at } = draft.proposal.nightly;
+  const { is_scheduled: isScheduled, at } = proposeNightly(session.writer());
   if (nightly !== null) {
     const result = isScheduled ? `is scheduled for ${at}` : 'could not be scheduled';
     const warning = isScheduled && nightly.problems.length > 0 ? ', but it may fail' : '';
@@ -43,7 +45,7 @@ function adviseNightly(session: Session, draft: ServerDraft, { nightly }: AddedS
   else if (nightly !== null) advise(session, 'To get its results by email', ['timer', 'set', '--mail', 'ADDRESS']);
 }
 
-function adviseAccess({ session, options }: AddContext, drafts: readonly Draft[]): void {
+function adviseAccess({ session, options }: FinishContext, drafts: readonly Draft[]): void {
   const remote = drafts.filter(({ proposal }) => proposal.host !== null);
   const [first] = remote;
   if (first === undefined) return;
@@ -54,11 +56,11 @@ function adviseAccess({ session, options }: AddContext, drafts: readonly Draft[]
   advise(session, `To let the nightly run read production with ${nightlyAccessOf(first.proposal)}`, ...commands);
 }
 
-export function printNextSteps(context: AddContext, server: ServerDraft, added: AddedServer, signed: boolean): void {
+export function printNextSteps(context: FinishContext, selected: Draft[], added: AddedServer, signed: boolean): void {
   const { session, options } = context;
   const { via = '', identity = '', sudo = false } = options;
   const { systems } = added;
-  const drafts = server.selected.filter(({ addition }) => systems.some(({ system }) => system === addition.system));
+  const drafts = selected.filter(({ addition }) => systems.some(({ system }) => system === addition.system));
   for (const { host, from, needed_by: clients } of added.next_servers) {
     const args = addServerArgs({ from, via, identity, sudo });
     advise(session, `The database of ${joinWithAnd(clients)} is on ${host}. To add that server`, args);
@@ -76,7 +78,7 @@ export function printNextSteps(context: AddContext, server: ServerDraft, added: 
     const args = ['credentials', 'set', name, '--in', 'vault'];
     advise(session, `The nightly run needs ${name}, but it was not saved or has another value. To store it`, args);
   }
-  adviseNightly(session, server, added);
+  adviseNightly(session, added);
   const fresh = drafts.filter(({ proposal }) => proposal.change !== 'extend');
   adviseAccess(context, fresh);
   if (fresh.length > 0)

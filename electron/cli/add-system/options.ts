@@ -6,6 +6,7 @@ import type { CliCommand } from '../cli-command.ts';
 import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
+import { SOURCE_FLAGS } from '../prove/keep-proving.ts';
 
 export interface AddOptions extends SourceOptions {
   all?: boolean;
@@ -150,6 +151,16 @@ export function requireValidOptions(name: string | undefined, options: AddOption
   for (const field of [...PAIR_OPTIONS, 'ignore'] as const)
     for (const pair of options[field] ?? []) splitPair(flagOf(field), pair);
   if (options.sandbox !== undefined) readSandbox(options.sandbox);
+}
+
+/** @throws EngineError `usage` for an option that would be ignored, because production is not read. */
+export function refuseSourceOptions(given: readonly string[]): void {
+  const own = ['--backups', '--depends-on', '--into', '--by', '--sign', '--rehearse', '--nightly', '--yes'];
+  const flag = given.find((one) => ![...own, ...SOURCE_FLAGS].includes(one.replace('--no-', '--')));
+  if (flag !== undefined)
+    throw new EngineError('usage', `The option ${flag} requires --from.`, {
+      hint: 'Add --from, or remove the option. Without --yes, the command prompts for the RTO, RPO, targets and health check.',
+    });
 }
 
 /** @throws EngineError `usage` */

@@ -11,7 +11,7 @@ import { describeSavedCredentials } from '../../contract/add-system.ts';
 import { formatBytes, pluralize } from '../../contract/wording.ts';
 import { formatColumns } from '../format-columns.ts';
 import type { Terminal } from '../terminal.ts';
-import type { Draft, ServerDraft } from './draft.ts';
+import type { Draft, NightlyOffer, ServerDraft } from './draft.ts';
 import { describeUnusable, printProposal } from './print-proposal.ts';
 
 const MARKS: Readonly<Record<ProposedRow['state'], string>> = {
@@ -87,7 +87,7 @@ function printNamed(terminal: Terminal, named: Draft, { decisions, notes }: Serv
   for (const note of notes) terminal.line('', terminal.paint('amber', note));
 }
 
-function describeNightly({ nightly }: ServerProposal, { wantsNightly }: ServerDraft): string {
+export function describeNightly(nightly: ServerProposal['nightly'], { wantsNightly }: NightlyOffer): string {
   if (nightly.is_scheduled) return `The nightly test at ${nightly.at} covers all systems.`;
   if (wantsNightly) return `A nightly test will be scheduled on this laptop, at ${nightly.at}.`;
   return 'No nightly test will be scheduled. To schedule one, add --nightly.';
@@ -104,7 +104,7 @@ export function printDraft(terminal: Terminal, draft: ServerDraft): void {
     printTable(terminal, proposal);
     printTotals(terminal, proposal);
   } else printNamed(terminal, named, proposal);
-  terminal.line(describeNightly(proposal, draft));
+  terminal.line(describeNightly(proposal.nightly, draft));
 }
 
 /** For a named system, `proposal` keeps its released form, and `server` has the rest. */

@@ -3,63 +3,57 @@ import type { AddedServer } from '../../contract/add-server.ts';
 import { uncoveredData } from '../../contract/add-system.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
-import { accountName } from '../../engine/base/platform/account-name.ts';
-import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
 import { acceptsUnverified, askHealthCheck } from '../add-system/ask-health-check.ts';
-import { type AddContext, scanSource } from '../add-system/ask-source.ts';
-import { confirmDraft } from '../add-system/confirm.ts';
-import { type Draft, ServerDraft, type WithProgress } from '../add-system/draft.ts';
+import { scanSource } from '../add-system/ask-source.ts';
+import { cancelled, confirmDraft, notConfirmed } from '../add-system/confirm.ts';
+import { type Draft, ServerDraft } from '../add-system/draft.ts';
 import { fillDraft } from '../add-system/fill-draft.ts';
 import { finishAdding } from '../add-system/finish.ts';
 import {
   accessOptionsOf,
   type AddOptions,
   optionsOf,
+  refuseSourceOptions,
   requireValidOptions,
   withAddOptions,
 } from '../add-system/options.ts';
 import { printDraft, toProposalJson } from '../add-system/print-server.ts';
-import { CliCommand } from '../cli-command.ts';
+import { CliCommand, givenFlags } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { Dialog } from '../prove/dialog.ts';
-import { openBackup } from '../prove/open-backup.ts';
-import { withProgressLine } from '../prove/print-restore-test.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
-import { isInteractiveSession } from '../terminal.ts';
+import { type AddContext, contextOf } from '../add-system/context.ts';
+import { provePaths } from '../prove/prove-paths.ts';
+import { splitList } from '../../contract/system-answers.ts';
+import { findExisting } from '../../engine/features/add-system/scan-production.ts';
+import { systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 
 export function systemAddCommand(): CliCommand {
   const command = withAddOptions(new CliCommand('add'));
   return command
-    .description('add a whole server or one system by reading production, or add a backup to a system')
+    .description('add a whole server or one system from production or from its backups, or add a backup to a system')
     .argument('[system]', 'name of a new system, or of one to upgrade or extend')
     .note(
-      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
+      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --backups and no --from, a new system only restores data, as after prove --save.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
     )
     .example('blackstart system add --all --from ssh://root@app1.example.com --backups /mnt/nas/restic')
     .handle((session, name: string | undefined) => {
       const options = command.optsWithGlobals<AddOptions>();
       requireValidOptions(name, options);
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
-        addSystems(contextOf(session, options, signal), name ?? '', signal),
-      );
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
+        const { backups, from, yes } = options;
+        if (name === undefined || backups === undefined || from !== undefined || hasSource(session, name))
+          return addSystems(contextOf(session, options, signal), name ?? '', signal);
+        refuseSourceOptions(givenFlags(command));
+        const dependsOn = options.dependsOn.flatMap(splitList);
+        return provePaths(session, backups, { ...options, name, dependsOn, ...(yes && { save: true }) }, signal);
+      });
     });
 }
 
-function contextOf(session: Session, options: AddOptions, signal: AbortSignal): AddContext {
-  const by = options.by ?? accountName();
-  const withProgress: WithProgress = (work) =>
-    withProgressLine(session, (onProgress, pause) => {
-      const unlock: BackupSearch['unlock'] = (source, typed, onRecognised) => {
-        pause();
-        return openBackup(session, source, signal, typed, onRecognised);
-      };
-      return work({ by, signal, onProgress, unlock, onPrompt: pause });
-    });
-  const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
-  return { session, options: { ...options, by }, dialog, withProgress };
-}
+const hasSource = (session: Session, name: string): boolean =>
+  findExisting(session.writer(), systemIdOf(name))?.definition.snapshot !== undefined;
 
 async function addSystems(context: AddContext, name: string, signal: AbortSignal): Promise<ExitStatus> {
   const { session, options, withProgress } = context;
@@ -69,15 +63,16 @@ async function addSystems(context: AddContext, name: string, signal: AbortSignal
     draft = new ServerDraft(session, options, await scanSource(context, name), withProgress);
     await fillDraft(context, draft);
     added = await confirmAndAdd(context, draft, signal);
-    return await finishAdding(context, draft, added, signal);
+    const proposal = toProposalJson(draft);
+    const { json, status } = await finishAdding(context, added, { wantsNightly: draft.wantsNightly, draft }, signal);
+    session.terminal.document({ ...json, ...proposal });
+    return status;
   } catch (thrown) {
     if (added !== undefined) throw thrown;
     const named = context.dialog !== null && options.yes !== true ? draft?.named : undefined;
     if (named !== undefined) printAnswers(session, name, named);
     if (!signal.aborted && !(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', {
-      hint: 'Run it again to add the system.',
-    });
+    throw cancelled();
   } finally {
     draft?.addition.forget();
   }
@@ -98,9 +93,7 @@ async function confirmAndAdd(
   if (dialog === null) {
     printDraft(session.terminal, draft);
     session.terminal.document(toProposalJson(draft));
-    throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', {
-      hint: 'Add --yes to accept it.',
-    });
+    throw notConfirmed();
   }
   for (let isShown = false; ;) {
     await confirmDraft(dialog, draft, isShown);

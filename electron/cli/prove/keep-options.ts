@@ -15,6 +15,8 @@ export interface KeepOptions {
   canary?: Pair;
   appKey?: Pair;
   rehearse?: boolean;
+  nightly?: boolean;
+  by?: string;
 }
 
 function parsePair(text: string): Pair {
@@ -59,7 +61,9 @@ export function withKeepOptions(command: CliCommand): CliCommand {
       'with --save: check that the key in the file (or .env#VARIABLE) decrypts this column',
       parsePair,
     )
-    .option('--no-rehearse', 'with --save: skip the rehearsal');
+    .option('--no-rehearse', 'with --save: skip the rehearsal')
+    .option('--nightly', 'with --save: schedule the nightly test on this laptop')
+    .option('--no-nightly', 'do not propose the nightly test');
 }
 
 /** Validates the options up front, because the restore can take a long time. */
@@ -73,6 +77,7 @@ export function checkKeepOptions(options: KeepOptions): void {
     canary,
     'app-key': appKey,
     'no-rehearse': rehearse === false || undefined,
+    nightly: options.nightly === true || undefined,
   };
   const [option] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (save !== true && option !== undefined)

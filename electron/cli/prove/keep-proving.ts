@@ -25,12 +25,15 @@ import { findSinceWhen } from '../../engine/features/tasks/prove.ts';
 import { resolveChannels, type NightlyOptions } from '../../engine/features/tasks/timer.ts';
 import { wholeNumber } from '../option-values.ts';
 
-export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
+export interface KeepProvingOptions extends NightlyOptions, SourceOptions, SampleOptions {
   all?: boolean;
   dryRun?: boolean;
   reportKilled?: boolean;
   bisect?: boolean;
   crossChecks?: number;
+}
+
+export interface SampleOptions {
   runbook?: string;
   pick?: string;
   pickQr?: string;
@@ -41,7 +44,7 @@ type Options = KeepProvingOptions & { by: string };
 
 const SNAPSHOT_WORK = { refresh: 'Refreshing', check: 'Checking', rehearse: 'Rehearsing' };
 
-const SOURCE_FLAGS = [
+export const SOURCE_FLAGS = [
   '--passphrase-file',
   '--passphrase-env',
   '--key-file',
@@ -220,7 +223,7 @@ export async function searchSinceWhen(
   return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
 }
 
-export function readSampleSeed(session: Session, { pick, pickQr }: KeepProvingOptions): string | undefined {
+export function readSampleSeed(session: Session, { pick, pickQr }: SampleOptions): string | undefined {
   if (pickQr === undefined) return pick;
   const bytes = session.read(pickQr, SIZE_LIMITS.picture);
   if (isPng(bytes)) return readQrCode(bytes);

@@ -1,6 +1,8 @@
 /** IPC handlers for adding systems, and for ignoring what else runs on their server. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { type AddedServer, NOTHING_ADDED } from '../../contract/add-server.ts';
+import type { MethodParams } from '../../contract/methods.ts';
 import type { AddView } from '../../contract/add-system-methods.ts';
 import type { ScanRequest } from '../../contract/add-system.ts';
 import type { AddPlan } from '../../contract/added-runbooks.ts';
@@ -13,13 +15,16 @@ import { listContexts } from '../platforms/kubernetes/read/contexts.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import type { BackupSearch } from '../features/add-system/found-backups.ts';
 import type { ServerAddition } from '../features/add-system/server-addition.ts';
-import { resolveSource, resolveTypedPath } from './backup-opener.ts';
+import { type BackupOpener, resolveSource, resolveTypedPath } from './backup-opener.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
+import { addWithoutSource } from '../features/add-system/add-without-source.ts';
+import { scheduleNightly } from '../features/add-system/nightly-offer.ts';
 
 const PROGRESS_INTERVAL_MS = 250;
 
 const emptyView = (): AddView => ({
   request: null,
+  test: null,
   by: accountName(),
   work: null,
   error: null,
@@ -39,6 +44,7 @@ function withResolvedFolder<Settings extends { into?: string | undefined }>(sett
 export class AddSystemHandlers {
   readonly #folder: DataFolder;
   readonly #publisher: EventPublisher;
+  readonly #opener: BackupOpener;
   #view = emptyView();
   #addition: ServerAddition | undefined;
   #toSign: AddPlan[] = [];
@@ -46,9 +52,10 @@ export class AddSystemHandlers {
   #ended: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(folder: DataFolder, publisher: EventPublisher) {
+  constructor(folder: DataFolder, publisher: EventPublisher, opener: BackupOpener) {
     this.#folder = folder;
     this.#publisher = publisher;
+    this.#opener = opener;
   }
 
   readonly handlers = {
@@ -61,7 +68,7 @@ export class AddSystemHandlers {
       const { host_key: key } = this.#view;
       if (key !== null && key.fingerprint === trust)
         acceptHostKey(this.#folder.journal, key, { by, unattended: false });
-      return this.#start({ by, host_key: null, candidates: [] }, (search) => this.#scan(request, search));
+      return this.#start({ by, test: null, host_key: null, candidates: [] }, (search) => this.#scan(request, search));
     },
     'add.select': ({ row, is_selected }) => {
       const addition = this.#current();
@@ -88,6 +95,8 @@ export class AddSystemHandlers {
       const addition = this.#current();
       return this.#start({}, (search) => this.#add(addition, nightly, search));
     },
+    'add.without-source': ({ by, ...request }) =>
+      this.#start({ ...emptyView(), test: request.test, by }, (search) => this.#addWithoutSource(request, search)),
     'add.sign': async () => {
       await signFiles(this.#folder, this.#toSign, this.#view.by);
       this.#update({ is_signed: this.#toSign.length > 0 });
@@ -147,18 +156,41 @@ export class AddSystemHandlers {
 
   async #add(addition: ServerAddition, isNightly: boolean, search: BackupSearch): Promise<void> {
     const added = await addition.add(search);
-    this.#update({ added });
     try {
-      const paths = added.systems.flatMap(({ sign_paths }) => sign_paths);
-      this.#toSign = planSigning(this.#folder, paths);
-      this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
-      if (search.signal.aborted) return;
-      const rehearsed = await addition.rehearse(added, search);
-      this.#update({ added: rehearsed });
-      if (isNightly && !search.signal.aborted) this.#update({ added: await addition.schedule(rehearsed, search) });
+      this.#showAdded(added);
+      if (!search.signal.aborted) this.#update({ added: await addition.rehearse(added, search) });
+      if (isNightly) await this.#schedule(search);
     } finally {
       addition.forget();
     }
+  }
+
+  async #addWithoutSource(typed: Omit<MethodParams<'add.without-source'>, 'by'>, search: BackupSearch): Promise<void> {
+    const { test, checks, secret, nightly, ...request } = withResolvedFolder(typed);
+    this.#addition?.forget();
+    this.#addition = undefined;
+    const proof = this.#folder.proofs.get(test);
+    const source = { ...proof.backup.source, at: proof.backup.pattern };
+    const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
+    const { kept, added } = await this.#opener.withBackup(source, search.signal, ({ passphrase }) =>
+      addWithoutSource(this.#folder, { ...search, ...request, backups: [{ proof, checks, knownSecret, passphrase }] }),
+    );
+    this.#update({ test: kept.proof.id });
+    this.#showAdded({ ...NOTHING_ADDED, systems: [added] });
+    if (nightly) await this.#schedule(search);
+  }
+
+  #showAdded(added: AddedServer): void {
+    this.#update({ added });
+    const paths = added.systems.flatMap(({ sign_paths }) => sign_paths);
+    this.#toSign = planSigning(this.#folder, paths);
+    this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
+  }
+
+  async #schedule(search: BackupSearch): Promise<void> {
+    const { added } = this.#view;
+    if (added === null || search.signal.aborted) return;
+    this.#update({ added: { ...added, nightly: await scheduleNightly(this.#folder, search) } });
   }
 
   #change(apply: (addition: ServerAddition) => void): Record<string, never> {

@@ -136,7 +136,7 @@ export class ConsoleEngine implements PageEngine {
     this.#stopClockWatch = watchClock(options.clock, this.#publisher);
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
-    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
+    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher, this.#prove.opener);
     this.#conductor = new IncidentConductor(this.#folders.real, {
       pace: 'step',
       isContinuous: true,

@@ -1,12 +1,9 @@
-/** IPC handlers for testing a backup, and for saving, bisecting and printing the results. */
+/** IPC handlers for testing a backup, and for bisecting and printing the results. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isVerified } from '../../contract/nightly.ts';
-import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import type { RestoreTestView } from '../../contract/prove-methods.ts';
-import type { BackupProof } from '../../contract/prove.ts';
 import { namesInFolder } from '../base/files/file-access.ts';
-import { checkKeepRequest, addWithoutSource } from '../features/add-system/add-without-source.ts';
 import { isRehearsalUnisolated } from '../features/system-plan/rehearse-saved.ts';
 import { offerParts } from '../features/system-plan/offer-parts.ts';
 import { listOwnSystems } from '../features/system-plan/own-systems.ts';
@@ -19,12 +16,13 @@ import { RUNBOOK_SUFFIX } from '../runbooks/format/library.ts';
 import { savePlan } from '../features/system-plan/save-plan.ts';
 import { planTemplate } from '../features/system-plan/templates/plan-template.ts';
 import { readTemplate, templateFor, takesBackup } from '../features/system-plan/templates/templates.ts';
-import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
+import { BackupOpener } from './backup-opener.ts';
 import { ProveWorker } from './prove-worker.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import { findSinceWhen, proveBackup, requireTable } from '../features/tasks/prove.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { accountName } from '../base/platform/account-name.ts';
+import { proposeNightly } from '../features/add-system/nightly-offer.ts';
 
 function isRunbook(path: string): boolean {
   if (/\.(?:md|markdown|html?|sh|ya?ml)$/iu.test(path)) return true;
@@ -36,14 +34,8 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
   const { proofs, library } = folder;
   const opener = new BackupOpener(proofs);
   const worker = new ProveWorker(opener, clock, publisher);
-  const kept = new Map<string, KeptRunbook>();
   const searches = new Map<string, RestoreTestView['search']>();
   const pickedRows = new Map<string, RestoreTestView['picked_rows']>();
-  const about = ({ id, backup }: BackupProof) => ({
-    proof: id,
-    name: backup.name,
-    source: { ...backup.source, at: backup.pattern },
-  });
   const handlers = {
     'prove.is-runbook': ({ path }) => isRunbook(path),
     'prove.recognise': async ({ source, passphrase }) => ({
@@ -60,24 +52,10 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       });
       return {};
     },
-    'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse, depends_on }) => {
-      const proof = proofs.get(id);
-      const into = resolveTypedPath(typed);
-      const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
-      const request = { name, into, answers, rehearse, depends_on, backups: [{ proof, checks, knownSecret }] };
-      checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
-      worker.start({ task: 'keep', ...about(proof) }, async (task) => {
-        const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
-        const runbook = await addWithoutSource(folder, { ...task, ...request, backups });
-        kept.set(runbook.proof.id, runbook);
-        publisher.emit({ event: 'runbooks.changed' });
-        return runbook.proof.id;
-      });
-      return {};
-    },
     'prove.search': ({ id, table }) => {
       const proof = proofs.get(id);
-      worker.start({ task: 'search', ...about(proof) }, async (task) => {
+      const { name, source, pattern } = proof.backup;
+      worker.start({ task: 'search', proof: id, name, source: { ...source, at: pattern } }, async (task) => {
         let restores = 0;
         const onChecked = (): void => task.onStage(`Bisecting: restore ${(restores += 1)}`);
         onChecked();
@@ -113,7 +91,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
         is_unisolated: isRehearsalUnisolated(folder, [proof]),
         systems: runbook === null ? listOwnSystems(folder) : [],
         folder: join(homedir(), 'runbooks'),
-        kept: runbook === null ? null : (kept.get(id) ?? null),
+        nightly: proposeNightly(folder),
         search: searches.get(id) ?? null,
         picked_rows: pickedRows.get(id) ?? [],
         accepted_by: proof.comparison?.id == null ? null : proofs.acceptedBy(proof.comparison.id),
@@ -148,5 +126,5 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     opener.forget();
     pickedRows.clear();
   };
-  return { handlers, worker, forget };
+  return { handlers, worker, opener, forget };
 }

@@ -21,7 +21,8 @@ export interface ScreenParams {
   system: { runbook: string; tab?: SystemTab }; // Shows the system that owns this runbook, and its checks.
   /** `own` is the source of the named system. `item` is the id of the data for which to select a backup. */
   'add-system': {
-    source: 'ssh' | 'kubernetes' | 'file' | 'own';
+    source?: 'ssh' | 'kubernetes' | 'file' | 'own';
+    test?: string; // The id of a restore test to add without a source.
     name?: string;
     item?: string;
     login?: ServerStatus['login'];

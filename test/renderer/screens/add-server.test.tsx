@@ -25,6 +25,7 @@ const VIEW: AddView = {
   candidates: [],
   proposal: null,
   doubted_row: null,
+  test: null,
   wants_nightly: null,
   added: null,
   is_signed: false,

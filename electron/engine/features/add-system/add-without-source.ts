@@ -1,6 +1,9 @@
 /** Adds a system from its tested backups alone, or adds them to a system. A person's answers replace the scan of production. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { AddedSystem } from '../../../contract/add-system.ts';
+import { NOT_ISOLATED } from '../../../contract/isolation.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
@@ -30,6 +33,10 @@ import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from '.
 import type { Untried } from '../system-plan/write-plan.ts';
 import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
+import { findSessionCredentials } from './nightly-access.ts';
+import { report } from './report-progress.ts';
+
+type Note = NonNullable<AddedSystem['notes']>[number];
 
 export interface KeepRequest extends Progress {
   backups: readonly BackupToKeep[];
@@ -42,14 +49,13 @@ export interface KeepRequest extends Progress {
   depends_on?: readonly string[] | undefined;
   /** If false, skips the rehearsal and leaves all commands untested. */
   rehearse?: boolean | undefined;
-  onStage?: ((stage: string) => void) | undefined;
 }
 
 /**
  * Runs all validation that is possible up front.
  * @throws EngineError
  */
-export function checkKeepRequest(
+function checkKeepRequest(
   folder: DataFolder,
   request: KeepRequest,
 ): { files: SystemFiles; parts: ChosenPart[]; dependencies: string[] } {
@@ -74,7 +80,8 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
     });
 }
 
-export async function addWithoutSource(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+/** @returns `kept` is the result in the form that `prove --json` prints. */
+export async function addWithoutSource(folder: DataFolder, request: KeepRequest) {
   const { files, parts } = checkKeepRequest(folder, request);
   requireWritableFolder(dirname(files.path));
   const tried = await tryAll(folder, request, files, parts);
@@ -86,7 +93,19 @@ export async function addWithoutSource(folder: DataFolder, request: KeepRequest)
     requireValidPlan(plan);
     const rehearsed = await saveAndRehearse(folder, request, plan, backups);
     await checkPrograms(folder, plan.path);
-    return describeKept(folder, plan, backups, rehearsed);
+    const kept = describeKept(folder, plan, backups, rehearsed);
+    const { secrets } = folder.library.find(plan.path).runbook.front;
+    const added: AddedSystem = {
+      system: plan.system,
+      runbook: plan.id,
+      snapshot: null,
+      notes: listNotes(kept),
+      files: kept.files,
+      sign_paths: [kept.sign_path],
+      unsaved_credentials: [...findSessionCredentials({ secrets }, backups, folder.options.env).keys()],
+      rehearsal: kept.rehearsal && { ...kept.rehearsal, problem: kept.rehearsal.ok ? null : kept.untried },
+    };
+    return { kept, added };
   });
 }
 
@@ -98,7 +117,7 @@ async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFil
   for (const backup of request.backups) {
     const own = parts.filter((part) => isPartOf(part, backup.proof));
     if (answers !== undefined && own.length === 0) continue;
-    request.onStage?.(`Running checks on the latest backup of ${backup.proof.backup.name}`);
+    report(request, `Running checks on the latest backup of ${backup.proof.backup.name}`);
     const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
     const restores = own.map(({ kind, only }) => ({ into: kind, only }));
     const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds, restores });
@@ -156,7 +175,7 @@ async function saveAndRehearse(
   const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
   await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
   if (reason !== null) return notRehearsed(reason);
-  request.onStage?.('Rehearsing the runbook');
+  report(request, 'Rehearsing the runbook');
   const { signal = new AbortController().signal } = request;
   const rehearsed = await rehearseSaved(folder, {
     path: plan.path,
@@ -207,6 +226,22 @@ function describeKept(
     })),
     good_until: ends.includes(null) ? null : (ends[0] ?? null),
   };
+}
+
+function listNotes({ proof, other_proofs, good_until, steps, untried, rehearsal }: KeptRunbook): Note[] {
+  const until = good_until === null ? '' : ` until ${formatUtcDateTime(good_until)}`;
+  const notes = [proof, ...other_proofs].map(({ backup: { name }, outcome, level, summary }): Note => {
+    if (!isVerified(outcome)) return { tone: 'red', text: `Backup ${name} is not verified: ${summary}` };
+    if (outcome === 'warn') return { tone: 'amber', text: `Backup ${name} is verified with a warning: ${summary}` };
+    const key = level === 'key-proven' ? ' The key decrypts the stored secrets.' : '';
+    return { tone: 'green', text: `Backup ${name} is verified${until}.${key}` };
+  });
+  const untested = steps.filter(({ tried }) => !tried).map(({ title }) => title);
+  // The reason for a failed rehearsal is shown as its problem.
+  const why = rehearsal?.ok === false ? '' : (untried ?? 'A rehearsal never touches the live system.');
+  if (untested.length > 0) notes.push({ tone: 'amber', text: `Not tested: ${untested.join('; ')}. ${why}`.trim() });
+  if (rehearsal?.server_isolated === false) notes.push({ tone: 'amber', text: NOT_ISOLATED.rehearsal });
+  return notes;
 }
 
 /** Returns one command per line. */

@@ -29,7 +29,8 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open
 import { otherSources, proveBackup } from '../tasks/prove.ts';
 import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
-import { report, type Scan, type Work } from './scan-production.ts';
+import { report } from './report-progress.ts';
+import type { Scan, Work } from './scan-production.ts';
 import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { ProductionImages } from '../../backups/servers/production-image.ts';

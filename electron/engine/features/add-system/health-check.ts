@@ -10,7 +10,8 @@ import { isInSample, proposeHealthCheck, readErrorPage } from '../system-plan/he
 import { configText, proposeOrigins } from '../../snapshots/sources/site/site-address.ts';
 import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';
 import type { BackupSearch, FoundBackups } from './found-backups.ts';
-import { report, type Scan } from './scan-production.ts';
+import { report } from './report-progress.ts';
+import type { Scan } from './scan-production.ts';
 
 export interface ProposedCheck {
   settings: CheckSettings;

@@ -50,16 +50,12 @@ export function listSessionCredentials(backup: Opened, env: Env): FoundBackup['c
   ];
 }
 
-/**
- * Other systems and data folders may use an entry that already exists, so it is never replaced.
- * @returns The names of the entries that do not hold what opened the backups.
- */
-export async function saveSessionCredentials(
-  { credentials, options: { env } }: DataFolder,
+/** Returns what opened the backups, keyed by the entry in which the nightly run looks for it. */
+export function findSessionCredentials(
   { secrets = {} }: Pick<SystemFile, 'secrets'>,
   backups: readonly PlannedBackup[],
-  by: string,
-): Promise<string[]> {
+  env: Env,
+) {
   const wanted = new Map<string, Uint8Array | string>();
   for (const backup of backups) {
     const passphrase = passphraseOf(backup, env);
@@ -69,8 +65,21 @@ export async function saveSessionCredentials(
     if (entry !== undefined && passphrase !== undefined) wanted.set(entry, passphrase);
     if (keys !== undefined) wanted.set(entryOfBucket(readS3Address(backup.proof.backup.pattern).bucket), keys);
   }
+  return wanted;
+}
+
+/**
+ * Other systems and data folders may use an entry that already exists, so it is never replaced.
+ * @returns The names of the entries that do not hold what opened the backups.
+ */
+export async function saveSessionCredentials(
+  { credentials, options: { env } }: DataFolder,
+  definition: Pick<SystemFile, 'secrets'>,
+  backups: readonly PlannedBackup[],
+  by: string,
+): Promise<string[]> {
   const unsaved: string[] = [];
-  for (const [name, value] of wanted) {
+  for (const [name, value] of findSessionCredentials(definition, backups, env)) {
     const [service = '', ...account] = name.split('/');
     const bytes = Buffer.from(value);
     try {

@@ -14,7 +14,7 @@ import { rehearseSystems } from '../rehearsal/rehearse-systems.ts';
 import { editSystem } from '../tasks/edit-system.ts';
 import type { BackupSearch } from './found-backups.ts';
 import { listStoredSystems } from './row-links.ts';
-import { report } from './scan-production.ts';
+import { report } from './report-progress.ts';
 import type { SavedSystem, SystemAddition } from './system-addition.ts';
 
 /** @throws EngineError `usage` or `not-found` */

@@ -22,6 +22,7 @@ import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import type { MeasuredProduction } from '../../baselines/baseline.ts';
+import { report } from './report-progress.ts';
 
 export interface Work {
   signal: AbortSignal;
@@ -54,11 +55,6 @@ export interface FoundSystems extends Omit<SiteDiscovery, 'candidates'> {
   selected: ScanSubject | null;
   /** Empty if an existing system is extended, because its server is then not searched. */
   candidates: (Candidate & { subject: ScanSubject })[];
-}
-
-export function report({ onProgress }: Work, doing: string, bytes?: { done: number; total: number }): void {
-  const counts = { done_bytes: bytes?.done ?? null, total_bytes: bytes?.total ?? null };
-  onProgress({ doing, level: 'restored', ...counts, elapsed_ms: 0, left_ms: null, tables: [] });
 }
 
 /**

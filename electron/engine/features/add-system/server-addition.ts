@@ -2,27 +2,26 @@
  * Adds what one scan has found: proposal, confirmation, saving, then one rehearsal. The terminal and the window share it.
  * A single system, also from a cluster or a file, is the same with one row selected.
  */
-import { type AddedServer, NIGHTLY_TIME, selectedDetails, type ServerProposal } from '../../../contract/add-server.ts';
+import { type AddedServer, selectedDetails, type ServerProposal } from '../../../contract/add-server.ts';
 import { type AddSettings, hasSearched, type ScanRequest, uncoveredData } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
-import { setNightlyTimer, type TimerRequest } from '../tasks/timer.ts';
 import { adviseRefresh, describeRow, describeUnusedBackups, sumImages } from './describe-rows.ts';
 import { type BackupSearch, FoundBackups } from './found-backups.ts';
 import { Leftovers } from './leftovers.ts';
 import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type ServerLinks } from './row-links.ts';
 import { linkEarlierSystems, rehearseTogether, requireValidSettings, saveSystems } from './save-server.ts';
 import { checkSystem } from './save-system.ts';
-import { findSystems, type FoundSystems, readSystem, report } from './scan-production.ts';
+import { report } from './report-progress.ts';
+import { findSystems, type FoundSystems, readSystem } from './scan-production.ts';
 import {
   createRows,
   isPartOfOthers,
@@ -33,6 +32,7 @@ import {
   siteOfSubject,
 } from './server-rows.ts';
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
+import { proposeNightly } from './nightly-offer.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;
 
@@ -191,7 +191,6 @@ export class ServerAddition {
     const rows = described.map(({ row }) => row);
     const selected = selectedDetails({ rows });
     const left = this.#leftovers.describe(this.#rows);
-    const timer = readTimer(this.#folder);
     const ofAdded = this.#rows.flatMap(({ added }) => Object.values(added?.file.definition.backups ?? {}));
     const known = [...ofAdded, ...this.#additions().flatMap((addition) => addition.known)];
     return {
@@ -211,7 +210,7 @@ export class ServerAddition {
         ...adviseRefresh(this.#rows, left.decisions),
         ...(selected.length > 1 ? describeUnusedBackups(selected) : []),
       ],
-      nightly: { at: timer?.job.at ?? NIGHTLY_TIME, is_scheduled: timer !== null },
+      nightly: proposeNightly(this.#folder),
       copy_bytes: sumImages(selected),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
@@ -331,24 +330,6 @@ export class ServerAddition {
     await this.#backups.reads.close();
     const linked = added.linked.map(({ system }) => system);
     return { ...added, systems: await rehearseTogether(this.#folder, this.#saved, linked, search) };
-  }
-
-  /** Schedules the nightly run, unless there is one. Only call this if the user has agreed. */
-  async schedule(
-    added: AddedServer,
-    search: BackupSearch,
-    files: Pick<TimerRequest, 'runbooks' | 'devicePassphraseFile' | 'vaultPassphraseFile'> = {},
-  ): Promise<AddedServer> {
-    const existing = readTimer(this.#folder);
-    if (existing !== null) return { ...added, nightly: { at: existing.job.at, is_scheduled: true, problems: [] } };
-    report(search, 'Scheduling the nightly test');
-    try {
-      const { warnings } = await setNightlyTimer(this.#folder.options, { ...files, at: NIGHTLY_TIME, mail: [] });
-      return { ...added, nightly: { at: NIGHTLY_TIME, is_scheduled: true, problems: warnings } };
-    } catch (thrown) {
-      if (!(thrown instanceof EngineError)) throw thrown;
-      return { ...added, nightly: { at: NIGHTLY_TIME, is_scheduled: false, problems: [describeError(thrown)] } };
-    }
   }
 
   forget(): void {

@@ -33,7 +33,8 @@ import {
 } from './propose-system.ts';
 import { withDumpedDatabases } from './dumped-databases.ts';
 import { saveSystem } from './save-system.ts';
-import { report, type Scan } from './scan-production.ts';
+import { report } from './report-progress.ts';
+import type { Scan } from './scan-production.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { listNotes } from './proposal-notes.ts';
 import { isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';

@@ -1,4 +1,4 @@
-/** Adds the systems of a server, a cluster or a file: the source, then the proposal, then the result. */
+/** Adds the systems of a server, a cluster, a file or a restore test: the source, then the proposal, then the result. */
 import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
@@ -10,6 +10,7 @@ import { AddedPage } from './AddedPage.tsx';
 import { ProposalForm } from './ProposalForm.tsx';
 import { ScanQuestions, SourceForm } from './SourceForm.tsx';
 import { ADD_SYSTEM } from './texts.ts';
+import { AnswersForm } from './AnswersForm.tsx';
 
 export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   const query = useQuery('add.view', {});
@@ -21,6 +22,8 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   if (leftOver === null) setLeftOver(isLeftOver(view, route) ? JSON.stringify(view) : '');
   const isHidden = leftOver === null || leftOver === JSON.stringify(view);
   const { proposal, added } = view;
+  const test = isHidden || (view.request ?? view.test) === null ? route.test : view.test;
+  const shown = isHidden ? { ...view, request: null, error: null } : view;
   return (
     <Page className="add-system">
       <Breadcrumbs current={ADD_SYSTEM.title} />
@@ -28,23 +31,20 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
         <AddedPage view={view} added={added} systems={home?.systems ?? []} />
       ) : !isHidden && proposal !== null ? (
         <ProposalForm view={view} proposal={proposal} onStarted={query.reload} />
+      ) : test != null ? (
+        <AnswersForm test={test} view={shown} onStarted={query.reload} />
       ) : (
-        <SourceForm
-          route={route}
-          view={isHidden ? { ...view, request: null, error: null } : view}
-          onStarted={query.reload}
-        />
+        <SourceForm route={route} view={shown} onStarted={query.reload} />
       )}
       {!isHidden && <ScanQuestions view={view} onStarted={query.reload} />}
     </Page>
   );
 }
 
-function isLeftOver(
-  { work, added, request }: AddView,
-  { name = '', item, login }: ScreenParams['add-system'],
-): boolean {
-  if (work !== null || request === null) return false;
+function isLeftOver({ work, added, request, test }: AddView, route: ScreenParams['add-system']): boolean {
+  const { name = '', item, login } = route;
+  if (work !== null || (request ?? test) === null) return false;
+  if (request === null || route.test !== undefined) return added !== null || route.test !== test;
   const isOtherServer = login !== undefined && login.from !== request.from;
   return added !== null || isOtherServer || request.name !== name || request.item !== item;
 }

@@ -38,6 +38,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
   return (
     <>
       <PageHead {...(isJudged ? describeVerdicts(rows, total) : { title: ADDED.saved(added.systems.length) })}>
+        {view.test !== null && work === null && <Button to={{ screen: 'proof', id: view.test }}>{ADDED.test}</Button>}
         {only?.rehearsal?.run != null && (
           <Button to={{ screen: 'run', run: only.rehearsal.run }}>{ADDED.report}</Button>
         )}
@@ -74,13 +75,16 @@ function describeVerdicts(rows: readonly SystemRow[], total: number): { title: s
 function Files({ view: { by, is_signed }, added }: Props) {
   const sign = useCall('add.sign', {}, () => {});
   const files = new Map(added.systems.flatMap((one) => one.files).map(({ path, text }) => [path, text]));
+  const folder = added.systems.flatMap((one) => one.sign_paths).find((path) => !files.has(path));
   return (
     <>
       {is_signed ? (
         <Flag tone="green">{ADDED.signed}</Flag>
       ) : (
         <div className="row">
-          <p className="grow t2">{ADDED.whySign}</p>
+          <p className="grow t2">
+            {ADDED.whySign} {folder !== undefined && ADDED.alsoSigned(folder)}
+          </p>
           <Button disabled={sign.busy} onPress={sign.run}>
             {ADDED.sign(by)}
           </Button>
@@ -104,6 +108,7 @@ function Files({ view: { by, is_signed }, added }: Props) {
 
 function Outcomes({ view: { request, work }, added: { systems, failed, linked, next_servers } }: Props) {
   const { via = '', identity = '', sudo = false } = request ?? {};
+  const notes = systems.flatMap((one) => one.notes ?? []);
   return (
     <>
       {failed.map(({ name, problem }) => (
@@ -124,6 +129,11 @@ function Outcomes({ view: { request, work }, added: { systems, failed, linked, n
             </Notice>
           ),
       )}
+      {notes.map(({ tone, text }) => (
+        <Notice key={text} tone={tone}>
+          {text}
+        </Notice>
+      ))}
       {next_servers.map(({ host, from, needed_by }) => (
         <Notice key={host} tone="amber">
           {ADDED.nextServer(host, needed_by)}{' '}

@@ -1,5 +1,5 @@
 /** The nightly test, and the settings that all selected systems share. */
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { describeObjectives, selectedDetails, type ServerProposal } from '../../../../electron/contract/add-server.ts';
 import { answerProblem, SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Button } from '../../components/Buttons.tsx';
@@ -9,17 +9,13 @@ import { useCall } from '../../engine-context.ts';
 import { NIGHTLY, SETTINGS } from './texts.ts';
 
 interface Props {
-  proposal: ServerProposal;
-  isWanted: boolean;
-  onWanted(isWanted: boolean): void;
-  onChanged(): void;
+  nightly: ServerProposal['nightly'];
+  value: boolean;
+  onChange(isWanted: boolean): void;
+  children?: ReactNode;
 }
 
-export function NightlyCard({ proposal, isWanted, onWanted, onChanged }: Props) {
-  const { at, is_scheduled: isScheduled } = proposal.nightly;
-  const [isEditing, setEditing] = useState(false);
-  const selected = selectedDetails(proposal);
-  if (selected.length === 0) return null;
+export function NightlyCard({ nightly: { at, is_scheduled: isScheduled }, value, onChange, children }: Props) {
   return (
     <section className="card row wrap nightly-line s13" aria-label={NIGHTLY.title}>
       {isScheduled ? (
@@ -27,12 +23,26 @@ export function NightlyCard({ proposal, isWanted, onWanted, onChanged }: Props) 
       ) : (
         <>
           <label className="tick med">
-            <input type="checkbox" checked={isWanted} onChange={(event) => onWanted(event.target.checked)} />
+            <input type="checkbox" checked={value} onChange={(event) => onChange(event.target.checked)} />
             {NIGHTLY.offer(at)}
           </label>
           <p className="t3 grow">{NIGHTLY.installs}</p>
         </>
       )}
+      {children}
+    </section>
+  );
+}
+
+interface SharedProps {
+  proposal: ServerProposal;
+  onChanged(): void;
+}
+
+export function SharedSettings({ proposal, onChanged }: SharedProps) {
+  const [isEditing, setEditing] = useState(false);
+  return (
+    <>
       <p className="t2">{describeObjectives(proposal)}</p>
       <Button look="quiet" label={NIGHTLY.changeTitle} onPress={() => setEditing(true)}>
         {NIGHTLY.change}
@@ -40,15 +50,11 @@ export function NightlyCard({ proposal, isWanted, onWanted, onChanged }: Props) 
       {isEditing && (
         <SharedSettingsDialog proposal={proposal} onChanged={onChanged} onClose={() => setEditing(false)} />
       )}
-    </section>
+    </>
   );
 }
 
-function SharedSettingsDialog({
-  proposal,
-  onChanged,
-  onClose,
-}: Pick<Props, 'proposal' | 'onChanged'> & { onClose(): void }) {
+function SharedSettingsDialog({ proposal, onChanged, onClose }: SharedProps & { onClose(): void }) {
   const selected = selectedDetails(proposal);
   const shared = (name: 'rto' | 'rpo' | 'into'): string => {
     const [value = '', ...others] = new Set(selected.map(({ settings }) => settings[name]));

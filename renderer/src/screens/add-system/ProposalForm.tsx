@@ -1,28 +1,26 @@
 /** Shows what the scan found and proposes, and adds the selected systems once the user confirms. */
-import { type ReactNode, useState } from 'react';
+import { useState } from 'react';
 import { describeServer, selectedDetails, type ServerProposal } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { describeSavedCredentials } from '../../../../electron/contract/add-system.ts';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
-import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { firstMissing, FormDialog, type Submission } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
-import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { useAction, useEngine } from '../../engine-context.ts';
 import { IgnoredItems } from '../home/NotProtected.tsx';
-import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
+import { BackupsCard, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
 import { DecisionsCard } from './DecisionsCard.tsx';
 import type { DataQuestion } from './form-props.ts';
-import { NightlyCard } from './NightlyCard.tsx';
+import { NightlyCard, SharedSettings } from './NightlyCard.tsx';
 import { RowDetails } from './RowDetails.tsx';
 import { RowsCard } from './RowsCard.tsx';
 import { ADD_SYSTEM, DATA, SETTINGS } from './texts.ts';
 import { useRowForms } from './use-row-forms.ts';
-import { WorkLine } from './WorkLine.tsx';
+import { Confirmation } from './Confirmation.tsx';
 
 interface Props {
   view: AddView;
@@ -97,7 +95,11 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
       </fieldset>
       <RowsCard proposal={proposal} shown={shown} isBusy={isBusy} onSelect={select} onShow={forms.show.run} />
       <fieldset className="stack" disabled={isBusy}>
-        <NightlyCard proposal={proposal} isWanted={wantsNightly} onWanted={wantNightly} onChanged={started} />
+        {selected.length > 0 && (
+          <NightlyCard nightly={proposal.nightly} value={wantsNightly} onChange={wantNightly}>
+            <SharedSettings proposal={proposal} onChanged={started} />
+          </NightlyCard>
+        )}
         {proposal.notes.map((note) => (
           <Notice key={note} tone="amber">
             {note}
@@ -116,22 +118,29 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
           />
         )}
       </fieldset>
-      <div className="add-foot">
-        <ErrorMessage error={error ?? (doubt === null ? view.error : null)} />
-        {isBusy ? (
-          <WorkLine work={work} />
+      <Confirmation
+        work={work}
+        error={error ?? (doubt === null ? view.error : null)}
+        summary={selected.length > 0 && <CopySummary proposal={proposal} />}
+      >
+        {search.isNext ? (
+          <PrimaryButton
+            id="find backups"
+            label={DATA.find}
+            missing={firstMissing([search.location.source.at, DATA.needsPath])}
+            busy={search.find.busy}
+            onPress={() => search.find.run(search.location.source)}
+          />
         ) : (
-          <Confirmation proposal={proposal} search={search}>
-            <PrimaryButton
-              id="add systems"
-              label={selected.length === 0 ? ADD_SYSTEM.save : isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
-              missing={forms.problem}
-              busy={confirm.busy}
-              onPress={() => confirm.run(null)}
-            />
-          </Confirmation>
+          <PrimaryButton
+            id="add systems"
+            label={selected.length === 0 ? ADD_SYSTEM.save : isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
+            missing={forms.problem}
+            busy={confirm.busy}
+            onPress={() => confirm.run(null)}
+          />
         )}
-      </div>
+      </Confirmation>
       {store.dialog}
       {question !== null && askedForm !== null && (
         <DataDialog {...askedForm} question={question} onStarted={started} onClose={() => setQuestion(null)} />
@@ -164,48 +173,16 @@ function DoubtDialog({ doubt, accept, onClose }: { doubt: ErrorEnvelope; accept:
   );
 }
 
-interface ConfirmationProps {
-  proposal: ServerProposal;
-  search: BackupSearchState;
-  /** The primary button, unless a backup location is still to be searched. */
-  children: ReactNode;
-}
-
-function Confirmation({ proposal, search: { isNext, location, find }, children }: ConfirmationProps) {
-  const { go } = useNavigation();
-  const close = useCall('add.close', {}, () => go({ screen: 'home' }));
-  return (
-    <div className="row">
-      <CopySummary proposal={proposal} />
-      <Button tall look="quiet" onPress={close.run}>
-        {ADD_SYSTEM.cancel}
-      </Button>
-      {isNext ? (
-        <PrimaryButton
-          id="find backups"
-          label={DATA.find}
-          missing={firstMissing([location.source.at, DATA.needsPath])}
-          busy={find.busy}
-          onPress={() => find.run(location.source)}
-        />
-      ) : (
-        children
-      )}
-    </div>
-  );
-}
-
 function CopySummary({ proposal }: Pick<Props, 'proposal'>) {
-  if (selectedDetails(proposal).length === 0) return <div className="grow" />;
   const saved = new Set(
     selectedDetails(proposal).flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? []),
   );
   return (
-    <div className="grow">
+    <>
       <p>
         {ADD_SYSTEM.copied(proposal.copy_bytes)} <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
       </p>
       <p className="s13 t3">{[ADD_SYSTEM.kept, ...saved].join(' ')}</p>
-    </div>
+    </>
   );
 }

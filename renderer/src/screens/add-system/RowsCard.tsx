@@ -7,12 +7,12 @@ import { Table } from '../../components/Table.tsx';
 import { ROWS } from './texts.ts';
 
 interface Props {
-  proposal: ServerProposal;
+  proposal: Pick<ServerProposal, 'rows' | 'needs_backups'>;
   /** The row whose details are shown. */
-  shown: string | null;
+  shown?: string | null;
   isBusy: boolean;
-  onSelect(row: string, isSelected: boolean): unknown;
-  onShow(row: string | null): unknown;
+  onSelect?(row: string, isSelected: boolean): unknown;
+  onShow?(row: string | null): unknown;
 }
 
 export function RowsCard({ proposal: { rows, needs_backups }, shown, isBusy, onSelect, onShow }: Props) {
@@ -26,10 +26,10 @@ export function RowsCard({ proposal: { rows, needs_backups }, shown, isBusy, onS
                 <input
                   type="checkbox"
                   checked={state === 'selected' || state === 'added'}
-                  disabled={state === 'added' || state === 'unreadable'}
+                  disabled={onSelect === undefined || state === 'added' || state === 'unreadable'}
                   // A disabled box would lose the keyboard focus while its row is read.
                   aria-disabled={isBusy}
-                  onChange={(event) => isBusy || onSelect(id, event.target.checked)}
+                  onChange={(event) => isBusy || onSelect?.(id, event.target.checked)}
                 />
                 {name}
               </label>
@@ -48,7 +48,7 @@ export function RowsCard({ proposal: { rows, needs_backups }, shown, isBusy, onS
                   aria-label={ROWS.detailsOf(name)}
                   aria-expanded={id === shown}
                   disabled={isBusy}
-                  onClick={() => onShow(id === shown ? null : id)}
+                  onClick={() => onShow?.(id === shown ? null : id)}
                 >
                   {ROWS.details}
                 </button>

@@ -45,7 +45,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   } = view.request ?? { ...EMPTY_REQUEST, ...route.login };
   const [, context = '', namespace = ''] = /^kubernetes:\/\/(.+)\/([^/]*)$/u.exec(earlier) ?? [];
   const { form, field } = useForm({
-    source: route.source === 'own' ? 'ssh' : route.source,
+    source: route.source === 'own' ? 'ssh' : (route.source ?? 'ssh'),
     address: /^ssh:\/\/(.*)/u.exec(earlier)?.[1] ?? '',
     file: earlier.includes('://') ? '' : earlier,
     only: select.join(' '),

@@ -58,6 +58,41 @@ export const SOURCE = {
   candidate: (kind: string, name: string, detail: string) => `${kind} ${name}: ${detail}`,
 } as const;
 
+export const ANSWERS = {
+  title: 'Add a system from its backup',
+  detail: 'Production is not scanned, so the runbook only restores data. Enter where the data belongs.',
+  runsAs: 'Data only',
+  data: (name: string, checks: number) => `Backup ${name}, ${pluralize(checks, 'check', 'checks')}`,
+  targets: 'Restore targets',
+  what: 'A system file and a runbook will be saved. The backup stays where it is.',
+  whatIsAdded:
+    'The backup is added to the system file and its runbook. Your edits are kept, and both files must be signed again.',
+  system: 'Add to',
+  newSystem: 'New system',
+  sudo: 'Use sudo on this host (must be passwordless)',
+  login: { port: 'Port', user: 'Database user' },
+  needPart: 'Select at least one part.',
+  needAnswers: 'Fix the highlighted field.',
+  needName: 'Enter a name.',
+  needFolder: 'Select a folder.',
+  rehearse: (isUnisolated: boolean) =>
+    isUnisolated ? 'Rehearse now, without isolation' : 'Rehearse now in a sandbox on this laptop',
+  secret: 'Also check that the backup contains a known value, such as a stored password',
+  place: {
+    label: 'Location of the value',
+    hint: 'A column, such as settings.smtp_password, or a file in the archive.',
+  },
+  needPlace: 'Enter the location of the value.',
+  keyFile: 'Application key file (if the value is encrypted)',
+  value: (hasKey: boolean) => ({
+    label: 'Expected value',
+    hint: hasKey
+      ? 'Optional. Compared once and never stored.'
+      : 'Without a key file, this value is stored in the system file.',
+  }),
+  needValue: 'Enter a key file or the expected value.',
+};
+
 export const DECISIONS = {
   title: 'Needs a decision',
   select: (name: string) => `Select ${name}`,
@@ -197,6 +232,8 @@ export const ADDED = {
   onlyDecisions: 'The scan and your decisions are saved.',
   done: 'Done',
   open: 'Open system',
+  test: 'View restore test',
+  alsoSigned: (folder: string) => `The signature also covers the other files in ${folder}.`,
   report: 'View rehearsal',
   files: (count: number) => `View ${pluralize(count, 'file', 'files')}`,
   sign: (by: string) => `Sign as ${by}`,

@@ -1,3 +1,4 @@
+import { useState } from 'react';
 import {
   describeCheck,
   formatAmount,
@@ -8,6 +9,7 @@ import {
 import { KEEP, formatCount } from './texts.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { parseTypedDuration } from '../../../../electron/contract/typed-duration.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 
 function CheckRow({ check, onChange }: { check: CheckDraft; onChange(check: CheckDraft): void }) {
   const [before, after] = labelAroundLimit(check);
@@ -65,7 +67,19 @@ export function ProposedChecks({
 /** A proposed check with its threshold as the user typed it. */
 export type CheckDraft = ProposedCheck & { typed: string };
 
-export function draftCheck(check: ProposedCheck): CheckDraft {
+/** Edited checks by restore test ID. They outlive the screen, because the Add screen saves them. */
+const editedChecks = new Map<string, CheckDraft[]>();
+
+export function useChecks({ proof: { id }, proposed }: RestoreTestView) {
+  const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
+  const edit = (changed: CheckDraft[]): void => {
+    editedChecks.set(id, changed);
+    setChecks(changed);
+  };
+  return [checks, edit] as const;
+}
+
+function draftCheck(check: ProposedCheck): CheckDraft {
   return { ...check, typed: check.unit === 'hour' ? formatAmount(check.limit, 'hour') : formatCount(check.limit) };
 }
 

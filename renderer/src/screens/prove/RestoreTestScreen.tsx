@@ -1,7 +1,4 @@
-/**
- * Shows the result of a restore test: the restored contents and proposed checks, the saved runbook, or why the backup
- * was not verified.
- */
+/** Shows the result of a restore test: the restored contents and proposed checks, or why it was not verified. */
 import { useState } from 'react';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
@@ -14,27 +11,20 @@ import { Card } from '../../components/Card.tsx';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { useNow } from '../../use-now.ts';
 import { ladderLevels } from '../readiness/ladder.ts';
 import { restoreRate } from '../readiness/restore-rate.ts';
-import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
-import { draftCheck, parseLimit, type CheckDraft, ProposedChecks } from './ProposedChecks.tsx';
-import { KeepDialog } from './KeepDialog.tsx';
-import { KeptCard } from './KeptCard.tsx';
+import { parseLimit, ProposedChecks, useChecks } from './ProposedChecks.tsx';
 import { Levels } from './Levels.tsx';
 import { NightlyDialog, TimerNotice } from './NightlyDialog.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
 import { TemplateCard } from './TemplateCard.tsx';
-import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
+import { KEEP, proofStatus, RESULT } from './texts.ts';
 import { RestoreTestTree } from './RestoreTestTree.tsx';
 import { ComparisonCard } from './ComparisonCard.tsx';
 import { findAlarm } from '../../../../electron/contract/comparison.ts';
 import { factsOf } from '../../../../electron/contract/backup-facts.ts';
-
-/** Edited checks by restore test ID, so that opening the test report does not reset them. */
-const editedChecks = new Map<string, CheckDraft[]>();
 
 function isRestored({ outcome, level }: BackupProof): boolean {
   return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
@@ -62,7 +52,7 @@ function CheckResults({ checks }: Pick<BackupProof, 'checks'>) {
   );
 }
 
-function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: RestoreTestView }) {
+function TestFacts({ view: { proof, runbook, picked_rows } }: { view: RestoreTestView }) {
   const rate = restoreRate(proof, null);
   return (
     <div className="card">
@@ -87,14 +77,14 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Rest
         <p>{RESULT.removed}</p>
         <div className="row">
           {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}
-          {runbook !== null && kept === null && <Button to={{ screen: 'runbook', id: runbook }}>{KEPT.open}</Button>}
+          {runbook !== null && <Button to={{ screen: 'runbook', id: runbook }}>{RESULT.runbook}</Button>}
         </div>
       </div>
     </div>
   );
 }
 
-function ResultNotices({ view: { proof, kept } }: { view: RestoreTestView }) {
+function ResultNotices({ view: { proof } }: { view: RestoreTestView }) {
   return (
     <>
       {proof.outcome === 'fail' && (
@@ -105,63 +95,30 @@ function ResultNotices({ view: { proof, kept } }: { view: RestoreTestView }) {
           {RESULT.unknown}
         </Notice>
       )}
-      {kept?.untried != null && <Notice tone="amber">{kept.untried}</Notice>}
-    </>
-  );
-}
-
-interface NextStepsProps {
-  id: string;
-  runbook: string;
-  needsSignature: boolean;
-  onDialog(dialog: 'sign' | 'nightly'): void;
-}
-
-/** Signing completes the save, so it is the primary action until the files are signed. */
-function NextSteps({ id, runbook, needsSignature, onDialog }: NextStepsProps) {
-  const { start } = useNavigation();
-  const nightly = (): void => onDialog('nightly');
-  return needsSignature ? (
-    <>
-      <Button onPress={nightly}>{KEPT.nightly}</Button>
-      <PrimaryButton id={`sign ${id}`} label={KEPT.sign} onPress={() => onDialog('sign')} />
-    </>
-  ) : (
-    <>
-      <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{KEPT.rehearse}</Button>
-      <PrimaryButton id={`nightly ${id}`} label={KEPT.nightly} onPress={nightly} />
     </>
   );
 }
 
 function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
-  const { proof, proposed, kept, runbook, starter } = view;
+  const { proof, runbook, starter } = view;
   const { id, backup } = proof;
-  const now = useNow();
-  const [dialog, setDialog] = useState<'keep' | 'sign' | 'nightly' | null>(null);
-  const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
+  const { start } = useNavigation();
+  const [isScheduling, setScheduling] = useState(false);
+  const [checks, edit] = useChecks(view);
   const timer = useQuery('timer.view', runbook === null ? null : {});
-  const own = useQuery('runbook.added', kept === null ? null : {});
-  const isSigned = own.result?.added.find(({ from }) => from === kept?.sign_path)?.signature.state === 'signed';
   const ticked = checks.filter((check) => check.ticked);
   const isGood = isRestored(proof);
   const canKeep = isGood && runbook === null && view.parts.length > 0;
-  const until = kept?.good_until != null && Date.parse(kept.good_until) > now ? kept.good_until : null;
   const tree = proof.tree?.parts.length === 0 ? undefined : proof.tree;
   const levels = <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />;
-  const edit = (changed: CheckDraft[]): void => {
-    editedChecks.set(id, changed);
-    setChecks(changed);
-  };
   const close = (): void => {
-    setDialog(null);
+    setScheduling(false);
     timer.reload();
-    own.reload();
   };
   return (
     <Page className="prove">
       <PageHead
-        {...RESULT.head(proof, isGood, until)}
+        {...RESULT.head(proof, isGood)}
         badge={proof.outcome !== 'pass' && <StatusWord badge state={proofStatus(proof)} />}
       >
         <Button to={{ screen: 'proof-page', id }}>{RESULT.page}</Button>
@@ -171,22 +128,24 @@ function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }
             id={`checks ${id}`}
             label={KEEP.open(ticked.length)}
             missing={ticked.some((check) => parseLimit(check) === null) ? KEEP.needLimits : undefined}
-            onPress={() => setDialog('keep')}
+            to={{ screen: 'add-system', test: id }}
           />
         )}
         {isGood && runbook !== null && (
-          <NextSteps id={id} runbook={runbook} needsSignature={kept !== null && !isSigned} onDialog={setDialog} />
+          <>
+            <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{RESULT.rehearse}</Button>
+            <PrimaryButton id={`nightly ${id}`} label={RESULT.nightly} onPress={() => setScheduling(true)} />
+          </>
         )}
       </PageHead>
       <ResultNotices view={view} />
       {timer.result !== null && <TimerNotice timer={timer.result} />}
       {tree === undefined ? levels : <RestoreTestTree tree={tree} />}
-      <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
+      <div className="prove-halves even">
         <div className="prove-column">
           {proof.comparison !== undefined && (
             <ComparisonCard view={view} comparison={proof.comparison} onAccepted={reload} />
           )}
-          {kept !== null && <KeptCard kept={kept} isSigned={isSigned} />}
           {groupTables(proof).map((group) => (
             <ReturnedTables key={group.part} group={group} />
           ))}
@@ -206,9 +165,7 @@ function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }
         </div>
       </div>
       {tree !== undefined && levels}
-      {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
-      {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
-      {dialog === 'nightly' && <NightlyDialog timer={timer.result} onClose={close} />}
+      {isScheduling && <NightlyDialog timer={timer.result} onClose={close} />}
     </Page>
   );
 }

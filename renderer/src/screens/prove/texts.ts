@@ -1,5 +1,5 @@
 /** UI strings for restore tests. Backup descriptions and result summaries come from the engine. */
-import type { KeptStep, ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
+import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import type { ProveActivity, TimerView } from '../../../../electron/contract/prove-methods.ts';
 import {
   unitsOf,
@@ -140,7 +140,7 @@ export const PICK = {
   scan: 'Scan QR code…',
 };
 
-const TASKS = { restore: 'Restoring', keep: 'Rehearsing the runbook for', search: 'Searching older restore points of' };
+const TASKS = { restore: 'Restoring', search: 'Searching older restore points of' };
 
 export const PROVING = {
   loading: { title: CHOOSE.title, loading: 'Starting restore…' },
@@ -159,11 +159,7 @@ export const PROVING = {
   columns: (done: number) => ['Table', { numeric: 'Rows' }, `${done} done`],
   done: 'done',
   notDone: 'in progress',
-  failed: {
-    restore: 'The restore failed to start',
-    keep: 'The runbook could not be completed',
-    search: 'The search could not be completed',
-  },
+  failed: { restore: 'The restore failed to start', search: 'The search could not be completed' },
   back: 'Back to backup',
   interrupted: {
     title: 'The restore was interrupted',
@@ -223,21 +219,16 @@ export const TABLES = {
 
 export const RESULT = {
   loading: { title: 'Restore test', loading: 'Loading restore test…' },
-  head: (
-    { backup, outcome, summary, evidence, comparison }: BackupProof,
-    isRestored: boolean,
-    until: string | null,
-  ) => {
+  head: ({ backup, outcome, summary, evidence, comparison }: BackupProof, isRestored: boolean) => {
     const took = factsOf(evidence).restore_ms;
     const restored = `was restored${took === undefined ? '' : ` in ${formatElapsed(took)}`}`;
     const done = factsOf(evidence).streamed === true ? 'was read in full' : restored;
-    const good = until === null ? done : `is verified until ${formatMoment(until)} UTC`;
     if (findAlarm(evidence) !== undefined)
       return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };
     if (comparison?.before != null && needsAccepting(comparison))
       return { title: `${named(backup.name)} differs from the previous backup`, detail: sentence(summary) };
     const verdict =
-      outcome === 'fail' ? 'failed the restore test' : isRestored ? good : 'could not be verified on this laptop';
+      outcome === 'fail' ? 'failed the restore test' : isRestored ? done : 'could not be verified on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
   copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, created ${formatMoment(copy.made_at)} UTC`,
@@ -253,6 +244,9 @@ export const RESULT = {
   checks: 'Checks',
   passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
   notPassed: { shape: 'failed', tone: 'red', word: 'Failed' } as const,
+  runbook: 'Open runbook',
+  rehearse: 'Rehearse…',
+  nightly: 'Schedule nightly test…',
   again: 'Test again…',
   page: 'Open test report',
   pageFormats: { html: 'Signed HTML' },
@@ -268,50 +262,6 @@ export const KEEP = {
     unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter an integer greater than 0.',
   needLimits: 'Fix the highlighted threshold.',
   found: (amount: string, holds: boolean) => `${holds ? 'currently' : 'currently fails:'} ${amount}`,
-  title: 'Save backup as a system',
-  what: 'Blackstart generates a system file and a runbook, rehearses the runbook and shows both files for review. You can add more backups later.',
-  whatIsAdded:
-    'The backup is added to the system file and its runbook. Your edits are kept, and both files must be signed again.',
-  system: 'Add to',
-  newSystem: 'New system',
-  sudo: 'Use sudo on this host (must be passwordless)',
-  login: { port: 'Port', user: 'Database user' },
-  needPart: 'Select at least one part.',
-  needAnswers: 'Fix the highlighted field.',
-  name: 'System name',
-  needName: 'Enter a name.',
-  folder: 'Output folder',
-  needFolder: 'Select a folder.',
-  rehearse: 'Rehearse now in a sandbox on this laptop',
-  rehearseWithoutIsolation: 'Rehearse now, without isolation',
-  secret: 'Also check that the backup contains a known value, such as a stored password',
-  place: {
-    label: 'Location of the value',
-    hint: 'A column, such as settings.smtp_password, or a file in the archive.',
-  },
-  needPlace: 'Enter the location of the value.',
-  keyFile: 'Application key file (if the value is encrypted)',
-  value: (hasKey: boolean) => ({
-    label: 'Expected value',
-    hint: hasKey
-      ? 'Optional. Compared once and never stored.'
-      : 'Without a key file, this value is stored in the system file.',
-  }),
-  needValue: 'Enter a key file or the expected value.',
-  submit: 'Save system',
-};
-
-export const KEPT = {
-  title: (title: string) => `Runbook: ${title}`,
-  unsigned: { shape: 'needs', tone: 'amber', word: 'Unsigned' } as const,
-  signed: { shape: 'sensed', tone: 'green', word: 'Signed' } as const,
-  sign: 'Sign both files…',
-  whySign: 'Review and sign both files. A live recovery with unsigned files requires a reason.',
-  open: 'Open runbook',
-  took: ({ tried, took_ms }: KeptStep) =>
-    !tried ? 'not tested' : took_ms === null ? 'passed' : formatElapsed(took_ms),
-  rehearse: 'Rehearse…',
-  nightly: 'Schedule nightly test…',
 };
 
 export const OLDER = {

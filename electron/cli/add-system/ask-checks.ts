@@ -8,7 +8,7 @@ import {
 } from '../../contract/proposed-check.ts';
 import { type BackupProof, ownTables, unitsOf } from '../../contract/prove.ts';
 import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
-import type { Dialog } from './dialog.ts';
+import type { Dialog } from '../prove/dialog.ts';
 
 /** @param location a table, `TABLE.COLUMN` or a file path */
 export function findBackupContaining<T extends { proof: BackupProof }>(

@@ -1,7 +1,6 @@
-/** Asks whether to save tested backups as a system. Enter accepts the default. */
+/** Asks what a scan of production would have found. Enter accepts the default. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
-import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import {
   answerProblem,
@@ -10,7 +9,6 @@ import {
   mayNeedSudo,
   ownerProblem,
   type PartAnswer,
-  proposeAnswers,
   proposeTarget,
   SYSTEM_QUESTIONS,
   type SystemAnswers,
@@ -22,42 +20,22 @@ import {
 import { listOtherSystems } from '../../engine/data-folder/open/system-dependencies.ts';
 import { isPartOf } from '../../engine/features/system-plan/choose-parts.ts';
 import type { KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
-import { offerParts, proposeSystemName } from '../../engine/features/system-plan/offer-parts.ts';
+import { offerParts } from '../../engine/features/system-plan/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
-import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
 import { askDependencies } from '../ask-dependencies.ts';
-import { QuestionCancelled } from '../question-cancelled.ts';
-import type { Session } from '../session.ts';
 import { askChecks } from './ask-checks.ts';
-import type { Dialog } from './dialog.ts';
+import type { Dialog } from '../prove/dialog.ts';
 
-export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'rehearse' | 'depends_on'> & {
+export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'depends_on'> & {
   answers: SystemAnswers;
 };
-
-export function proposeChoice({ path }: Session, backups: KeepChoice['backups']): KeepChoice {
-  const proofs = backups.map(({ proof }) => proof);
-  return {
-    name: proposeSystemName(proofs),
-    into: path('.'),
-    backups,
-    answers: { ...proposeAnswers(proofs), parts: [] },
-  };
-}
 
 export function chosenRestoreTests({ backups, answers }: KeepChoice): BackupProof[] {
   return backups.map(({ proof }) => proof).filter((proof) => answers.parts.some((part) => isPartOf(part, proof)));
 }
 
-/**
- * @param proposed the defaults; after an error, the answers from the previous attempt
- * @throws QuestionCancelled if the user declines to save a system
- */
+/** @param proposed the defaults; after an error, the answers from the previous attempt */
 export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice> {
-  await dialog.discardTypedLines();
-  const these = proposed.backups.length === 1 ? 'this backup' : 'these backups';
-  if (!(await dialog.agrees(`\nSave ${these} as a system, with checks and a runbook?`)))
-    throw new QuestionCancelled('declined');
   const parts = await askParts(dialog, proposed);
   const isChosen = ({ proof }: KeepChoice['backups'][number]): boolean => parts.some((part) => isPartOf(part, proof));
   const checked = await askChecks(dialog, proposed.backups.filter(isChosen));
@@ -66,16 +44,7 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
   const answers = await askAnswers(dialog, named, parts);
   const others = answers.extends ? [] : listOtherSystems(dialog.session.writer().library, systemIdOf(named.name));
   const depends_on = others.length === 0 ? [] : await askDependencies(dialog, others, named.depends_on ?? []);
-  const choice = { ...named, answers, depends_on };
-  if (isRehearsalUnisolated(dialog.session.writer(), chosenRestoreTests(choice)))
-    return { ...choice, rehearse: await askWithoutIsolation(dialog) };
-  dialog.say('\nA rehearsal restores to a temporary sandbox on this laptop.');
-  return { ...choice, rehearse: await dialog.agrees('Rehearse now?') };
-}
-
-export function askWithoutIsolation(dialog: Dialog): Promise<boolean> {
-  dialog.say(`\n${NOT_ISOLATED.beforeRehearsal}`);
-  return dialog.agrees('Rehearse without isolation?', false);
+  return { ...named, answers, depends_on };
 }
 
 async function askParts(dialog: Dialog, { backups, answers }: KeepChoice): Promise<SystemPart[]> {

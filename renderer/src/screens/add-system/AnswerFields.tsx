@@ -15,7 +15,7 @@ import {
   usualDatabaseLogin,
 } from '../../../../electron/contract/system-answers.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
-import { KEEP } from './texts.ts';
+import { ANSWERS } from './texts.ts';
 
 export type Answers = Omit<SystemAnswers, 'parts'>;
 export type PartDraft = SystemPart & PartAnswer & { port: string; user: string };
@@ -42,12 +42,16 @@ export function HostFields(props: AnswerProps) {
   const { answers } = props;
   return (
     <>
-      <div className="keep-pair">
+      <div className="answer-fields">
         <AnswerField name="host" {...props} />
         {answers.host.trim() !== '' && <AnswerField name="via" {...props} />}
       </div>
       {mayNeedSudo(answers.host) && (
-        <CheckField label={KEEP.sudo} value={answers.sudo} onChange={(sudo) => props.onChange({ ...answers, sudo })} />
+        <CheckField
+          label={ANSWERS.sudo}
+          value={answers.sudo}
+          onChange={(sudo) => props.onChange({ ...answers, sudo })}
+        />
       )}
     </>
   );
@@ -55,7 +59,7 @@ export function HostFields(props: AnswerProps) {
 
 export function ServiceFields(props: AnswerProps) {
   return (
-    <div className="keep-pair">
+    <div className="answer-fields">
       <AnswerField name="rto" {...props} />
       <AnswerField name="rpo" {...props} />
       <AnswerField name="service" {...props} />
@@ -80,7 +84,7 @@ export function PartFields({ part, host, onChange }: PartProps) {
     <div className="stack" role="group" aria-label={title}>
       <CheckField label={title} value={part.ticked} onChange={(ticked) => onChange({ ticked })} />
       {part.ticked && (
-        <div className={`keep-pair keep-part${isOnServer(part) ? ' keep-database' : ''}`}>
+        <div className="answer-fields">
           <TextField
             mono
             label={labels.to}
@@ -93,7 +97,7 @@ export function PartFields({ part, host, onChange }: PartProps) {
               <TextField
                 key={field}
                 mono
-                label={KEEP.login[field]}
+                label={ANSWERS.login[field]}
                 placeholder={usualDatabaseLogin(part, host)[field]}
                 value={part[field]}
                 problem={databaseLoginProblem(field, part[field])}

@@ -1,0 +1,38 @@
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
+import { Dialog } from '../prove/dialog.ts';
+import { openBackup } from '../prove/open-backup.ts';
+import { withProgressLine } from '../prove/print-restore-test.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
+import type { WithProgress } from './draft.ts';
+import type { AddOptions } from './options.ts';
+
+export interface AddContext<Options = AddOptions> {
+  session: Session;
+  options: Options & { by: string };
+  /** Null if nobody can be asked. */
+  dialog: Dialog | null;
+  withProgress: WithProgress;
+}
+
+/** What `prove` also has: any option of `system add` may be missing. */
+export type FinishContext = AddContext<Partial<AddOptions>>;
+
+export function contextOf<Options extends { by?: string }>(
+  session: Session,
+  options: Options,
+  signal: AbortSignal,
+): AddContext<Options> {
+  const by = options.by ?? accountName();
+  const withProgress: WithProgress = (work) =>
+    withProgressLine(session, (onProgress, pause) => {
+      const unlock: BackupSearch['unlock'] = (source, typed, onRecognised) => {
+        pause();
+        return openBackup(session, source, signal, typed, onRecognised);
+      };
+      return work({ by, signal, onProgress, unlock, onPrompt: pause });
+    });
+  const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
+  return { session, options: { ...options, by }, dialog, withProgress };
+}
