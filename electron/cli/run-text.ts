@@ -123,7 +123,7 @@ export function formatExerciseResult(terminal: Terminal, result: ExerciseResult)
   return terminal.paint(colour, describeResult(result));
 }
 
-export function printIsolation(terminal: Terminal, { server_isolated }: Pick<RunDocument, 'server_isolated'>): void {
+function printIsolation(terminal: Terminal, { server_isolated }: Pick<RunDocument, 'server_isolated'>): void {
   if (server_isolated === false) terminal.line(terminal.paint('amber', NOT_ISOLATED.rehearsal));
 }
 

@@ -182,26 +182,20 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   it.runIf(process.platform === 'linux')(
     'schedules the nightly run, and warns that it cannot prompt for the passphrase',
     async () => {
-      await button(RESULT.nightly).click();
+      await button(NIGHTLY.configure).click();
       await button(NIGHTLY.remove).click();
-      await page.getByText(NIGHTLY.mayFail).waitFor({ state: 'detached' });
-      await button(RESULT.nightly).click();
+      await page.getByText(NIGHTLY.notScheduled).waitFor();
+      await button(NIGHTLY.configure).click();
       await page.getByLabel(NIGHTLY.at).fill('04:10');
       await hideTemporaryFolder();
       await look('nightly');
       await button(NIGHTLY.submit(false)).click();
-      await page.getByText(NIGHTLY.mayFail).waitFor();
+      await page.getByText(`${OFFER.scheduled('04:10')} It may fail`).waitFor();
       await page.getByText(/Secret \w+ is not available/u).waitFor();
       await look('nightly-warning');
       expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
     },
   );
-
-  it('leads to a rehearsal of the runbook', async () => {
-    await button(RESULT.rehearse).click();
-    await heading('Rehearse Shop').waitFor();
-    await page.keyboard.press('Escape');
-  });
 
   it('includes the auditor’s words in the test report', async () => {
     await button(RESULT.again).click();

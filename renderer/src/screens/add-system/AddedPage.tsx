@@ -1,5 +1,4 @@
 /** Shows the systems that were just added: their verdicts, their files for signing, and what to do next. */
-import { useState } from 'react';
 import { type AddedServer, selectedDetails } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { lacksSandbox } from '../../../../electron/contract/add-system.ts';
@@ -13,11 +12,11 @@ import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx'
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
-import { useCall, useQuery } from '../../engine-context.ts';
+import { useCall } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
-import { NightlyDialog } from '../prove/NightlyDialog.tsx';
-import { ADDED, NIGHTLY, ROWS, SETTINGS } from './texts.ts';
+import { NightlyNotice } from '../prove/NightlyNotice.tsx';
+import { ADDED, ROWS, SETTINGS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
 interface Props {
@@ -55,7 +54,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
       )}
       <ErrorMessage error={view.error} />
       <Outcomes view={view} added={added} />
-      {work === null && <NightlyOutcome nightly={added.nightly} />}
+      {work === null && <NightlyNotice problems={added.nightly?.problems} />}
       {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
       {work === null && <NextSteps view={view} added={added} />}
       {rows.length > 0 && <p className="s12 t3">{SETTINGS.objectives}</p>}
@@ -153,26 +152,6 @@ function Outcomes({ view: { request, work }, added: { systems, failed, linked, n
         </Notice>
       ))}
     </>
-  );
-}
-
-/** Without a keyring, the nightly run needs a passphrase file, which only the dialog asks for. */
-function NightlyOutcome({ nightly }: Pick<AddedServer, 'nightly'>) {
-  const timer = useQuery('timer.view', {});
-  const [step, setStep] = useState<'shown' | 'editing' | 'edited'>('shown');
-  const problems = (step === 'shown' ? nightly?.problems : undefined) ?? timer.result?.warnings ?? [];
-  const close = (): void => {
-    setStep('edited');
-    timer.reload();
-  };
-  return (
-    <Notice tone={timer.result !== null && problems.length === 0 ? 'green' : 'amber'}>
-      {timer.result === null ? NIGHTLY.notScheduled : NIGHTLY.scheduled(timer.result.at)} {problems.join(' ')}{' '}
-      <button type="button" className="plain link" onClick={() => setStep('editing')}>
-        {NIGHTLY.configure}
-      </button>
-      {step === 'editing' && <NightlyDialog timer={timer.result} onClose={close} />}
-    </Notice>
   );
 }
 

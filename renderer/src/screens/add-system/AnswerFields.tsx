@@ -42,7 +42,7 @@ export function HostFields(props: AnswerProps) {
   const { answers } = props;
   return (
     <>
-      <div className="answer-fields">
+      <div className="pair">
         <AnswerField name="host" {...props} />
         {answers.host.trim() !== '' && <AnswerField name="via" {...props} />}
       </div>
@@ -59,7 +59,7 @@ export function HostFields(props: AnswerProps) {
 
 export function ServiceFields(props: AnswerProps) {
   return (
-    <div className="answer-fields">
+    <div className="pair">
       <AnswerField name="rto" {...props} />
       <AnswerField name="rpo" {...props} />
       <AnswerField name="service" {...props} />
@@ -84,7 +84,7 @@ export function PartFields({ part, host, onChange }: PartProps) {
     <div className="stack" role="group" aria-label={title}>
       <CheckField label={title} value={part.ticked} onChange={(ticked) => onChange({ ticked })} />
       {part.ticked && (
-        <div className="answer-fields">
+        <div className="pair part-fields">
           <TextField
             mono
             label={labels.to}

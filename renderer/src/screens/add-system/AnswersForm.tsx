@@ -21,7 +21,7 @@ import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { PathField } from '../../components/PathField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { type Answers, hasProblem, HostFields, type PartDraft, PartFields, ServiceFields } from './AnswerFields.tsx';
-import { ADD_SYSTEM, ANSWERS, SETTINGS, SOURCE } from './texts.ts';
+import { ADD_SYSTEM, ANSWERS, DATA, SETTINGS, SOURCE } from './texts.ts';
 import { useReopening } from '../prove/use-reopening.tsx';
 import { useChecks } from '../prove/ProposedChecks.tsx';
 import { Confirmation } from './Confirmation.tsx';
@@ -146,7 +146,7 @@ function LoadedForm({ tested, view, onStarted }: Props & { tested: RestoreTestVi
     runs_as: ANSWERS.runsAs,
     address: answers.host,
     depends_on: isNew ? depends_on : [],
-    data: { state: 'ok', text: ANSWERS.data(backup.name, checks.filter(({ ticked }) => ticked).length) },
+    data: { state: 'ok', text: DATA.existing(backup.name) },
     details: null,
   };
   const { work } = view;

@@ -11,7 +11,7 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { IgnoredItems } from '../home/NotProtected.tsx';
-import { BackupsCard, useBackupSearch } from './BackupsCard.tsx';
+import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
 import { DecisionsCard } from './DecisionsCard.tsx';
 import type { DataQuestion } from './form-props.ts';
@@ -124,13 +124,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
         summary={selected.length > 0 && <CopySummary proposal={proposal} />}
       >
         {search.isNext ? (
-          <PrimaryButton
-            id="find backups"
-            label={DATA.find}
-            missing={firstMissing([search.location.source.at, DATA.needsPath])}
-            busy={search.find.busy}
-            onPress={() => search.find.run(search.location.source)}
-          />
+          <FindButton {...search} />
         ) : (
           <PrimaryButton
             id="add systems"
@@ -171,6 +165,12 @@ function DoubtDialog({ doubt, accept, onClose }: { doubt: ErrorEnvelope; accept:
       <p className="t2">{doubt.hint}</p>
     </FormDialog>
   );
+}
+
+function FindButton({ location: { source }, find }: BackupSearchState) {
+  const missing = firstMissing([source.at, DATA.needsPath]);
+  const search = () => find.run(source);
+  return <PrimaryButton id="find backups" label={DATA.find} missing={missing} busy={find.busy} onPress={search} />;
 }
 
 function CopySummary({ proposal }: Pick<Props, 'proposal'>) {

@@ -62,7 +62,6 @@ export const ANSWERS = {
   title: 'Add a system from its backup',
   detail: 'Production is not scanned, so the runbook only restores data. Enter where the data belongs.',
   runsAs: 'Data only',
-  data: (name: string, checks: number) => `Backup ${name}, ${pluralize(checks, 'check', 'checks')}`,
   targets: 'Restore targets',
   what: 'A system file and a runbook will be saved. The backup stays where it is.',
   whatIsAdded:
@@ -112,8 +111,6 @@ export const NIGHTLY = {
   offer: (at: string) => `Test every night at ${at}`,
   installs: 'Installs a scheduled job on this laptop.',
   scheduled: (at: string) => `The nightly test is scheduled for ${at}.`,
-  notScheduled: 'No nightly test is scheduled.',
-  configure: 'Set schedule…',
   change: 'Change…',
   changeTitle: 'Change all selected systems',
   unchanged: 'Unchanged',

@@ -1,10 +1,8 @@
 /** Shows the result of a restore test: the restored contents and proposed checks, or why it was not verified. */
-import { useState } from 'react';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 import { type BackupProof, groupTables } from '../../../../electron/contract/prove.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import { useNavigation } from '../../app/navigation.ts';
 import type { Route, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -15,7 +13,7 @@ import { ladderLevels } from '../readiness/ladder.ts';
 import { restoreRate } from '../readiness/restore-rate.ts';
 import { parseLimit, ProposedChecks, useChecks } from './ProposedChecks.tsx';
 import { Levels } from './Levels.tsx';
-import { NightlyDialog, TimerNotice } from './NightlyDialog.tsx';
+import { NightlyNotice } from './NightlyNotice.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
@@ -102,19 +100,12 @@ function ResultNotices({ view: { proof } }: { view: RestoreTestView }) {
 function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
   const { proof, runbook, starter } = view;
   const { id, backup } = proof;
-  const { start } = useNavigation();
-  const [isScheduling, setScheduling] = useState(false);
   const [checks, edit] = useChecks(view);
-  const timer = useQuery('timer.view', runbook === null ? null : {});
   const ticked = checks.filter((check) => check.ticked);
   const isGood = isRestored(proof);
   const canKeep = isGood && runbook === null && view.parts.length > 0;
   const tree = proof.tree?.parts.length === 0 ? undefined : proof.tree;
   const levels = <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />;
-  const close = (): void => {
-    setScheduling(false);
-    timer.reload();
-  };
   return (
     <Page className="prove">
       <PageHead
@@ -132,14 +123,11 @@ function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }
           />
         )}
         {isGood && runbook !== null && (
-          <>
-            <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{RESULT.rehearse}</Button>
-            <PrimaryButton id={`nightly ${id}`} label={RESULT.nightly} onPress={() => setScheduling(true)} />
-          </>
+          <PrimaryButton id={`system ${id}`} label={RESULT.system} to={{ screen: 'system', runbook }} />
         )}
       </PageHead>
       <ResultNotices view={view} />
-      {timer.result !== null && <TimerNotice timer={timer.result} />}
+      {runbook !== null && <NightlyNotice />}
       {tree === undefined ? levels : <RestoreTestTree tree={tree} />}
       <div className="prove-halves even">
         <div className="prove-column">
@@ -165,7 +153,6 @@ function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }
         </div>
       </div>
       {tree !== undefined && levels}
-      {isScheduling && <NightlyDialog timer={timer.result} onClose={close} />}
     </Page>
   );
 }

@@ -1,8 +1,9 @@
+import { useState } from 'react';
 import { Button } from '../../components/Buttons.tsx';
 import { SelectField, TextField } from '../../components/Fields.tsx';
 import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useCall } from '../../engine-context.ts';
+import { useCall, useQuery } from '../../engine-context.ts';
 import { WEBHOOK_SERVICE_NAMES, WebhookService } from '../../../../electron/contract/nightly.ts';
 import type { MethodParams } from '../../../../electron/contract/methods.ts';
 import type { TimerView } from '../../../../electron/contract/prove-methods.ts';
@@ -14,21 +15,32 @@ const SERVICES = [
   ...WebhookService.options.map((value) => ({ value, label: WEBHOOK_SERVICE_NAMES[value] })),
 ];
 
-export function TimerNotice({ timer }: { timer: TimerView }) {
-  if (timer.warnings.length === 0) return <Notice tone="green">{NIGHTLY.isSet(timer)}</Notice>;
+/** Without a keyring, the nightly run needs a passphrase file, which only the dialog asks for. */
+export function NightlyNotice({ problems: given }: { problems?: string[] | undefined }) {
+  const timer = useQuery('timer.view', {});
+  const [step, setStep] = useState<'shown' | 'editing' | 'edited'>('shown');
+  const problems = (step === 'shown' ? given : undefined) ?? timer.result?.warnings ?? [];
+  const close = (): void => {
+    setStep('edited');
+    timer.reload();
+  };
   return (
-    <Notice tone="amber">
-      <p className="semi">{NIGHTLY.mayFail}</p>
-      {timer.warnings.map((warning) => (
-        <p key={warning} className="anywhere">
-          {warning}
+    <Notice tone={timer.result !== null && problems.length === 0 ? 'green' : 'amber'}>
+      {timer.result === null ? NIGHTLY.notScheduled : NIGHTLY.isSet(timer.result, problems.length > 0)}{' '}
+      <button type="button" className="plain link" onClick={() => setStep('editing')}>
+        {NIGHTLY.configure}
+      </button>
+      {problems.map((problem) => (
+        <p key={problem} className="anywhere">
+          {problem}
         </p>
       ))}
+      {step === 'editing' && <NightlyDialog timer={timer.result} onClose={close} />}
     </Notice>
   );
 }
 
-export function NightlyDialog({ timer, onClose }: { timer: TimerView | null; onClose(): void }) {
+function NightlyDialog({ timer, onClose }: { timer: TimerView | null; onClose(): void }) {
   const { form, field } = useForm<MethodParams<'timer.set'>>({
     at: timer?.at ?? '03:30',
     mail: '',
