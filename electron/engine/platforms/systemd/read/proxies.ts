@@ -1,4 +1,7 @@
-/** Finds the sites of a proxy on the host that forward to a service. No side effects. */
+/**
+ * Selects the files of the host's proxy that belong in a service's own snapshot. No side effects. `platforms/links/` cannot
+ * do this: it reads neither Apache, HAProxy nor Unix sockets, and the read-only keys of earlier releases refuse its requests.
+ */
 import { posix } from 'node:path';
 import type { Endpoint } from './sockets.ts';
 
