@@ -86,6 +86,8 @@ export const Links = z.object({
   mounts: many(NetworkMount).optional(),
   /** The images and Compose files that host jobs use. A job comes back paused, so these neither order nor block a recovery. */
   job_needs: many(Need).optional(),
+  /** The databases with data that its servers hold for others, as SERVER/NAME. */
+  other_databases: many(Text).optional(),
 });
 export type Links = z.infer<typeof Links>;
 

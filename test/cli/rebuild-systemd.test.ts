@@ -109,7 +109,11 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     old = await lab.startHost({ systemd: true });
     const billing = await installBilling(lab, old);
     await billing.backUp(at('nas'));
+    const input = 'CREATE DATABASE unused; CREATE DATABASE payroll;\n\\c payroll\nCREATE TABLE wages AS SELECT 1;';
+    await old.run('cd /; runuser -u postgres -- psql -q', { input });
     expect((await add('billing')).shown).toContain('Billing: Ready');
+    const unprotected = (await cli.run('status')).stdout.match(/(?<=! database:\S+\/)\w+/gu);
+    expect(unprotected).toEqual(['payroll']);
     await old.destroy();
     const mails = lab.mail.messages.length;
     const before = backups();

@@ -13,6 +13,7 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readInventory, writeInventory } from './inventory-store.ts';
+import { addOtherDatabases } from '../../platforms/server/other-databases.ts';
 
 const OUTDATED_KEY =
   'Its read-only key is too old to list the whole server. To update it, run: blackstart system access --all --install';
@@ -45,13 +46,16 @@ export function recordInventory(folder: DataFolder, { server, place }: Server, f
   const seen = new Map(readInventory(folder.dataDir, server)?.items.map(({ id, since }) => [id, since]));
   const systems = listSystemsOn(folder, server);
   const claims = systems.map((file) => [file.definition.system, listItemsOf(folder, file)] as const);
-  const owners = findOwners(found.items, claims);
+  const catalog = new SnapshotCatalog(folder.dataDir);
+  const snapshots = systems.flatMap(({ definition }) => catalog.latest(definition.system) ?? []);
+  const items = addOtherDatabases(found.items, snapshots);
+  const owners = findOwners(items, claims);
   writeInventory(folder.dataDir, {
     server,
     login: loginOf(place),
     scanned_at: now,
     problems: found.problems,
-    items: found.items.map((item) => ({
+    items: items.map((item) => ({
       ...item,
       since: seen.get(item.id) ?? now,
       system: owners.get(item.id) ?? null,

@@ -25,7 +25,9 @@ export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> 
       find: discoverServices,
       items({ systemd, exclude = {} }, deployment) {
         const related = deployment?.workloads.map(({ name }) => name) ?? [];
-        return [...systemd, ...related, ...Object.keys(exclude)].map(fullUnitName).map(ITEM_ID.unit);
+        const units = [...systemd, ...related, ...Object.keys(exclude)].map(fullUnitName).map(ITEM_ID.unit);
+        const databases = deployment?.data.filter(({ kind, file }) => kind === 'database' && file === undefined) ?? [];
+        return [...units, ...databases.map(({ id }) => id)];
       },
     },
     isAlias: (name, { workloads }) => workloads.includes(fullUnitName(name)),

@@ -46,14 +46,14 @@ const isFailedDependency = (unit: Unit, named: readonly string[]): boolean =>
 
 /**
  * A server may be shared with other systems. Its databases belong to this one if the settings name them. If none is
- * named, all are kept.
+ * named, all are kept. `others` has the rest, as SERVER/NAME, unless they are empty.
  */
 export async function readServer(
   host: ProductionHost,
   service: Service,
   { id: kind, server }: EngineWithServer,
   settings: string,
-): Promise<DatabaseReading & { gaps: SnapshotGap[] }> {
+): Promise<DatabaseReading & { gaps: SnapshotGap[]; others?: string[] }> {
   const { name: id } = service;
   const engine = server.productOf(id);
   const socket = service.endpoints.flatMap((one) =>
@@ -70,8 +70,11 @@ export async function readServer(
   const words = new Set(settings.match(/[\w$-]+/gu));
   const isNamed = ({ name }: { name: string }): boolean => words.has(name) || /[^\w$-]/u.test(name);
   if (!read.data.some(({ name }) => words.has(name))) return read;
+  const empty = read.server.databases.flatMap(({ name, is_empty: isEmpty }) => (isEmpty === true ? name : []));
+  const others = read.data.filter((item) => !isNamed(item) && !empty.includes(item.name));
   return {
     ...read,
+    others: others.map(({ name }) => `${id}/${name}`),
     server: { ...read.server, databases: read.server.databases.filter(isNamed) },
     data: read.data.filter(isNamed),
   };

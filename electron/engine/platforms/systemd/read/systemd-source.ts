@@ -32,6 +32,8 @@ import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
 import { fullUnitName, listUnits, type Unit } from './units.ts';
 import { readStartTimes } from './start-times.ts';
 import { subjectOfUnits } from './subject.ts';
+import { NO_LINKS } from '../../../../contract/links.ts';
+import { withinLimits } from '../../links/merge-needs.ts';
 
 type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 
@@ -157,7 +159,17 @@ async function readServices(
     started: await readStartTimes(host, services),
   };
   const withData = await withDatabaseFiles(withDataDirectories(reading), host);
-  return { reading: await withLinks(host, withData, listUnitInstances, excluded), programs };
+  const linked = await withLinks(host, withData, listUnitInstances, excluded);
+  const others = servers.flatMap((server) => server.others ?? []);
+  return { reading: withOtherDatabases(linked, others), programs };
+}
+
+/** They are stored with the links, because a change to another application's databases is no drift of this system. */
+function withOtherDatabases(reading: Reading, names: readonly string[]): Reading {
+  if (names.length === 0) return reading;
+  const { deployment } = reading;
+  const links = { ...NO_LINKS, ...deployment.links, other_databases: withinLimits(names.toSorted()) };
+  return { ...reading, deployment: { ...deployment, links } };
 }
 
 /** If a program's file was replaced while it runs, the running version is the one that fits the data. */
