@@ -26,7 +26,7 @@ function container(name: string, pid: number, program: string, networks: string[
   const attached = networks.map((network) => [network, { IPAddress: `172.20.${network.length}.${pid}`, Aliases: [] }]);
   return [
     `container ${JSON.stringify([name, `/${name}`, 'own/image', pid, 'default', Object.fromEntries(attached), ports])}`,
-    ...Object.entries({ 'com.docker.compose.project': name, ...labels }).map(
+    ...Object.entries({ 'com.docker.compose.project': name, 'com.docker.compose.config-hash': '0', ...labels }).map(
       (label) => `label ${JSON.stringify(label)}`,
     ),
     `process ${pid} 2 ${program}`,
@@ -257,4 +257,10 @@ describe('the way to an application', () => {
       { kind: 'tunnel', name: 'frp.service' },
     ]);
   });
+});
+
+it('does not count a container as part of the project that only its image names', () => {
+  const inherited = container('kiosk', 30, 'node', ['back'], {}, { 'com.docker.compose.project': 'web' });
+  const { others } = serverOf('web', [], `${LISTING}\n${inherited.replace(/^.*config-hash.*\n/mu, '')}`);
+  expect(others.map(({ name }) => name)).toContain('kiosk');
 });

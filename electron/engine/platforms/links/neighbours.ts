@@ -8,6 +8,7 @@ import type { Instance } from '../../snapshots/sources/measure/services/instance
 import { portsOnHost } from '../../snapshots/sources/measure/sites/request-site.ts';
 import { parseSocketAddress } from '../../snapshots/sources/socket-address.ts';
 import { isPartOfOs } from '../systemd/read/operating-system.ts';
+import { isCreatedByCompose } from '../compose/read/container-labels.ts';
 
 export interface Process {
   pid: number;
@@ -104,7 +105,8 @@ function parseContainer(text: string, instances: readonly Instance[], treeOf: (p
     const label = Label.safeParse(parseJson(json)).data;
     if (label !== undefined) labels.set(label[0].toLowerCase(), label[1]);
   }
-  const labelOf = (key: string): string => Text.parse(labels.get(`com.docker.compose.${key}`));
+  const isOfCompose = isCreatedByCompose([...labels.keys()]);
+  const labelOf = (key: string): string => (isOfCompose ? Text.parse(labels.get(`com.docker.compose.${key}`)) : '');
   const networks = Object.entries(attached).map(([network, { IPAddress, Gateway, Aliases }]) => ({
     name: network,
     address: IPAddress,

@@ -27,6 +27,7 @@ import { loadImage } from '../../../support/hosts/images.ts';
 import { storeSnapshot } from '../../../support/snapshots.ts';
 import { sourceFolder } from '../../../support/source-folder.ts';
 import { sampleShop } from '../../rebuild/sample-shop.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 const { signal } = new AbortController();
 const home = mkdtempSync(join(tmpdir(), 'containers-'));
@@ -55,6 +56,9 @@ const textsOf = ({ files }: Reading): Record<string, string> =>
     files.filter(({ kind }) => kind === 'file').map((file) => [file.path, Buffer.from(file.content).toString()]),
   );
 const essenceOf = (reading: Reading) => [textsOf(reading), reading.deployment.workloads, reading.deployment.gaps];
+
+const wholesOf = ({ server }: Awaited<ReturnType<typeof discover>>) =>
+  Object.fromEntries(server?.inventory?.items.map(({ id, part_of: whole }) => [id, whole]) ?? []);
 
 const stopByName = (name: string): string =>
   shellCommand(fillArgs(switchCommand({ compose: '/absent', find_by: 'name' }, 'stop', [name]), {}));
@@ -142,6 +146,7 @@ describe('containers on a host', { timeout: 240_000 }, () => {
     const found = await discover(folder(), { host: places().server }, signal);
     expect(selectCandidate(found, [], 'other')?.settings).toEqual(board);
     expect(selectCandidate(found, [], 'kiosk')?.settings).toEqual(kiosk);
+    expect(wholesOf(found)).toMatchObject({ 'container:kiosk': null, 'container:board-web-1': 'project:board' });
     ofBoard = await read(board);
     ofKiosk = await readWithKey(kiosk);
     expect([...ofBoard.deployment.gaps, ...ofKiosk.deployment.gaps]).toEqual([]);
@@ -209,3 +214,17 @@ describe('containers on a host', { timeout: 240_000 }, () => {
     expect(await host.run(`${release}; cat /data/compose/3/stack.yml`)).toBe(text);
   });
 });
+
+it.runIf(isLongRun)(
+  'lists a container from podman run whose image names a project',
+  { timeout: FIRST_START_MS },
+  async () => {
+    const other = await lab.startHost({ engine: 'podman' });
+    await loadImage(other, 'busybox');
+    const create = 'podman create --label com.docker.compose.project=board';
+    await other.run(`${create} --name kiosk busybox:1 true
+    ${create} --label com.docker.compose.container-number=1 --name web busybox:1 true`);
+    const found = await discover(folder(), { host: { ssh: `root@${other.address}` } }, signal);
+    expect(wholesOf(found)).toMatchObject({ 'container:kiosk': null, 'container:web': 'project:board' });
+  },
+);

@@ -23,10 +23,13 @@ export function projectOfContainer(name: string): string {
   return plain === name ? `${name}-container` : `${plain}-${hash('sha256', name).slice(0, 6)}-container`;
 }
 
+export const isCreatedByCompose = (labels: readonly string[]): boolean =>
+  SET_BY_COMPOSE.some((label) => labels.includes(PREFIX + label));
+
 /** Returns one of Compose's labels, or an empty string. */
 export function labelOf(container: Labelled, name: string): string {
   const { Labels } = container.Config;
-  if (SET_BY_COMPOSE.some((label) => PREFIX + label in Labels)) return Labels[PREFIX + name] ?? '';
+  if (isCreatedByCompose(Object.keys(Labels))) return Labels[PREFIX + name] ?? '';
   const own = containerName(container);
   if (ENGINE_HELPER.test(own) || ORCHESTRATORS.some((label) => label in Labels)) return '';
   if (name === 'project') return projectOfContainer(own);

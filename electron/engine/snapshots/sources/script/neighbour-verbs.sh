@@ -10,7 +10,8 @@ print_containers() {
   format=$format',{{json .NetworkSettings.Networks}},{{json .HostConfig.PortBindings}}]{{println}}'
   # shellcheck disable=SC2016 # These are variables of the template.
   format=$format'{{range $k, $v := .Config.Labels}}label [{{json $k}},{{json $v}}]{{println}}{{end}}'
-  wanted='com\.docker\.compose\.(project|service)|traefik\.(enable|[a-z]+\.routers\.[^"]*|[^"]*\.(server\.port|forwardauth\.address))'
+  wanted='com\.docker\.compose\.(project|service|config-hash|container-number|project\.working_dir)'
+  wanted=$wanted'|traefik\.(enable|[a-z]+\.routers\.[^"]*|[^"]*\.(server\.port|forwardauth\.address))'
   # shellcheck disable=SC2086 # The ids are a list.
   "$1" container inspect --format "$format" $ids | grep -iE "^container |^label \\[\"($wanted)\"" || :
 }

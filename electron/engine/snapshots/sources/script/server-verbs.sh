@@ -37,9 +37,11 @@ do_owners() {
 
 inventory_containers() {
   command -v "$1" >/dev/null || return 0
-  # A container from `docker run` inherits the project from an image that Compose built.
-  format='{{if .Label "com.docker.compose.config-hash"}}{{.Label "com.docker.compose.project"}}{{end}}'
-  [ "$1" = docker ] || format='{{index .Labels "com.docker.compose.project"}}'
+  lookup=.Label
+  [ "$1" = docker ] || lookup='index .Labels'
+  # A container inherits the project from an image that Compose built. See SET_BY_COMPOSE in container-labels.ts.
+  signs=$(printf " ($lookup \"com.docker.compose.%s\")" config-hash container-number project.working_dir)
+  format="{{if or$signs}}{{$lookup \"com.docker.compose.project\"}}{{end}}"
   "$1" ps -a --no-trunc --format "container|{{.ID}}|{{.Names}}|{{.Status}}|{{.Image}}|{{.Ports}}|$format" ||
     echo "unlisted|$1"
 }
