@@ -26,6 +26,7 @@ import { forEachPrerequisite } from '../../electron/contract/prerequisites.ts';
 import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
 import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { addSmallSystem } from '../support/small-systems.ts';
 
 useCheapScryptStandIn();
 
@@ -244,4 +245,15 @@ it('a difference is listed, raises the nightly alarm without its log, and counts
   expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toMatch(
     /2 open differences, 1 accepted[^]*Harmless/u,
   );
+});
+
+it('a system is not ready while the runbook of its dependency is invalid', async () => {
+  const { cli } = await addTillWithSnapshots();
+  const login = await addSmallSystem(cli, 'login');
+  await extend(cli, 'depends_on: [login]\n');
+  appendFileSync(join(login, 'login.runbook.md'), '\n### Broken\n\n```yaml step\n{ id: broken }\n```\n');
+  expect((await pageOf(cli)).row).toMatchObject({
+    verdict: 'not-ready',
+    because: expect.stringContaining('A runbook of Login is invalid.'),
+  });
 });

@@ -26,7 +26,7 @@ import { readOutageStatus } from '../audit-log/service-status/outage.ts';
 import { hasVerifiedBackup } from '../checks/restore-test/read-restore-tests.ts';
 import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
-import { type LibraryEntry, listUnloaded } from '../runbooks/format/library.ts';
+import { type LibraryEntry, listInvalidSystems, listUnloaded } from '../runbooks/format/library.ts';
 import { AddSystemHandlers } from './add-system-handlers.ts';
 import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { auditHandlers } from './audit-handlers.ts';
@@ -382,11 +382,13 @@ export class ConsoleEngine implements PageEngine {
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     const readinessOf = (runbook: Runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook);
+    const inUse = folders.real.library.inUse.list();
+    const loaded = inUse.flatMap(({ runbook }) => runbook ?? []);
     return {
       ...readLaptopFacts(journal, dataDir, listEscrowedKeys(escrow.host.registerState(), this.#options.clock.now())),
       runbooks,
       unloaded: listUnloaded(entries),
-      linked: readLinkedFacts(dataDir, runbooks, folders.real.library.inUse.runbooks(), readinessOf),
+      linked: readLinkedFacts(dataDir, runbooks, loaded, { invalid: listInvalidSystems(inUse), readinessOf }),
       runs,
       drills: listDueExercises(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,

@@ -3,7 +3,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { listUnloaded } from '../../runbooks/format/library.ts';
+import { listInvalidSystems, listUnloaded } from '../../runbooks/format/library.ts';
 import type { SystemsReader } from '../../data-folder/open/systems-reader.ts';
 import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
@@ -27,7 +27,10 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     ...(chosen !== undefined && { servers: undefined }),
     runbooks,
     unloaded: listUnloaded(entries),
-    linked: readLinkedFacts(folder.dataDir, runbooks, ownRunbooksIn(all), (runbook) => folder.readiness(runbook)),
+    linked: readLinkedFacts(folder.dataDir, runbooks, ownRunbooksIn(all), {
+      invalid: listInvalidSystems(all),
+      readinessOf: (runbook) => folder.readiness(runbook),
+    }),
     runs,
     now,
     examples: { hidden: true, runbooks: [] },

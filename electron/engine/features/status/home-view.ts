@@ -212,7 +212,9 @@ function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headl
     const names = systems.flatMap(({ system, ransomware }) => (ransomware === undefined ? [] : [systemName(system)]));
     return { headline: `${RANSOMWARE} in the backups of ${joinWithAnd(names)}`, detail: describeCleanBackups(systems) };
   }
-  if (worst.fix !== null) return { headline: worst.fix.title, detail: worst.because };
+  // A system that has its verdict from a dependency has no fix of its own.
+  const cause = systems.find(({ verdict, fix }) => verdict === worst.verdict && fix !== null);
+  if (cause?.fix) return { headline: cause.fix.title, detail: cause.because };
   const others = systems.filter(({ verdict }) => verdict === worst.verdict).length - 1;
   if (others === 0) return { headline: `${name} is ${worst.verdict}`, detail: worst.because };
   return worst.verdict === 'ready'

@@ -6,17 +6,29 @@ import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 
 type Finding = Pick<SystemRow, 'verdict' | 'because' | 'fix'>;
 
-export type JudgedDependency = Pick<SystemRow, 'system' | 'verdict' | 'because'>;
+export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' | 'because'> {
+  /** Set if its runbooks, or some of them, could not be loaded. */
+  isUnloaded?: true;
+}
+
+/** Returns null if the dependency's own row tells everything. */
+export function judgeUnloaded(system: string, has: { valid: boolean; invalid: boolean }): JudgedDependency | null {
+  if (has.valid && !has.invalid) return null;
+  const because = has.invalid
+    ? `A runbook of ${systemName(system)} is invalid. To see why, run: blackstart runbook list`
+    : `No runbook of ${systemName(system)} is loaded. Add it, or remove the system from depends_on.`;
+  return { system, verdict: has.invalid && !has.valid ? 'not-ready' : 'not-checked', because, isUnloaded: true };
+}
 
 /** A system also loses what the system with its database loses. Null if either is unknown. */
 export function withDatabaseLoss(
   own: readonly (number | null)[],
-  dependencies: readonly Pick<SystemRow, 'system' | 'lost_s'>[],
+  dependencies: readonly { system: string; lost_s?: number | null }[],
   covered: SystemLinks['covered'],
 ): number | null {
   const holders = covered.flatMap(({ system, need }) => (need.kind === 'database' ? system : []));
   const shared = dependencies.filter(({ system }) => holders.includes(system));
-  const losses = [...own, ...shared.map(({ lost_s }) => lost_s)];
+  const losses = [...own, ...shared.map(({ lost_s }) => lost_s ?? null)];
   return losses.length > 0 && losses.every((loss) => loss !== null) ? Math.max(...losses) : null;
 }
 
@@ -34,9 +46,16 @@ export function withUnmetNeeds(
   return result;
 }
 
-function findingOf({ system, because }: JudgedDependency, verdict: Finding['verdict'], state: string): Finding {
-  // The dependency's own row has the fix.
-  return { verdict, because: `It depends on ${systemName(system)}, which ${state}. ${because}`, fix: null };
+function findingOf(
+  { system, because, isUnloaded }: JudgedDependency,
+  verdict: Finding['verdict'],
+  state: string,
+): Finding {
+  // A dependency that was loaded has the fix in its own row.
+  const fix: Finding['fix'] = isUnloaded
+    ? { title: `Fix the dependency on ${systemName(system)}`, action: 'open' }
+    : null;
+  return { verdict, because: `It depends on ${systemName(system)}, which ${state}. ${because}`, fix };
 }
 
 export function findFailedDependency(dependencies: readonly JudgedDependency[]): Finding | null {
@@ -51,7 +70,8 @@ export function findDoubtfulDependency(
 ): Finding | null {
   for (const dependency of dependencies) {
     const kinds = covered.flatMap(({ system, need }) => (system === dependency.system ? need.kind : []));
-    const { verdict } = dependency;
+    const { verdict, isUnloaded } = dependency;
+    if (isUnloaded) return findingOf(dependency, verdict, 'cannot be checked');
     if (kinds.length === 0 || verdict === 'ready' || verdict === 'down') continue;
     if (verdict === 'not-rehearsed') return findingOf(dependency, verdict, 'is not rehearsed');
     if (verdict !== 'at-risk') return findingOf(dependency, 'not-checked', 'is not fully checked');

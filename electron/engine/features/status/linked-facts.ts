@@ -10,6 +10,8 @@ export interface LinkedFacts {
   /** Those of all systems, also if only one is shown. */
   runbooks: readonly Runbook[];
   links: ReadonlyMap<string, SystemLinks>;
+  /** The systems that have an invalid runbook. */
+  invalid: readonly string[];
   readinessOf(runbook: Runbook): ReadinessReport;
 }
 
@@ -17,9 +19,9 @@ export function readLinkedFacts(
   dataDir: string,
   shown: readonly Runbook[],
   all: readonly Runbook[],
-  readinessOf: LinkedFacts['readinessOf'],
+  others: Pick<LinkedFacts, 'invalid' | 'readinessOf'>,
 ): LinkedFacts {
   const systems = new Set(shown.map(({ front }) => front.system));
   const runbooks = [...shown, ...all.filter(({ front }) => !systems.has(front.system))];
-  return { runbooks, links: linkStoredSystems(new SnapshotCatalog(dataDir), runbooks), readinessOf };
+  return { runbooks, links: linkStoredSystems(new SnapshotCatalog(dataDir), runbooks), ...others };
 }

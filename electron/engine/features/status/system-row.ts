@@ -37,7 +37,7 @@ import type { SystemComparisons } from '../../../contract/production-comparison.
 import { hasFailedComparison } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
-import { withDatabaseLoss } from './judge-dependencies.ts';
+import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -82,12 +82,17 @@ export function idsByTitle(runbooks: readonly Runbook[]): string[] {
 /** A row that is still being built is null, because edited files can have a cycle. */
 type KnownRows = Map<string, JudgedSystem | null>;
 
-function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows): JudgedSystem[] {
-  const all = facts.linked?.runbooks ?? [];
+function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows): JudgedDependency[] {
+  const { runbooks: all = [], invalid = [] } = facts.linked ?? {};
   const declared = runbooksOf(system, all).flatMap((runbook) => runbook.system?.definition.depends_on ?? []);
   return (facts.linked?.links.get(system)?.depends_on ?? declared)
-    .filter((name) => known.get(name) !== null && runbooksOf(name, all).length > 0)
-    .map((name) => systemRow(name, { ...facts, runbooks: all }, known));
+    .filter((name) => known.get(name) !== null)
+    .flatMap((name) => {
+      const valid = runbooksOf(name, all).length > 0;
+      const row = valid ? systemRow(name, { ...facts, runbooks: all }, known) : null;
+      const unloaded = judgeUnloaded(name, { valid, invalid: invalid.includes(name) });
+      return [row, unloaded].filter((judged) => judged !== null);
+    });
 }
 
 export function systemRow(system: string, facts: SystemFacts, known: KnownRows = new Map()): JudgedSystem {
@@ -99,7 +104,7 @@ export function systemRow(system: string, facts: SystemFacts, known: KnownRows =
   return row;
 }
 
-function buildRow(system: string, facts: SystemFacts, dependencies: readonly JudgedSystem[]): JudgedSystem {
+function buildRow(system: string, facts: SystemFacts, dependencies: readonly JudgedDependency[]): JudgedSystem {
   const links = facts.linked?.links.get(system);
   const { incidents = [], marks, now } = facts;
   const runbooks = runbooksOf(system, facts.runbooks);

@@ -69,6 +69,15 @@ export function listUnloaded(entries: readonly LibraryEntry[]): UnloadedRunbooks
   return { missing_paths, invalid_runbooks: unloaded.length - missing_paths.length };
 }
 
+/** Returns the systems that invalid runbooks name. Their front matter may not be valid YAML, so it is only searched. */
+export function listInvalidSystems(entries: readonly LibraryEntry[]): string[] {
+  return entries.flatMap(({ runbook, findings, bytes }) => {
+    if (runbook !== null || !findings.some(({ severity }) => severity === 'error')) return [];
+    const decoded = decodeText(bytes);
+    return (decoded.ok ? /^system: *["']?([\w-]+)/mu.exec(decoded.text)?.[1] : undefined) ?? [];
+  });
+}
+
 /** Returns the file's runbook followed by its partial runbooks, or an empty array if the file is invalid. */
 export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook' | 'parts'>): Runbook[] {
   return runbook === null ? [] : [runbook, ...parts];

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 import { createNeed } from '../../../../electron/contract/links.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
@@ -18,6 +17,7 @@ import type { ComparisonRow, ComparisonSummary } from '../../../../electron/cont
 import { different, notCompared } from '../../../../electron/engine/baselines/rows.ts';
 import { withAcceptances } from '../../../../electron/engine/baselines/acceptances.ts';
 import { needsRepeating } from '../../../../electron/engine/features/nightly/repeat-rehearsal.ts';
+import { judgeUnloaded, withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 
 const NOW = Date.parse('2026-09-22T08:00:00Z');
 const OLD = '20260901T020000Z-00000001';
@@ -101,6 +101,17 @@ describe('a system that needs others', () => {
     expect(lossWith([60], null)).toBeNull();
     expect(lossWith([60], 900, 'proxy')).toBe(60);
   });
+
+  it.each([false, true])(
+    'is not checked if a runbook of a declared dependency is missing (others: %s)',
+    (hasOthers) => {
+      const dependencies = [judgeUnloaded('login', { valid: hasOthers, invalid: hasOthers }) ?? expect.fail()];
+      expect(judge(five(), [run(1)], { dependencies })).toMatchObject({
+        verdict: 'not-checked',
+        fix: { action: 'open' },
+      });
+    },
+  );
 
   it('says that a route from outside the server was not compared', () => {
     const links = { covered: [], unmet: [], outside_routes: [{ kind: 'tunnel', name: 'gate' } as const] };
