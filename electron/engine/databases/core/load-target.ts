@@ -20,6 +20,8 @@ export interface LoadTarget {
   owner?: string | undefined;
   /** For a folder, the database files in it that are targets of their own, each with the suffixes of its companions. */
   databaseFiles?: readonly { path: string; companions: readonly string[] }[];
+  /** For a database file, whether its target is on a volume or folder target. */
+  isInFolder?: boolean;
   /** The client, if the engine has several. */
   program?: string | undefined;
   /** Whether this is a temporary server for a rehearsal. */

@@ -1,7 +1,7 @@
 /** Restores a SQLite file using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
 import { IF_ROOT } from '../folder/load.ts';
-import { type LoadTarget, stagedFile, keptName, onFailure, script } from '../core/load-target.ts';
+import { ifOccupied, type LoadTarget, stagedFile, keptName, onFailure, script } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
 
 const COUNT_FILE = [
@@ -57,6 +57,9 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
     title: "Apply production's owner and mode, if they were measured",
     run: there(script(LIKE_PRODUCTION, fresh, fact('file_access'), owner)),
   };
+  // On an empty target, the file can only have come with this run's restore of its folder. The check of the target does
+  // not look at a path outside the system's volumes and folders.
+  const ifProtected = target.isNewHost === true && target.isInFolder === true ? { only_if: ifOccupied(true) } : {};
   return [
     ...(target.mode === 'new'
       ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))]
@@ -77,7 +80,11 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
       },
       { title: "Set the file's owner and mode", run: there(script(OWN_THE_FILE, path, fresh, owner)) },
       ...(target.isNewHost === true ? [likeProduction] : []),
-      { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
+      {
+        title: 'Save a copy of the existing database and its journal',
+        ...ifProtected,
+        run: there(script(KEEP_THE_FILE, path, kept)),
+      },
     ]),
     {
       title: 'Swap in the restored database',

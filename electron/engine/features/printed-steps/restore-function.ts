@@ -18,6 +18,8 @@ import type { Procedure } from './procedure.ts';
 import { quote, quoteAll, showWord, toIdentifier, variable } from './shell-syntax.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
 import { writerOfTarget } from '../../rebuild/folder-writer.ts';
+import { accessOfFile, listingOfTarget } from '../../rebuild/production-listing.ts';
+import { selectBaseline } from '../../rebuild/select-baseline.ts';
 
 const STAGING_FUNCTIONS = scriptFile(new URL('./staging-functions.sh', import.meta.url));
 const ACCOUNT_WAS_CREATED = 'ACTION NEEDED: the account of the owner was created. Set its password, and unlock it.';
@@ -101,11 +103,19 @@ function assignFacts(restore: Restore, values: ActionValues, [, ...actions]: rea
   const { system, facts } = restore.procedure;
   const writer = system && facts.snapshot && writerOfTarget(system, restore.step.on, facts.snapshot);
   values.set(named('writer'), writer ?? '');
-  values.set(named('file_access'), '');
+  values.set(named('file_access'), used.has(named('file_access')) ? findFileAccess(restore) : '');
   const sources = new Map(staging.facts.map((fact) => [named(fact), `$(_fact ${fact})`]));
   sources.set(named('kept'), `${start}before_$(date -u +%Y%m%d_%H%M%S)_$RANDOM`);
   const lines = [...sources].flatMap(([name, source]) => (used.has(name) ? `${values.declare(name)}=${source}` : []));
   return used.has(OCCUPIED) ? [...lines, ...findOccupied(restore, values.declare(OCCUPIED))] : lines;
+}
+
+function findFileAccess({ procedure: { system, facts }, step }: Restore): string {
+  const { snapshot, store } = facts;
+  if (!system || !snapshot) return '';
+  const selected = selectBaseline(store.dataDir, snapshot, Number.MAX_SAFE_INTEGER);
+  const listing = selected && listingOfTarget(system, step.on, snapshot, selected.baseline);
+  return listing === null ? '' : accessOfFile(listing);
 }
 
 /** A run knows this from its check of the target. An operator can skip that check, so the target is asked again. */

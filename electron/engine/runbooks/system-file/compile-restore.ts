@@ -49,6 +49,7 @@ export function compileRestore(
     isNewHost,
     hasProductionOwner: hasProductionOwner(isNewHost, placer.resolver),
     databaseFiles: databaseFilesIn(place, placer.resolver),
+    isInFolder: isInFolder(database, placer.resolver),
     program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
@@ -92,6 +93,11 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
     `Target ${name} does not support restores.`,
     `Specify a ${RestoreKind.options.join(', ')} or volume target.`,
   );
+}
+
+function isInFolder(database: BoundDatabase | undefined, { system }: ResolvedTargets): boolean {
+  const holder = system?.places?.[database?.target.on ?? ''];
+  return holder !== undefined && ['folder', 'volume'].includes(kindOf(holder));
 }
 
 function databaseFilesIn(
