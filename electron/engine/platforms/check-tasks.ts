@@ -23,7 +23,8 @@ import { asListItems } from '../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { describeJob } from '../../contract/host-jobs.ts';
-import { INSTALL_PACKAGES } from '../../contract/package-offer.ts';
+import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
+import { listUnreviewedPackages } from '../rebuild/unreviewed-packages.ts';
 
 const SUMMARY_BYTES = 4_000;
 const NOTICE_CHARACTERS = 1_000;
@@ -61,6 +62,10 @@ export const chooseSnapshot: RebuildTask = async (context) => {
     'No person has accepted a snapshot of this system.',
     ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
   ];
+  const consent = context.values[INSTALL_PACKAGES];
+  const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
+  if (packages.length > 0)
+    changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
   const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
   if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);

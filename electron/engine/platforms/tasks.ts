@@ -31,6 +31,7 @@ export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
  */
 const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
   'install-packages': 'packages',
+  'install-reviewed-packages': 'packages',
   'systemd-groups': 'accounts',
   'systemd-accounts': 'accounts',
   'compose-load': 'images',

@@ -1,36 +1,74 @@
-/** Installs the missing packages that the operator has agreed to, before the target is checked. */
+/** Installs the missing packages that the operator has agreed to. */
 import { isConsented } from '../../contract/package-offer.ts';
+import { describeFinding } from '../../contract/rebuild.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { isPackageName } from '../snapshots/store/packages.ts';
 import { HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeProcessor, judgePrograms } from './judge-host.ts';
-import { packageScript } from './offer-packages.ts';
+import { listInstallable, packageScript } from './offer-packages.ts';
 import type { HostPlatform } from './platform.ts';
 import type { TaskContext, TaskResult } from './task.ts';
+import { listUnreviewedPackages } from './unreviewed-packages.ts';
 
 const PATIENCE_MS = 30 * 60_000;
+const NOT_INSPECTED = { problem: 'The target could not be inspected. Check the connection, then retry.' };
 
-/** The check that follows reports whatever keeps a package from being installed. */
-export async function installPackages(platform: HostPlatform, context: TaskContext): Promise<TaskResult> {
-  const { isLive, args, settings, store, system, run, print } = context;
-  const consent = args['consent'] ?? '';
-  if (!isLive || consent === '') return {};
+const hasConsent = ({ isLive, args }: TaskContext): boolean => isLive && (args['consent'] ?? '') !== '';
+
+/** Returns null if the target did not answer. `wanted` has the missing packages that the operator has agreed to. */
+async function inspect(platform: HostPlatform, context: TaskContext) {
+  const { isLive, args, settings, store, system, run } = context;
   const snapshot = context.snapshot();
   const answer = await run({ bytes: Buffer.from(inspectionScript(snapshot, platform.inspection(snapshot))) });
   const facts = new HostFacts(answer.stdout);
+  if (!facts.isComplete) return null;
   const inspected = { snapshot, settings, store, facts, isLive };
-  if (!facts.isComplete || !facts.isRoot || judgeProcessor(inspected).some(({ outcome }) => outcome === 'fail'))
-    return {};
-  const findings = [...judgePrograms(inspected, system), ...platform.judge(inspected).findings];
+  const isFit = facts.isRoot && !judgeProcessor(inspected).some(({ outcome }) => outcome === 'fail');
+  const report = platform.judge(inspected);
+  const findings = [...judgePrograms(inspected, system), ...report.findings];
   const missing = new Set(findings.flatMap(({ packages = [] }) => packages));
-  const names = [...missing].filter((name) => isPackageName(name) && isConsented(name, consent));
-  if (names.length === 0) return {};
+  const wanted = [...missing].filter((name) => isFit && isPackageName(name) && isConsented(name, args['consent']));
+  return { findings, wanted, present: report.present };
+}
+
+async function install(names: readonly string[], { run, print }: TaskContext): Promise<void> {
   print(`Installing ${joinWithAnd(names)}.`);
   const { ok, stdout, stderr } = await run(packageScript('install_packages', names), PATIENCE_MS);
   const failed = ok ? new HostFacts(stdout).all('failed').flat() : names;
-  if (failed.length === 0) return {};
+  if (failed.length === 0) return;
   const cause = stderr.trim() === '' ? "not in the target's repositories" : lastWords(stderr);
   print(`${joinWithAnd(failed)} could not be installed (${cause}).`);
+}
+
+/** Runs before the review. The check that follows reports whatever keeps a package from being installed. */
+export async function installKnownPackages(platform: HostPlatform, context: TaskContext): Promise<TaskResult> {
+  if (!hasConsent(context)) return {};
+  const unreviewed = listUnreviewedPackages(context.store, context.snapshot());
+  const { wanted = [] } = (await inspect(platform, context)) ?? {};
+  const names = wanted.filter((name) => !unreviewed.includes(name));
+  if (names.length > 0) await install(names, context);
   return {};
+}
+
+/** Runs after the review. The target was checked without these packages, so it is judged again. */
+export async function installReviewedPackages(platform: HostPlatform, context: TaskContext): Promise<TaskResult> {
+  if (!hasConsent(context)) return {};
+  const before = await inspect(platform, context);
+  if (before === null) return NOT_INSPECTED;
+  const names = await listInstallable(context.run, before.wanted);
+  if (names.length === 0) return {};
+  await install(names, context);
+  const after = await inspect(platform, context);
+  if (after === null) return NOT_INSPECTED;
+  for (const finding of after.findings)
+    if (finding.outcome === 'warn') context.print(`Warning: ${describeFinding(finding)}`);
+  const problems = after.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
+  // A database server can start on the files of an earlier installation.
+  const found = after.present.filter((name) => !before.present.includes(name));
+  if (found.length > 0 && context.values['target_occupied'] !== 'true')
+    problems.push(
+      `The target now holds ${joinWithAnd(found)}, which the rebuild replaces. Copy what you need, then retry.`,
+    );
+  return problems.length === 0 ? {} : { problem: problems.join(' ') };
 }

@@ -8,6 +8,7 @@ import { isPackageName } from '../snapshots/store/packages.ts';
 import { passed } from './findings.ts';
 import { HostFacts } from './host-facts.ts';
 import type { CheckRequest } from './platform.ts';
+import { listUnreviewedPackages } from './unreviewed-packages.ts';
 
 const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
 const HOW_TO_CONSENT = `The recovery installs it if you accept the offer, or answer "${INSTALL_PACKAGES}: true". Otherwise:`;
@@ -20,24 +21,33 @@ export function packageScript(
   return { bytes: Buffer.from(['{', FUNCTIONS, shellCommand([call, ...names]), '} </dev/null\n'].join('\n')) };
 }
 
+export async function listInstallable(run: CheckRequest['run'], names: readonly string[]): Promise<string[]> {
+  if (names.length === 0) return [];
+  const { stdout } = await run(packageScript('list_installable', names));
+  const available = new HostFacts(stdout).all('installable').flat();
+  return names.filter((name) => available.includes(name));
+}
+
 export async function offerPackages(
-  { run, isLive, isPreflight, values }: Pick<CheckRequest, 'run' | 'isLive' | 'isPreflight' | 'values'>,
+  { run, isLive, isPreflight, values, store, snapshot }: CheckRequest,
   facts: HostFacts,
   findings: readonly RebuildFinding[],
 ): Promise<Pick<RebuildCheck, 'findings' | 'installable'>> {
   const missing = [...new Set(findings.flatMap(({ packages = [] }) => packages))].filter(isPackageName);
   if (!isLive || !facts.isRoot || missing.length === 0) return { findings: [...findings] };
-  const { stdout } = await run(packageScript('list_installable', missing));
-  const available = new HostFacts(stdout).all('installable').flat();
+  const available = await listInstallable(run, missing);
+  const unreviewed = listUnreviewedPackages(store, snapshot);
   const withOffer = (finding: RebuildFinding): RebuildFinding => {
     const { packages, fix } = finding;
     if (packages?.every((name) => available.includes(name)) !== true) return finding;
     if (!packages.every((name) => isConsented(name, values[INSTALL_PACKAGES])))
       return finding.outcome === 'fail' ? { ...finding, fix: `${HOW_TO_CONSENT} ${fix ?? ''}` } : finding;
     const names = joinWithAnd(packages);
+    if (packages.every((name) => unreviewed.includes(name)))
+      return passed('software', `${names} will be installed after the review.`, `${names} to be installed`);
     return isPreflight === true
       ? passed('software', `${names} will be installed.`, `${names} to be installed`)
       : finding;
   };
-  return { findings: findings.map(withOffer), installable: missing.filter((name) => available.includes(name)) };
+  return { findings: findings.map(withOffer), installable: available };
 }

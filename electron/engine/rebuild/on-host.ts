@@ -14,7 +14,7 @@ import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
-import { installPackages } from './install-packages.ts';
+import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { EngineError } from '../../contract/errors.ts';
 
 export function onHost(platform: HostPlatform): PlatformRebuild {
@@ -25,7 +25,8 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
   return {
     tasks: {
       ...installTasks(platform),
-      'install-packages': (context) => installPackages(platform, context),
+      'install-packages': (context) => installKnownPackages(platform, context),
+      'install-reviewed-packages': (context) => installReviewedPackages(platform, context),
       'health-endpoint': findEndpoint,
       'health-request': requestPage,
       ...platform.tasks,

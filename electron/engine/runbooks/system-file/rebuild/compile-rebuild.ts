@@ -8,7 +8,7 @@ import { clusterActions, clusterTarget } from '../platforms/kubernetes/cluster-t
 import { composeTarget, containerEngineOf } from '../platforms/compose/compose-target.ts';
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
-import { hostActions } from './host-actions.ts';
+import { hostActions, reviewedPackageActions } from './host-actions.ts';
 import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { systemdTarget } from '../platforms/systemd/systemd-target.ts';
 import { jobsTarget } from '../platforms/jobs/jobs-target.ts';
@@ -81,7 +81,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'load-database-images':
       return target.loadImages('database');
     case 'load-images':
-      return target.loadImages('others');
+      return [...reviewedPackageActions(site), ...target.loadImages('others')];
     case 'install':
       return target.install();
     case 'start-database':

@@ -1,8 +1,24 @@
 /** The actions that all rebuilds on a host share. */
 import { TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { listKeptCommand } from './keep-files.ts';
+import { modelOf } from '../platforms/models.ts';
+
+/** Only a snapshot without containers names packages. They come before the accounts, because they create some. */
+export function reviewedPackageActions({ system, there }: RebuildSite): StepAction[] {
+  if (modelOf(system.snapshot)?.hasContainers !== false) return [];
+  return [
+    {
+      title: 'Install the packages that waited for the review, if you have agreed to that',
+      only_if: { name: 'snapshot_changed', is: 'true' },
+      run: there(['sh', '-s'], true),
+      by_hand: 'Install the packages that the target still lacks.',
+      ...task('install-reviewed-packages', { consent: '{{install_packages}}' }),
+    },
+  ];
+}
 
 export function hostActions({ system, there, placer, host }: RebuildSite): SiteActions {
   return {
