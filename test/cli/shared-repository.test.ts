@@ -1,5 +1,5 @@
 // @needs restic, sqlite3
-/** Two systems share one restic repository. A wrapper logs each call before it runs the real restic. */
+/** Two systems share one backup. A wrapper logs each call before it runs the real program. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +11,8 @@ import { resticInitStandIn } from '../support/restic.ts';
 import { withSharedReads } from '../../electron/engine/backups/core/shared-reads.ts';
 import { openFolder } from '../support/till.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { addSmallSystem } from '../support/small-systems.ts';
+import { BACKUP_SECRET } from '../../electron/engine/backups/core/spec.ts';
 
 const PASSWORD = 'password of the office repository';
 const VOLUMES = 'var/lib/docker/volumes';
@@ -124,4 +126,48 @@ it('reads again after a cancelled test, and fetches from a streamed read after i
     }
   });
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
+it('extracts a shared archive once a night', async () => {
+  const tools = commandFolder();
+  onTestFinished(tools.remove);
+  const log = tools.write('calls', '');
+  const real = execFileSync('sh', ['-c', 'command -v tar'], { encoding: 'utf8' }).trim();
+  chmodSync(tools.write('tar', `#!/bin/sh\necho "$*" >>${log}\nexec ${real} "$@"\n`), 0o755);
+  const cli = commandFolder({ PATH: `${tools.folder}:${process.env['PATH']}` });
+  onTestFinished(cli.remove);
+  const backups = { pages: { at: join(cli.folder, 'notes.tar.gz') } };
+  const places = { site: { folder: join(cli.folder, 'site') } };
+  for (const name of ['notes', 'tasks']) await addSmallSystem(cli, name, { backups, places });
+  const { stdout } = await cli.run('prove', '--all', '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ backups: [{ outcome: 'pass' }, { outcome: 'pass' }] });
+  expect(readFileSync(log, 'utf8').match(/^-x /gmu)).toHaveLength(1);
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
+it('shares an archive only between tests with the same key and checksum', async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  cli.write('a.txt', 'Some text');
+  const env = { ...process.env, PASSWORD };
+  const script = 'tar -cz a.txt | openssl enc -aes-256-cbc -pbkdf2 -pass env:PASSWORD -out all.tar.gz.enc';
+  execFileSync('sh', ['-c', script], { cwd: cli.folder, env });
+  const { proofs } = openFolder(cli);
+  const backup = await proofs.recognise({ at: join(cli.folder, 'all.tar.gz.enc') }, { passphrase: PASSWORD });
+  const opened = new Set<unknown>();
+  await withSharedReads(cli.data, async (reads) => {
+    const check = { cipher: { secret: BACKUP_SECRET, answer: backup.cipher } };
+    const request = { backup, reads, check, passphrase: PASSWORD, by: 'Kim' };
+    for (const isTimed of [false, false, true, true]) {
+      const { evidence } = await proofs.prove({
+        ...request,
+        isTimed,
+        onOpened: async ({ restored }) => void opened.add(await restored?.files?.onDisk(['a.txt'])),
+      });
+      expect('restore_ms' in evidence).toBe(isTimed);
+    }
+    expect(opened.size).toBe(2);
+    expect((await proofs.prove({ ...request, passphrase: 'another password' })).outcome).toBe('fail');
+    expect((await proofs.prove({ ...request, check: { ...check, sha256: '0'.repeat(64) } })).outcome).toBe('fail');
+  });
 });

@@ -73,9 +73,13 @@ export class Reading {
     Object.assign(this.facts, facts);
   }
 
-  /** Takes over what another read of the same restore point has found. */
+  /** Adds what another read of the same restore point has found. */
   adopt({ label, levels, facts, timing, remarks }: Reading): void {
-    Object.assign(this, structuredClone({ label, levels, facts, timing, remarks }));
+    this.label ||= label;
+    this.timing ??= structuredClone(timing);
+    Object.assign(this.levels, structuredClone(levels));
+    this.note(structuredClone(facts));
+    this.remarks.push(...remarks);
   }
 
   /** Records where the backup was restored, and the limits of that test. */

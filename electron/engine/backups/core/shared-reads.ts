@@ -1,4 +1,4 @@
-/** Keeps restore points open, so that the tests of several systems read their shared repository once. */
+/** Keeps restore points open, so that the tests of several systems read their shared backup once. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 
@@ -39,7 +39,10 @@ export class SharedReads {
 
   /** Releases the reads that no test is using, if the disk is filling up. */
   async makeRoom(): Promise<void> {
-    const bytes = [...this.#kept.values()].reduce((sum, { facts }) => sum + (facts.size ?? 0), 0);
+    const bytes = [...this.#kept.values()].reduce(
+      (sum, { facts }) => sum + Math.max(facts.size ?? 0, facts.restored_bytes ?? 0),
+      0,
+    );
     if (bytes * HEADROOM <= freeBytes(this.#dataDir)) return;
     for (const [key, read] of this.#kept) {
       if (read.users > 0) continue;

@@ -21,6 +21,7 @@ import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
 import type { CopyLocation, FetchedBackup, TakenCopy } from './taken-copy.ts';
+import { readSharedArchive } from './read-shared.ts';
 
 export interface FoundBackup extends TakenCopy {
   name: string;
@@ -62,7 +63,7 @@ export async function readFile(
   reader: BackupReader,
   next: BackupTime | null = null,
 ): Promise<Dating> {
-  const { spec, reading } = given;
+  const { reading } = given;
   const context = { ...given.context, lfsStore: given.context.lfsStore ?? lfsStoreBeside(found.location) };
   const task = { ...given, context, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
   reading.label = found.name;
@@ -73,12 +74,22 @@ export async function readFile(
     return task.dating;
   }
   reading.set('seen', levelVerified('size and time', `${found.size} bytes`));
+  await readSharedArchive(task, found.location, async (shared) => {
+    // A shared read has its own facts, and needs the size for its restore rate.
+    shared.reading.note({ size: reading.facts.size ?? found.size });
+    await fetchAndRead({ ...task, ...shared });
+    return null;
+  });
+  return task.dating;
+}
+
+async function fetchAndRead(task: FileTask): Promise<void> {
+  const { spec, context, reading, found } = task;
   if (found.toFetch === 0) await readFetched(task, await found.fetch('', context));
   else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
     await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) =>
       readFetched(task, await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded))),
     );
-  return task.dating;
 }
 
 function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupTime): void {

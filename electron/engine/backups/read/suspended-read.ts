@@ -1,0 +1,91 @@
+/** Keeps one read of a backup open, and passes its files to several tests. */
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { createRedactor } from '../../base/secrets/create-redactor.ts';
+import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
+import { copySecrets } from '../../base/secrets/secret-store.ts';
+import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
+import type { Verdict } from '../core/outcome.ts';
+import { type OpenCopy, Reading, type ReadTask } from '../core/reading.ts';
+import type { KeptRead } from '../core/shared-reads.ts';
+
+export type Read = (task: ReadTask) => Promise<Verdict | null>;
+
+/** A format removes its files when `use` returns, so `use` waits here until the read is released. */
+export class SuspendedRead implements KeptRead {
+  users = 0;
+  readonly #reading: Reading;
+  readonly #stop = new AbortController();
+  readonly #released = Promise.withResolvers<null>();
+  readonly #opened = Promise.withResolvers<OpenCopy>();
+  readonly #ended: Promise<Verdict | null>;
+
+  constructor(task: ReadTask, read: Read) {
+    this.#reading = new Reading(task.spec, task.context);
+    this.#ended = this.#run(task, read);
+  }
+
+  get facts(): BackupFacts {
+    return this.#reading.facts;
+  }
+
+  get isReleased(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  /** A streamed backup fetches files on demand, so the read needs secrets that outlive the test that started it. */
+  async #run(task: ReadTask, read: Read): Promise<Verdict | null> {
+    const secrets = copySecrets(task.context.secrets);
+    const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(task.context.env)]);
+    const context = { ...task.context, secrets, redactor, signal: this.#stop.signal };
+    const use = async (copy: OpenCopy): Promise<void> => {
+      // The restore was not possible. The reader reports why after this returns.
+      if (copy.restored === null) return;
+      this.#opened.resolve(copy);
+      await this.#released.promise;
+    };
+    try {
+      return await removeWhenKilled(context, () => read({ ...task, context, reading: this.#reading, use }));
+    } finally {
+      redactor.forget();
+      secrets.forgetAll();
+    }
+  }
+
+  /** A fault of the backup is the same for every test. After any other error, the next test reads again. */
+  async serve(task: ReadTask): Promise<Verdict | null> {
+    const { signal } = task.context;
+    const cancel = (): void => this.#stop.abort(signal.reason);
+    if (signal.aborted) cancel();
+    signal.addEventListener('abort', cancel);
+    this.users += 1;
+    try {
+      const result = await this.#wait(task.reading);
+      if (result === null || 'outcome' in result) return result;
+      await task.use(result);
+      return null;
+    } finally {
+      this.users -= 1;
+      signal.removeEventListener('abort', cancel);
+      if (this.isReleased && this.users === 0) await this.release();
+    }
+  }
+
+  async #wait(reading: Reading): Promise<OpenCopy | Verdict | null> {
+    try {
+      const result = await Promise.race([this.#ended, this.#opened.promise]);
+      if (result !== null && 'outcome' in result) this.#stop.abort();
+      return result;
+    } catch (thrown) {
+      this.#stop.abort(thrown);
+      throw thrown;
+    } finally {
+      reading.adopt(this.#reading);
+    }
+  }
+
+  async release(): Promise<void> {
+    this.#stop.abort();
+    this.#released.resolve(null);
+    await Promise.allSettled([this.#ended]);
+  }
+}
