@@ -163,3 +163,11 @@ it.each([[[]], [['--link']]])('a file that is re-added with others is not report
   await here.run('runbook', 'remove', 'wiki');
   expect(await listed()).toEqual(['inner']);
 });
+
+it('does not take a file in the folder of --runbooks for its own duplicate', async () => {
+  const path = writeBook('own', SCRIPT);
+  expect((await add(path, '--runbooks', 'wiki')).id).toBe('own');
+  cpSync(path, at('wiki/twin.runbook.md'));
+  const { stdout, stderr } = await here.run('runbook', 'add', 'wiki/twin.runbook.md', '--runbooks', 'wiki');
+  expect(stdout + stderr).toContain('already used by');
+});

@@ -181,7 +181,14 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     journal,
     library,
     added: new AddedRunbookManager(
-      withCurrentTrust({ journal, dataDir, clock, available: () => library.list(), runs: () => runs.summaries() }),
+      withCurrentTrust({
+        journal,
+        dataDir,
+        clock,
+        available: () => library.list(),
+        hasNamedFolders: options.withKit === false,
+        runs: () => runs.summaries(),
+      }),
     ),
     people,
     credentials,

@@ -31,6 +31,8 @@ export interface PlanSources extends AddedSources {
   clock: Clock;
   /** Returns all library entries. */
   available(): LibraryEntry[];
+  /** True if those are from folders that were named for this command. Added runbooks are never listed beside them. */
+  hasNamedFolders?: boolean;
 }
 
 /** @throws EngineError `not-found` if there is no runbook, or `refused` as for `surveyFiles`. */
@@ -53,6 +55,7 @@ export function planAddition(
   const { again, superseded } = findAddedAgain(from, entries, sources);
   const replaced = [
     ...again,
+    ...(sources.hasNamedFolders === true ? entries.map(({ path }) => path) : []),
     ...(former === undefined ? [] : entriesOfAddition(former, sources).map(({ path }) => path)),
   ];
   const others = sources
