@@ -1,7 +1,7 @@
 // @needs restic, sqlite3
 /** Two systems share one backup. A wrapper logs each call before it runs the real program. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
@@ -71,27 +71,34 @@ it('reads a shared repository once for an addition and once a night, and judges 
       readFileSync(join(cli.folder, `${name}.system.yaml`), 'utf8').match(/keychain: backup\/[\w-]+|\bat: \S+/gu) ?? []
     );
   };
-  const entries = await add('notes', '--passphrase-env', 'TYPED');
+  const entries = await add('notes', '--passphrase-env', 'TYPED', '--sign');
   expect(entries).toHaveLength(2);
   expect(await add('tasks')).toEqual(entries);
 
+  let problems: string[] = [];
   const night = async (): Promise<string[]> => {
     const { stdout } = await cli.run('prove', '--all', '--json', ...VAULT);
-    const { backups } = NightlyResult.loose().parse(JSON.parse(stdout));
+    const { backups, systems = [] } = NightlyResult.loose().parse(JSON.parse(stdout));
+    problems = systems.flatMap((system) => system.problems);
     const listed = run(real, 'snapshots', '--json', '--no-cache', '--no-lock', '-r', 'nas').toString();
     const times = [...listed.matchAll(/"time":"([^"]+)"/gu)].map(([, time = '']) => new Date(time).toISOString());
     // The second system's result is recorded long after the read.
-    expect(times).toEqual(expect.arrayContaining(backups.map(({ made_at }) => made_at)));
+    expect(times).toEqual(
+      expect.arrayContaining(backups.flatMap(({ made_at, outcome }) => (outcome === 'pass' ? made_at : []))),
+    );
     return backups.map(({ runbook, copy, outcome }) => `${runbook.replace(/-.*/u, '')} ${copy} ${outcome}`);
   };
   backUp();
   expect(await night()).toEqual(['notes newest pass', 'notes older pass', 'tasks newest pass', 'tasks older pass']);
   expect(takeReads()).toEqual(['check', 'restore', 'restore']);
 
+  // Its other runbook still tests the backup, but the rest of its night is left out.
+  appendFileSync(join(cli.folder, 'notes.runbook.md'), '\nAn unsigned change.\n');
   run('truncate', '-s', '9000', databaseOf('notes'));
   backUp();
   expect(await night()).toEqual([expect.stringMatching(/^notes newest (?:fail|warn)$/u), 'tasks newest pass']);
   expect(takeReads()).toEqual(['check', 'restore']);
+  expect(problems).toEqual([expect.stringContaining('notes.runbook.md was changed')]);
 
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 

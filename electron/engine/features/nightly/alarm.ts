@@ -12,7 +12,7 @@ export function alarmOf({
   problems,
   comparisons,
 }: NightlySystem): 'fail' | 'warn' | 'pass' {
-  if (refresh === null) return 'pass';
+  if (refresh === null) return problems.length > 0 ? 'warn' : 'pass';
   const states = Object.values(prerequisites).map(({ state }) => state);
   if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
   if (listDifferences(listComparisons(comparisons)).some(isOpenDifference)) return 'warn';

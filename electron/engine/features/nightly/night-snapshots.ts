@@ -34,16 +34,29 @@ import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 import { readAcceptances } from '../../baselines/acceptances.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';
+import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 
-/** Leaves out systems whose runbooks are all skipped, and those that were changed after they were signed. */
-export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): OwnSystemFile[] {
-  const altered = listOwnEntries(folder).filter(({ signature }) => signature.state === 'altered');
-  return listOwnSystemFiles(folder.library).filter(
-    ({ definition, runbooks }) =>
-      definition.snapshot !== undefined &&
-      runbooks.some(({ front }) => !skip.includes(front.id)) &&
-      !altered.some(({ runbook }) => runbook?.front.system === definition.system),
-  );
+const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
+
+interface SnapshotSystems {
+  trusted: OwnSystemFile[];
+  /** For each system that was changed after it was signed, why it is left out. */
+  altered: Map<string, string>;
+}
+
+/** Leaves out systems whose runbooks are all skipped. */
+export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): SnapshotSystems {
+  const entries = listOwnEntries(folder).filter(({ signature }) => signature.state === 'altered');
+  const systems: SnapshotSystems = { trusted: [], altered: new Map() };
+  for (const file of listOwnSystemFiles(folder.library)) {
+    const { system, snapshot } = file.definition;
+    if (snapshot === undefined || file.runbooks.every(({ front }) => skip.includes(front.id))) continue;
+    const entry = entries.find(({ runbook }) => runbook?.front.system === system);
+    if (entry === undefined) systems.trusted.push(file);
+    else
+      systems.altered.set(system, `${NOT_EXAMINED} ${entry.signature.reason ?? ''} ${howToSign(folder, entry.path)}`);
+  }
+  return systems;
 }
 
 /** Also renews the quick checks that would otherwise expire. The backups have been tested, and the rest need a person. */

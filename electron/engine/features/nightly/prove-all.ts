@@ -115,7 +115,8 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const due: OwnBackup[] = [];
   const skipped: string[] = [];
   const refreshed = new Map<OwnSystemFile, RefreshResult>();
-  for (const file of listSnapshotSystems(folder, skip)) {
+  const { trusted, altered } = listSnapshotSystems(folder, skip);
+  for (const file of trusted) {
     request.onSnapshot?.(file.definition.system, 'refresh');
     refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
   }
@@ -146,6 +147,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     else items.push(await startApplication(folder, application, request));
   }
   const work = await examineSnapshots(folder, refreshed, request);
+  for (const [system, problem] of altered) work.set(system, { refresh: null, rehearsal: null, problems: [problem] });
   attempt(() => recordProtection(folder));
   const loose = folder.proofs
     .list()

@@ -26,7 +26,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
       found.push(problem && `${own.runbook.front.id}, ${own.check.id}: ${problem}`);
     }
   }
-  for (const file of listSnapshotSystems(folder, skip)) {
+  for (const file of listSnapshotSystems(folder, skip).trusted) {
     const { error } = await refreshSystem(folder, file, {
       by: null,
       checkOnly: true,
