@@ -111,7 +111,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await billing.backUp(at('nas'));
     const input = 'CREATE DATABASE unused; CREATE DATABASE payroll;\n\\c payroll\nCREATE TABLE wages AS SELECT 1;';
     await old.run('cd /; runuser -u postgres -- psql -q', { input });
-    expect((await add('billing')).shown).toContain('Billing: Ready');
+    expect((await add('billing')).shown).toMatch(/Not protected: database payroll[^]*Billing: Ready/u);
     const unprotected = (await cli.run('status')).stdout.match(/(?<=! database:\S+\/)\w+/gu);
     expect(unprotected).toEqual(['payroll']);
     await old.destroy();

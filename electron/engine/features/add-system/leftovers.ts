@@ -3,6 +3,7 @@ import type { Decision, ServerProposal } from '../../../contract/add-server.ts';
 import { NOT_PROTECTED } from '../../../contract/not-protected.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { addOtherDatabases } from '../../platforms/server/other-databases.ts';
 import type { ServerInventory } from '../../platforms/server/read-inventory.ts';
 import { findOwners, needsOwner, type ServerItem } from '../../platforms/server/server-item.ts';
 import { ignoreItem, readIgnored, requireItem, requireReason } from '../servers/ignore-item.ts';
@@ -28,6 +29,12 @@ export class Leftovers {
     return this.#inventory?.items ?? [];
   }
 
+  /** Adds what only the selected rows' readings show. */
+  #itemsWith(rows: readonly Row[]): ServerItem[] {
+    const deployments = rows.flatMap(({ isSelected, reading }) => (isSelected ? (reading?.deployment ?? []) : []));
+    return addOtherDatabases(this.#items, deployments);
+  }
+
   #isAll(row: Row, test: (item: ServerItem) => boolean): boolean {
     const ids = listItemsOfRow(row);
     const own = this.#items.filter(({ id }) => ids.includes(id));
@@ -48,20 +55,21 @@ export class Leftovers {
   }
 
   /** @throws EngineError if the item is unknown, or the reason is invalid. */
-  ignore(name: string, reason: string | null): void {
-    const { id } = requireItem(this.#items.filter(needsOwner), name);
+  ignore(rows: readonly Row[], name: string, reason: string | null): void {
+    const { id } = requireItem(this.#itemsWith(rows).filter(needsOwner), name);
     this.#reasons.set(id, reason === null ? null : requireReason(reason));
   }
 
   describe(rows: readonly Row[]): Pick<ServerProposal, 'decisions' | 'ignored' | 'os_items' | 'notes'> {
+    const all = this.#itemsWith(rows);
     const ownersAmong = (some: readonly Row[]) =>
       findOwners(
-        this.#items,
+        all,
         some.map((row) => [row, listItemsOfRow(row)] as const),
       );
     const owners = ownersAmong(rows.filter((row) => row.isSelected || row.added !== undefined));
     const offers = ownersAmong(rows.filter(({ failure }) => failure === undefined));
-    const left = this.#items.filter(({ id }) => !owners.has(id));
+    const left = all.filter(({ id }) => !owners.has(id));
     const about = { server: this.#server, since: iso(this.#folder.options.clock.now()) };
     const items = left
       .filter(needsOwner)

@@ -258,7 +258,7 @@ export class ServerAddition {
   /** The decision is saved by `add`. A row is deselected once all that it has is ignored. */
   ignore(item: string, reason: string | null): void {
     const others = this.#rows.filter((row) => !this.#leftovers.isIgnored(row));
-    this.#leftovers.ignore(item, reason);
+    this.#leftovers.ignore(this.#rows, item, reason);
     for (const row of others) if (this.#leftovers.isIgnored(row)) row.isSelected = false;
     this.#link();
   }
