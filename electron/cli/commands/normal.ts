@@ -107,8 +107,9 @@ function refreshCommand(): CliCommand {
       }
       const folder = keys.length > 0 ? await session.signing() : session.writer();
       const onSystem = (system: string): void => session.terminal.progress(`Refreshing ${system}…`);
+      const onCheck = (system: string): void => session.terminal.progress(`Checking the snapshot of ${system}…`);
       const by = actorName(options.by);
-      await untilInterrupted((signal) => refreshNewSite(folder, { incident, by, signal, onSystem }));
+      await untilInterrupted((signal) => refreshNewSite(folder, { incident, by, signal, onSystem, onCheck }));
       return report(session, folder.journal, incident, ['refresh']);
     });
 }

@@ -6,6 +6,7 @@ import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../cont
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
 import { readSystems } from '../../engine/data-folder/open/systems-reader.ts';
 import { acceptSnapshot } from '../../engine/features/refresh/keep-snapshots.ts';
+import { type SharedReads, withSharedReads } from '../../engine/backups/core/shared-reads.ts';
 import { recheckSnapshot } from '../../engine/features/status/recheck-snapshot.ts';
 import { refreshSystem } from '../../engine/features/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/snapshots/store/catalog.ts';
@@ -49,7 +50,7 @@ export function refreshCommand(): CliCommand {
             hint: 'To add one, run: blackstart system add NAME --from ssh://USER@HOST',
           });
         const results: RefreshResult[] = [];
-        await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+        const refreshAll = async (signal: AbortSignal, reads: SharedReads): Promise<void> => {
           for (const system of systems) {
             let isScriptOutdated = false;
             const onOutdatedScript = (): void => {
@@ -66,13 +67,16 @@ export function refreshCommand(): CliCommand {
             results.push(result);
             if (options.skipChecks === true) continue;
             const onStart = (): void => terminal.progress(`Checking the prerequisites of ${result.system}…`);
-            await recheckSnapshot(folder, system.runbooks, { signal, onStart });
+            await recheckSnapshot(folder, system.runbooks, { signal, reads, onStart });
             signal.throwIfAborted();
             await printVerdict(session, result.system);
           }
           const reached = systems.filter((_, index) => results[index]?.error === null);
           if (options.check !== true) await refreshInventories(folder, reached, signal);
-        });
+        };
+        await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
+          withSharedReads(folder.dataDir, (reads) => refreshAll(signal, reads)),
+        );
         terminal.document({ systems: results });
         return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;
       },

@@ -28,7 +28,7 @@ function listFiles({ library }: DataFolder, sites: readonly NewSite[]): OwnSyste
 /** It first installs a read-only key for each system that had one on the old site. */
 export async function refreshNewSite(
   folder: DataFolder,
-  { incident, by, signal, onSystem }: SiteRequest & { by: string },
+  { incident, by, signal, onSystem, onCheck }: SiteRequest & { by: string; onCheck?: (system: string) => void },
 ): Promise<void> {
   // A key may have been installed manually.
   recordProtection(folder);
@@ -47,8 +47,10 @@ export async function refreshNewSite(
   }
   await refreshInventories(folder, listFiles(folder, sites), signal);
   // A system's checks may need the new snapshots of its dependencies.
-  for (const { runbooks } of listFiles(folder, sites))
-    await recheckSnapshot(folder, runbooks, { signal, onStart: () => undefined });
+  await withSharedReads(folder.dataDir, async (reads) => {
+    for (const { definition, runbooks } of listFiles(folder, sites))
+      await recheckSnapshot(folder, runbooks, { signal, reads, onStart: () => onCheck?.(definition.system) });
+  });
   recordProtection(folder);
 }
 

@@ -1,13 +1,17 @@
 /** Renews the results that a refresh has outdated. */
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type CheckSources, runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import {
+  type CheckRequest,
+  type CheckSources,
+  runReadinessChecks,
+} from '../../data-folder/open/run-readiness-checks.ts';
 import { listChecksToRun } from './prerequisite-checks.ts';
 
 /** Only snapshot checks without a current result run, so a refresh that finds no change stays fast. */
 export async function recheckSnapshot(
   folder: CheckSources,
   runbooks: readonly Runbook[],
-  { signal, onStart }: { signal: AbortSignal; onStart: () => void },
+  { onStart, ...request }: Pick<CheckRequest, 'signal' | 'reads'> & { onStart: () => void },
 ): Promise<void> {
   const due = listChecksToRun(runbooks, (runbook) => {
     const report = folder.readiness.view(runbook);
@@ -15,5 +19,5 @@ export async function recheckSnapshot(
   }).filter(({ kind }) => kind === 'snapshot');
   if (due.length > 0) onStart();
   for (const [runbook, checks] of Map.groupBy(due, (check) => check.runbook))
-    await runReadinessChecks(folder, runbook, { signal, only: checks.map(({ id }) => id) });
+    await runReadinessChecks(folder, runbook, { ...request, only: checks.map(({ id }) => id) });
 }
