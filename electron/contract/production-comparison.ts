@@ -97,7 +97,7 @@ export const isOpenDifference = (row: ComparisonRow): row is DifferentRow =>
 /** A rebuild can match without these, so whatever reports the match must name them. */
 export const listUncomparedUrls = (rows: readonly ComparisonRow[]): string[] =>
   rows.flatMap(({ part, result, item }) =>
-    part === 'sites' && result === 'not-compared' && URL.canParse(item) ? item : [],
+    part === 'sites' && result === 'not-compared' && /^https?:/u.test(item) ? item : [],
   );
 
 /** Returns the worst effect of the differences that nobody has accepted. */
