@@ -17,7 +17,10 @@ import { measuredUrls } from '../baselines/measured-urls.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { EngineError } from '../../contract/errors.ts';
 
-export function onHost(platform: HostPlatform): PlatformRebuild {
+export function onHost(
+  platform: HostPlatform,
+  listActionItems?: (context: TaskContext) => Promise<string[]>,
+): PlatformRebuild {
   const listRemainingWork = (context: TaskContext) => ({
     dns: listDnsRecords(context),
     paused: platform.paused(context),
@@ -36,7 +39,7 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
     handOver: async (context) => ({
       ...listRemainingWork(context),
       kept: await listKeptFiles(context),
-      action_items: [],
+      action_items: (await listActionItems?.(context)) ?? [],
     }),
     listRemainingWork,
     move: moveHost,

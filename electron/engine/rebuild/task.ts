@@ -102,6 +102,8 @@ export interface RebuildRecords {
   listNeighbourContent(): string[];
   /** Includes what earlier runs of the incident kept on the same target. */
   listKeptData(): KeptItem[];
+  /** Returns true if another system of the incident has raised this action item. */
+  isRaisedByOthers(title: string): boolean;
   raiseActionItems(titles: readonly string[]): void;
   /** Puts the new site on the list "Return to normal", unless this run has already done so. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;

@@ -203,7 +203,7 @@ function fromLesson(recorded: ActionItemHistory, origin: ItemOrigin, { data, wal
 }
 
 /** A note can be multi-line and longer than an action item title allows. */
-function toItemLine(text: string): string {
+export function toItemLine(text: string): string {
   const line = toNoteLine(text);
   return line.length <= MAX_LINE_LENGTH ? line : `${toNoteLine(line.slice(0, MAX_LINE_LENGTH - 1))}…`;
 }

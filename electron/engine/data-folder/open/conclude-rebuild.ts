@@ -82,6 +82,11 @@ export function createRebuildRecords(
         .filter((one) => one.id !== run && one.runbook.id === runbook && one.rebuild?.server === rebuild?.server);
       return [...earlier.map(({ id }) => id), run].flatMap((id) => listKeptData(folder.runs.stateOf(id)));
     },
+    isRaisedByOthers(title) {
+      const runs = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);
+      const { findings } = folder.actionItems.plan();
+      return findings.some((item) => item.title === title && item.runbook !== runbook && runs.includes(item.run ?? ''));
+    },
     raiseActionItems(titles) {
       // An earlier attempt may have raised them. An item that was closed since then was about another server.
       const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);

@@ -33,6 +33,7 @@ import {
 } from './server-rows.ts';
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
 import { proposeNightly } from './nightly-offer.ts';
+import { describeUnrestoredFiles } from './unrestored-files.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;
 
@@ -209,6 +210,7 @@ export class ServerAddition {
         ...left.notes,
         ...adviseRefresh(this.#rows, left.decisions),
         ...(selected.length > 1 ? describeUnusedBackups(selected) : []),
+        ...describeUnrestoredFiles(this.#rows, this.#stored),
       ],
       nightly: proposeNightly(this.#folder),
       copy_bytes: sumImages(selected),

@@ -14,6 +14,7 @@ import { composeSource, localComposeSource } from './read/compose-source.ts';
 import { discoverLocalProject, discoverProjects } from './read/discover-projects.ts';
 import { defaultFolder } from './read/read-local-project.ts';
 import { COMPOSE_VERBS, subjectOfProject } from './read/subject.ts';
+import { listMissingBuildContexts } from './rebuild/build-contexts.ts';
 import { COMPOSE } from './rebuild/tasks.ts';
 import { serviceImages } from './rebuild/images.ts';
 import { COMPOSE_FILES } from './read/list-assets.ts';
@@ -23,7 +24,7 @@ const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings
   request.settings.file === undefined ? accessTo(folder, request) : null;
 
 export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
-  ...onHost(COMPOSE),
+  ...onHost(COMPOSE, listMissingBuildContexts),
   model: COMPOSE_MODEL,
   discovery: {
     noun: 'Compose project',

@@ -33,6 +33,7 @@ import { judgeTls, mayTerminateTls, type TlsRequest } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
+import { recordUnrestoredFiles } from './comparison/record-unrestored-files.ts';
 import { withoutBaseline } from './comparison/not-measured.ts';
 import { type Acceptances, withAcceptances } from '../../baselines/acceptances.ts';
 import { withComparison } from '../../../contract/backup-comparison.ts';
@@ -71,6 +72,10 @@ export class SnapshotChecks implements SnapshotProber {
       const { result } = await this.#samples.take({ system: name, check, backup: probe }, masterKey, {
         ...scoped,
         ...observer,
+        onOpened: async (content) => {
+          await (observer.onOpened ?? context.onOpened)?.(content);
+          if (coverage !== undefined) recordUnrestoredFiles(this.#store, { check, probe, coverage, context }, content);
+        },
       });
       return result;
     };

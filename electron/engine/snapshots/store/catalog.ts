@@ -11,6 +11,7 @@ import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
 import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
+import { UnrestoredFiles } from './unrestored-files.ts';
 import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { compactSightings, HostSighting, listStays, sightingsOf, withBackupNames } from './host-history.ts';
@@ -27,6 +28,7 @@ const NOTES = {
   accepted: z.object({ id: SnapshotId }),
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId, is_decisive: z.boolean().optional() })),
   hosts: z.array(HostSighting),
+  unrestored: z.array(UnrestoredFiles),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
@@ -194,6 +196,15 @@ export class SnapshotCatalog {
     );
   }
 
+  /** Returns what the latest test of each file backup found that no system restores. */
+  unrestored(system: string): UnrestoredFiles[] {
+    return NOTES.unrestored.safeParse(this.#read(system, 'unrestored')).data ?? [];
+  }
+
+  recordUnrestored(system: string, backups: UnrestoredFiles[]): void {
+    this.#write(system, 'unrestored', backups);
+  }
+
   recordAccepted(system: string, id: string): void {
     this.#write(system, 'accepted', { id });
   }
@@ -233,6 +244,9 @@ export class SnapshotCatalog {
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
     if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
     this.recordHosts(system, other.#sightings(system));
+    const tests = [...other.unrestored(system), ...this.unrestored(system)].toSorted((a, b) => a.made_at - b.made_at);
+    const unrestored = new Map(tests.map((one) => [one.check, one]));
+    if (unrestored.size > 0) this.recordUnrestored(system, [...unrestored.values()]);
     const [rebuilt, rebuiltThere] = [this, other].map(
       (one) => NOTES.rebuilt.safeParse(one.#read(system, 'rebuilt')).data,
     );

@@ -256,3 +256,13 @@ it.each([
   expect(period.endedMs).toBeGreaterThanOrEqual(march(4, 2));
   expect(period.endedMs).toBeLessThan(march(7));
 });
+
+it('records the files that nothing restores, and still passes', async () => {
+  await measure({ east: EAST });
+  restore({ east: 'srv/east' });
+  backUp({ ...below('srv/east', EAST), 'srv/shop/.env': 'A=1', 'srv/reports/1.tsv': '1' });
+  expect((await shop.check('backups')).outcome).toBe('pass');
+  expect(shop.store.unrestored('shop')).toMatchObject([
+    { location: [archive()], folders: [{ path: 'srv/reports', files: 1 }] },
+  ]);
+});

@@ -21,7 +21,7 @@ import { detectApplications } from '../../../applications/detect.ts';
 import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
 import { withPinnedPaths } from './pin-paths.ts';
 
-function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
+export function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder } = projectOf(snapshot);
   const read = (path: string): string =>
     Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
