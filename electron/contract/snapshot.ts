@@ -206,11 +206,18 @@ export const DatabaseServer = z.object({
 });
 export type DatabaseServer = z.infer<typeof DatabaseServer>;
 
+const IdRanges = many(z.object({ inner: Count, outer: Count, count: Count }));
+/** Maps the ids of a user namespace to those of its host. */
+export const NamespaceIds = z.object({ users: IdRanges, groups: IdRanges });
+export type NamespaceIds = z.infer<typeof NamespaceIds>;
+
 export const ComposeProject = z.object({
   kind: z.literal('compose'),
   project: Text,
   engine: z.enum(['docker', 'podman']),
   engine_version: Text,
+  /** Set for rootless Docker. The owners in the snapshot and its baselines are the inner ids. */
+  namespace_ids: NamespaceIds.optional(),
   folder: AbsolutePath,
   /** In the order in which they are merged. */
   files: many(AbsolutePath),
@@ -396,6 +403,8 @@ export const SnapshotManifest = Deployment.extend({
   /** The public key that the encrypted files are for, and the digests of their ciphertext. */
   sealed: z.object({ recipient: Text, files: Digest, values: Digest }),
   stored_images: many(StoredImage, SNAPSHOT_LIMITS.images),
+  /** The ids of production's images that could not be copied. Each has a gap instead of an entry in `images`. */
+  omitted_images: many(Digest, SNAPSHOT_LIMITS.images).optional(),
 });
 export type SnapshotManifest = z.infer<typeof SnapshotManifest>;
 export type Snapshot = SnapshotManifest & { id: string };

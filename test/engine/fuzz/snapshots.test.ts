@@ -180,7 +180,8 @@ describe('an image from production', async () => {
         blobs,
         new AbortController().signal,
       ).finally(() => blobs.close());
-      const content = OciManifest.parse(blobs.readJson(stored?.manifest ?? ''));
+      if (stored === undefined) throw new EngineError('bad', 'The image was left out.', { hint: 'Try again.' });
+      const content = OciManifest.parse(blobs.readJson(stored.manifest));
       for (const { digest, size } of [content.config, ...content.layers]) {
         const bytes = readFileSync(blobs.pathOf(digest));
         expect([digestOf(bytes), bytes.length]).toEqual([digest, size]);

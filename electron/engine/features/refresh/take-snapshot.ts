@@ -20,6 +20,7 @@ import type { MeasuredProduction } from '../../baselines/baseline.ts';
 import { recordBaseline } from './record-baseline.ts';
 import { sightingsOf } from '../../snapshots/store/host-history.ts';
 import { withStoppedProxies } from '../../platforms/links/stopped-proxies.ts';
+import { withoutImages } from '../../snapshots/store/omitted-images.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -95,16 +96,21 @@ export async function trySnapshot(
     if (latest !== null) store.recordHosts(system, sightingsOf(reading.deployment, now, reading.backupNames));
     const compared = options.checkOnly === true && latest !== null ? withEnginesOf(latest, reading) : reading;
     const state = await describeReading(folder.dataDir, compared, latest);
-    changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
-    const isSufficient = (snapshot: Snapshot): boolean => isIntact(store, snapshot) && !supersedes(state, snapshot);
-    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest))) {
-      const measured = await tryBaseline(folder, options, reading, latest);
-      return record({ ...resultOf('unchanged', latest), ...measured }, reading.started);
-    }
-    if (options.checkOnly === true) return record(resultOf('drifted', latest));
-    const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });
+    // An image that could not be copied last time is no change in production.
+    const comparable = withoutImages(state, latest?.omitted_images);
+    changes = latest === null ? [] : compareSnapshots(latest, comparable).slice(0, SNAPSHOT_LIMITS.items);
+    const isSufficient = (snapshot: Snapshot): boolean =>
+      isIntact(store, snapshot) && !supersedes(comparable, snapshot);
+    const current =
+      latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest)) ? latest : null;
+    if (options.checkOnly === true && current === null) return record(resultOf('drifted', latest));
+    const { snapshot, newBytes } =
+      current !== null && (options.checkOnly === true || current.omitted_images === undefined)
+        ? { snapshot: current, newBytes: 0 }
+        : await storeReading(folder, store, { ...options, source, reading, state, now }, current);
     const measured = await tryBaseline(folder, options, reading, snapshot);
-    return record({ ...resultOf('stored', snapshot), ...measured, stored_bytes: newBytes }, reading.started);
+    const outcome = snapshot === current ? 'unchanged' : 'stored';
+    return record({ ...resultOf(outcome, snapshot), ...measured, stored_bytes: newBytes }, reading.started);
   } catch (thrown) {
     const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
     // Drift that an earlier refresh found is still there, as far as anyone knows.
@@ -144,11 +150,13 @@ function isIntact(store: SnapshotStore, snapshot: Snapshot): boolean {
   );
 }
 
+/** @param current A snapshot that only lacks images. It is returned if none of them can be copied now either. */
 async function storeReading(
   folder: SnapshotFolder,
   store: SnapshotStore,
   request: TakeOptions & { reading: Reading; state: ProductionState; now: number },
-) {
+  current: Snapshot | null,
+): Promise<{ snapshot: Snapshot; newBytes: number }> {
   const recipient = snapshotRecipient(folder.dataDir);
   if (recipient === null)
     throw new EngineError('waiting', 'This laptop has no snapshot key yet.', {
@@ -159,6 +167,7 @@ async function storeReading(
   return removeAfter(createTemporaryFolder(incoming), async (staging) => {
     const staged = await stageSnapshot(store, { ...request, recipient, staging });
     request.signal.throwIfAborted();
+    if (current?.images.length === staged.snapshot.images.length) return { snapshot: current, newBytes: 0 };
     await folder.exclusively(() => {
       const data = { system: request.system, id: staged.snapshot.id, sha256: staged.manifestSha256 };
       folder.journal.append({ type: 'snapshot.storing', run: null, actor: actorOf(request.by), data });

@@ -14,6 +14,9 @@ import { OciManifest } from './oci.ts';
 import { incomingFolder } from './paths.ts';
 import type { SnapshotSource } from './source.ts';
 import { SnapshotStore } from './store.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { describeOmission, MISSING_LAYER_HINT } from './omitted-images.ts';
+import { layersIn } from './stored-layers.ts';
 
 type OpenSource = () => Pick<SnapshotSource, 'fetchImages'>;
 
@@ -70,8 +73,9 @@ export class EarlyImages {
     const blobs = new IncomingBlobs(folder, () => {});
     try {
       requireFreeSpace(folder, image.size);
-      const [stored] = await importImages(openSource().fetchImages([image], signal), [image], blobs, signal);
-      if (stored === undefined) throw new Error('The import returned no image.');
+      const archive = openSource().fetchImages([image], signal);
+      const [stored] = await importImages(archive, [image], blobs, signal, layersIn(this.#store));
+      if (stored === undefined) throw new EngineError('bad', describeOmission(image), { hint: MISSING_LAYER_HINT });
       return { stored, blobs, folder };
     } catch (thrown) {
       blobs.close();

@@ -23,6 +23,7 @@ import { imageLabel } from './images.ts';
 import type { Blob, IncomingBlobs } from './incoming-blobs.ts';
 import { type BlobRef, MEDIA_TYPES, OciManifest } from './oci.ts';
 import { storeRegistryImage } from './registry-form.ts';
+import type { FindLayer } from './stored-layers.ts';
 
 const SavedImages = z
   .array(z.object({ Config: z.string(), Layers: z.array(z.string()).max(SNAPSHOT_LIMITS.layers).nullish() }))
@@ -31,25 +32,35 @@ const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SN
 /** Before Docker 25, each layer has three files. */
 const MAX_ENTRIES = 20_000;
 
-/** The containerd store does not download a layer that it has already unpacked, and `docker save` then succeeds without it. */
-const MISSING_LAYER =
-  'The host can run this image, but lacks the archive of that layer. Download it there with "ctr --namespace moby content fetch REGISTRY/IMAGE:TAG", or rebuild the image without its cache, then try again.';
-
-function incomplete(what: string, hint = 'Check that "docker save" works on the host, then try again.'): EngineError {
-  return new EngineError('bad', `The images could not be copied: ${what}.`, { hint });
+function incomplete(what: string): EngineError {
+  return new EngineError('bad', `The images could not be copied: ${what}.`, {
+    hint: 'Check that "docker save" works on the host, then try again.',
+  });
 }
 
-/** @throws EngineError `bad` unless every wanted image is complete and matches its id */
+/**
+ * Leaves out an image if one of its layers is neither in the archive nor found by `findStored`.
+ * @throws EngineError `bad` if the archive is corrupt, or lacks a wanted image
+ */
 export async function importImages(
   archive: AsyncIterable<Uint8Array>,
   wanted: readonly SnapshotImage[],
   blobs: IncomingBlobs,
   signal: AbortSignal,
+  findStored: FindLayer = () => [],
 ): Promise<StoredImage[]> {
   const entryNamed = await unpack(archive, blobs);
   if (wanted.every(isFromRegistry)) return wanted.map((image) => storeRegistryImage(image, blobs));
   const saved = SavedImages.safeParse(blobs.readJson(entryNamed('manifest.json')?.digest ?? '')).data;
   if (saved === undefined) throw incomplete('the archive has no valid manifest.json');
+  const diffIdsOf = (config: Blob | undefined): string[] | undefined =>
+    ImageConfig.safeParse(blobs.readJson(config?.digest ?? '')).data?.rootfs.diff_ids;
+  const findInArchive: FindLayer = (diffId) =>
+    saved.flatMap(({ Config, Layers }) => {
+      const index = diffIdsOf(entryNamed(Config))?.indexOf(diffId) ?? -1;
+      const layer = entryNamed(Layers?.[index] ?? '');
+      return layer === undefined ? [] : blobs.pathOf(layer.digest);
+    });
   const stored: StoredImage[] = [];
   for (const image of wanted) {
     const name = `image ${imageLabel(image)}`;
@@ -58,16 +69,22 @@ export async function importImages(
     const configs = [image.id, ...manifests.map(({ content }) => content.config.digest)];
     const entry = saved.find(({ Config }) => configs.includes(entryNamed(Config)?.digest ?? ''));
     const config = entryNamed(entry?.Config ?? '');
-    const diffIds = ImageConfig.safeParse(blobs.readJson(config?.digest ?? '')).data?.rootfs.diff_ids;
+    const diffIds = diffIdsOf(config);
     if (config === undefined || diffIds === undefined) throw incomplete(`${name} is not in the archive`);
     const layers: BlobRef[] = [];
     for (const [index, diffId] of diffIds.entries()) {
       const layer = entryNamed(entry?.Layers?.[index] ?? '');
-      if (layer === undefined) throw incomplete(`layer ${index + 1} of ${name} is missing`, MISSING_LAYER);
+      if (layer === undefined) {
+        const copy = await copyLayer([...findStored(diffId), ...findInArchive(diffId)], diffId, blobs, signal);
+        if (copy === null) break;
+        layers.push(copy);
+        continue;
+      }
       const mediaType = await verifyLayer(layer, diffId, blobs, signal);
       if (mediaType === null) throw incomplete(`layer ${index + 1} of ${name} is corrupt`);
       layers.push({ mediaType, ...layer });
     }
+    if (layers.length < diffIds.length) continue;
     const content = { config: { mediaType: MEDIA_TYPES.config, ...config }, layers };
     // The original manifest has the registry's digest.
     const original = manifests.find((one) => JSON.stringify(one.content) === JSON.stringify(content));
@@ -155,6 +172,23 @@ function manifestsBelow(digest: string, blobs: IncomingBlobs, depth = 0): { dige
   return [...new Set(children.map((child) => child.digest))].flatMap((child) =>
     manifestsBelow(child, blobs, depth + 1),
   );
+}
+
+/** Adds the first of the files that has the layer's content. */
+async function copyLayer(
+  paths: readonly string[],
+  diffId: string,
+  blobs: IncomingBlobs,
+  signal: AbortSignal,
+): Promise<BlobRef | null> {
+  for (const path of new Set(paths)) {
+    const chunks: AsyncIterable<Uint8Array> = createReadStream(path, { signal });
+    for await (const chunk of chunks) blobs.write(chunk);
+    const layer = blobs.finish();
+    const mediaType = await verifyLayer(layer, diffId, blobs, signal);
+    if (mediaType !== null) return { mediaType, ...layer };
+  }
+  return null;
 }
 
 /** Returns the layer's media type, or null if its content is not what the config lists. */

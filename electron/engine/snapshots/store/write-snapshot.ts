@@ -30,6 +30,8 @@ import type { Reading, SnapshotSource } from './source.ts';
 import type { SnapshotStore } from './store.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import type { EarlyImages } from './early-images.ts';
+import { withoutImages } from './omitted-images.ts';
+import { layersIn } from './stored-layers.ts';
 
 export interface CopyProgress {
   software: 'image' | 'program';
@@ -63,10 +65,12 @@ export interface StagedSnapshot {
 }
 
 export async function stageSnapshot(store: SnapshotStore, request: SnapshotRequest): Promise<StagedSnapshot> {
-  const { system, state, staging } = request;
+  const { system, staging } = request;
   const folder = join(staging, 'snapshot');
   mkdirSync(folder, { mode: 0o700 });
   const { stored, fetched } = await fetchMissingImages(store, request);
+  const omitted = request.state.images.map(({ id }) => id).filter((id) => !stored.some((one) => one.id === id));
+  const state = withoutImages(request.state, omitted);
   const latest = store.ids(system).at(-1);
   // Ids must sort in the order of the snapshots, also within one second or after the clock was set back.
   const takenAt = iso(Math.max(request.now, latest === undefined ? 0 : timeOfSnapshotId(latest) + 1000));
@@ -135,7 +139,9 @@ async function fetchMissingImages(
   try {
     const { image: images = [], program: programs = [] } = Object.groupBy(missing, ({ kind }) => kind);
     if (images.length > 0)
-      imported.push(...(await importImages(source.fetchImages(images, signal), images, blobs, signal)));
+      imported.push(
+        ...(await importImages(source.fetchImages(images, signal), images, blobs, signal, layersIn(store))),
+      );
     for (const program of programs)
       imported.push(await importProgram(source.fetchImages([program], signal), program, blobs));
   } finally {

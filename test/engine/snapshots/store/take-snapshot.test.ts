@@ -247,7 +247,6 @@ describe('a refresh', () => {
 
   it.each([
     ['is truncated', async () => (await imageArchive([await webAt('2')])).subarray(0, 30_000)],
-    ['lacks a layer', async () => imageArchive([{ ...(await webAt('2')), layers: [await tarOf(BASE)] }])],
     ['has another layer', async () => imageArchive([{ ...(await webAt('2')), layers: (await webAt('3')).layers }])],
     ['has another image', async () => imageArchive([await webAt('3')])],
     ['is not an archive', async () => Buffer.from('Welcome to the server!\n'.repeat(100))],
@@ -385,5 +384,43 @@ describe('snapshots and backups', () => {
     expect([store.ids('shop'), blobCount()]).toEqual([[one, four], blobs - 3]);
     for (const snapshot of [...store.list('shop'), ...store.list('wiki')])
       expect(await store.images.verify(snapshot)).toEqual([]);
+  });
+});
+
+describe('a layer that `docker save` omits', async () => {
+  const web = await sampleImage('shop/web:2', [{ version: '2' }, BASE]);
+  const partial = { ...web, layers: web.layers.slice(0, 1) };
+  const plain = await sampleImage('base:1', [BASE]);
+  const base = { ...plain, layers: plain.layers.map((layer) => gzipSync(layer)) };
+
+  it.each(['store', 'archive'])('is taken from another image in the %s', async (where) => {
+    if (where === 'store') await take(await sampleReading({ images: { base } }), { system: 'other' });
+    await take(await sampleReading({ images: { web: partial, base } }));
+    expect(latest().gaps).toEqual([]);
+    expect(store.images.layerPaths(latest(), web.id)).toHaveLength(2);
+    expect(await store.images.verify(latest())).toEqual([]);
+  });
+
+  it('is not replaced with a corrupt one', async () => {
+    await take(await sampleReading({ images: { base } }));
+    writeFileSync(store.images.layerPaths(latest(), base.id)[0] ?? '', 'corrupt');
+    await take(await sampleReading({ images: { web: partial } }));
+    expect(latest().omitted_images).toEqual([web.id]);
+  });
+
+  it('fails only its image, which each refresh tries again', async () => {
+    const proxy = await sampleImage('proxy:1');
+    const reading = await sampleReading({ images: { web: partial, proxy } });
+    await take(reading);
+    expect(latest()).toMatchObject({
+      workloads: [{ image: null, missing_image: 'shop/web:2' }, { image: { id: proxy.id } }],
+      gaps: [{ prerequisite: 'images', severity: 'fail', text: expect.stringMatching(/web:2.*content fetch/u) }],
+    });
+    expect(await store.images.verify(latest())).toEqual([]);
+    expect((await store.open(latest(), SAMPLE_KEY)).values).toEqual(reading.values);
+    expect(await take(reading)).toMatchObject({ outcome: 'unchanged', changes: [] });
+    expect(await take(reading, { checkOnly: true })).toMatchObject({ outcome: 'unchanged' });
+    expect(await take(await sampleReading({ images: { web, proxy } }))).toMatchObject({ outcome: 'stored' });
+    expect(latest()).toMatchObject({ gaps: [], images: [{ id: web.id }, { id: proxy.id }] });
   });
 });
