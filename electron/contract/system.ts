@@ -146,6 +146,8 @@ export const SnapshotSettings = z.union([
     /** A local Compose file to read instead of production. */
     file: Text.optional(),
     engine: Engine.optional(),
+    /** If the login has a rootless Docker daemon, the project is read and rebuilt in its user namespace. */
+    rootless: z.boolean().optional(),
     ...hostOptions,
   }),
   z.strictObject({ systemd: z.array(Text).min(1).max(30), ...hostOptions }),
@@ -165,6 +167,9 @@ export type KubernetesSettings = Extract<SnapshotSettings, { kubernetes: string 
 
 export const isOnCluster = (settings: SnapshotSettings | undefined): settings is KubernetesSettings =>
   settings !== undefined && 'kubernetes' in settings;
+
+export const usesRootlessDocker = (settings: SnapshotSettings | undefined): boolean =>
+  settings !== undefined && 'compose' in settings && settings.rootless === true && settings.engine !== 'podman';
 
 export const SourceKind = z.enum(['compose', 'systemd', 'jobs', 'kubernetes']);
 export type SourceKind = z.infer<typeof SourceKind>;

@@ -19,7 +19,7 @@ require() {
 
 echo "machine $(uname -m)"
 echo "name $(uname -n)"
-echo "uid $(id -u)"
+echo "uid ${BLACKSTART_LOGIN_UID:-$(id -u)}"
 echo "time $(date +%s)"
 echo "connection $SSH_CONNECTION"
 require curl tar xargs find

@@ -11,6 +11,9 @@ import { judgeDisks, judgeMounts, judgePorts, judgeProcessor, judgePrograms, mea
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 import { judgeTargetClock } from './judge-target-clock.ts';
 import { offerPackages } from './offer-packages.ts';
+import { usesRootlessDocker } from '../../contract/system.ts';
+
+const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
 
 export async function inspectHost(
   platform: HostPlatform,
@@ -26,9 +29,10 @@ export async function inspectHost(
         ? 'Install sudo on the target and allow it without a password, or log in as root.'
         : 'Log in as root, or as an account with passwordless sudo.'
       : 'Check the address, and add your public key to authorized_keys on the target.';
+    const alternative = answer.isStarted && usesRootlessDocker(settings) ? ` ${ROOTLESS_LOGIN}` : '';
     const login: RebuildFinding =
       answer.hostKey === undefined
-        ? failed('login', answer.error || 'The target did not run the inspection.', fix)
+        ? failed('login', answer.error || 'The target did not run the inspection.', fix + alternative)
         : { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(answer.hostKey), fix: null };
     const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     return { ...key, findings: [login], content: null, target_address: null, addresses: {} };

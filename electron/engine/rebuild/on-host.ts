@@ -16,6 +16,7 @@ import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { EngineError } from '../../contract/errors.ts';
+import { usesRootlessDocker } from '../../contract/system.ts';
 
 export function onHost(
   platform: HostPlatform,
@@ -77,12 +78,13 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
   ]);
 }
 
-/** Without a user in the address, the SSH config selects one, so the host is asked. */
+/** The host is asked if the SSH config selects the user, or if the login may have its own Docker daemon. */
 async function usesSudo({ system, settings, args, run }: TaskContext, destination: string): Promise<boolean> {
   const host = system.places?.[settings.on];
   if (typeof host !== 'object' || !('ssh' in host) || host.sudo !== true) return false;
+  const isEvident = destination.includes('@') && !usesRootlessDocker(settings);
   // A run that an earlier version started has no command for this.
-  if (destination.includes('@') || args['prints'] !== 'sudo-user') return !destination.startsWith('root@');
+  if (isEvident || args['prints'] !== 'sudo-user') return !destination.startsWith('root@');
   const { ok, stdout, error } = await run();
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   return stdout.trim() !== '';

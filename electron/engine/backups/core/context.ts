@@ -16,6 +16,7 @@ import type { ContentOrigin } from './content-origin.ts';
 import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { HostStay } from '../names/host-stays.ts';
+import type { NamespaceIds } from '../../../contract/snapshot.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -65,6 +66,8 @@ export interface BackupContext {
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
   /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
   productionOwners?: () => FileOwners | null;
+  /** The user namespaces that production's files have been in, the most likely first. */
+  namespaces?: readonly NamespaceIds[];
   /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
   /**

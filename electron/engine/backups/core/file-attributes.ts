@@ -64,3 +64,15 @@ function parseBinaryAcl(value: string): string[] {
   }
   return entries;
 }
+
+type TranslateId = (id: number) => number;
+
+/** Returns a copy whose ACLs name other users and groups. */
+export function withAclIds(attributes: FileAttributes, userOf: TranslateId, groupOf: TranslateId): Map<string, string> {
+  const translate = (_entry: string, tag: string, id: string): string =>
+    `${tag}:${(tag === 'user' ? userOf : groupOf)(Number(id))}:`;
+  const translated = new Map(attributes);
+  for (const [key, value] of attributes)
+    if (key.startsWith(ACL)) translated.set(key, value.replace(/(user|group):(\d+):/gu, translate));
+  return translated;
+}

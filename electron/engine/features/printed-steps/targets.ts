@@ -1,6 +1,6 @@
 /** Generates the shell function `on`, which runs a command on a target with the same wrappers as a run. */
 import type { TargetOf } from '../../../contract/system.ts';
-import { asRoot, toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { asRoot, rootlessPrefix, toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
@@ -71,7 +71,8 @@ export class Targets {
     this.logins.set(name, { variable, place: definition });
     // A new server may not be behind the old jump host.
     const via = this.#isRebuild ? '' : this.#values.fill(definition.via ?? '');
-    const argv = this.#values.fillAll(toArgv(definition.sudo === true ? asRoot(command) : command));
+    const prefix = place.isRootless === true ? rootlessPrefix(command) : [];
+    const argv = this.#values.fillAll([...prefix, ...toArgv(definition.sudo === true ? asRoot(command) : command)]);
     return `_ssh "\${${variable}:?}" ${quote(via)} ${quoteAll(argv)}`;
   }
 

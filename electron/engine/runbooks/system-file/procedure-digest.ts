@@ -1,6 +1,6 @@
 /** Identifies what a rehearsal tests, so that its result stops counting when that changes. */
 import { hash } from 'node:crypto';
-import type { SystemFile } from '../../../contract/system.ts';
+import { type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);
@@ -27,6 +27,7 @@ export function digestProcedure(
     Object.entries(places).filter(([, place]) => typeof place === 'object' && !('ssh' in place)),
     snapshot?.paused,
     ...(snapshot?.not_paused ?? []),
+    ...(usesRootlessDocker(snapshot) ? ['rootless'] : []),
     ...Object.entries(imports),
     steps.filter(affectsResult).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
   ]);

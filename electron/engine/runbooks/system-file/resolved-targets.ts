@@ -2,7 +2,7 @@
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { PinnedTarget } from '../../../contract/runbook.ts';
-import type { Target, SystemFile } from '../../../contract/system.ts';
+import { type Target, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import type { PlacedCommand } from '../../base/shell/placed-command.ts';
 import { behaviourOf, kindOf } from './targets/behaviour-of.ts';
@@ -121,8 +121,17 @@ export class ResolvedTargets {
   }
 
   #resolved(name: string, definition: Target, parent: ResolvedTarget | null, isTemporary = false): ResolvedTarget {
-    const behaviour = behaviourOf(definition, { name, parent, isPinned: this.#isPinned });
-    return { name, definition, behaviour, parent, isTemporary: isTemporary || parent?.isTemporary === true };
+    const settings = this.system?.snapshot;
+    const isRootless = !this.isRehearsal && name === settings?.on && usesRootlessDocker(settings);
+    const behaviour = behaviourOf(definition, { name, parent, isPinned: this.#isPinned, isRootless });
+    return {
+      name,
+      definition,
+      behaviour,
+      parent,
+      isRootless,
+      isTemporary: isTemporary || parent?.isTemporary === true,
+    };
   }
 
   #onItsParent(name: string, definition: Target): ResolvedTarget {

@@ -11,6 +11,7 @@ import { startSshSession } from '../../base/tool/ssh/ssh-session.ts';
 import { type Session, startSession } from '../../base/tool/start-session.ts';
 import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { shellCommand } from '../../../contract/quoting.ts';
 
 /** The part of a data folder that reading production needs. */
 export interface SourceFolder {
@@ -68,7 +69,7 @@ export function addressOf({ place, shell }: HostAccess): string {
 export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
 
-export function logIn(access: HostAccess): Login {
+export function logIn(access: HostAccess, launcher: readonly string[] = []): Login {
   const { folder, place } = access;
   const { env } = folder.options;
   const ready = `echo; echo ${SHELL_READY}; exec`;
@@ -93,7 +94,7 @@ export function logIn(access: HostAccess): Login {
       processEnv: env,
       accepted: createHostKeyReader(folder.journal)(),
     },
-    `${ready} ${place.sudo === true ? 'sudo -n sh' : 'sh'}`,
+    `${ready} ${place.sudo === true ? 'sudo -n sh' : shellCommand([...launcher, 'sh'])}`,
   );
   return {
     ...session,

@@ -52,7 +52,7 @@ export class ProductionHost {
   #isStarted = false;
   #hasTimedOut = false;
 
-  private constructor(access: HostAccess, signal: AbortSignal) {
+  private constructor(access: HostAccess, { launcher }: Subject, signal: AbortSignal) {
     signal.throwIfAborted();
     this.address = addressOf(access);
     this.#signal = signal;
@@ -60,7 +60,7 @@ export class ProductionHost {
     this.#onTime = access.onTime;
     // Any other login is sent today's script.
     this.#onOutdatedScript = access.identity === undefined ? undefined : access.onOutdatedScript;
-    this.#login = logIn(access);
+    this.#login = logIn(access, launcher);
     signal.addEventListener('abort', this.#stop);
   }
 
@@ -74,7 +74,7 @@ export class ProductionHost {
     signal: AbortSignal,
     work: (host: ProductionHost) => Promise<T>,
   ): Promise<T> {
-    const host = new ProductionHost(access, signal);
+    const host = new ProductionHost(access, subject, signal);
     try {
       await host.#start(subject);
       return await work(host);
@@ -94,7 +94,7 @@ export class ProductionHost {
     { verb, args, ...limits }: HostRequest & RequestLimits,
   ): AsyncGenerator<Uint8Array> {
     const { maxBytes, timeoutMs } = { ...STREAM, ...limits };
-    const host = new ProductionHost(access, signal);
+    const host = new ProductionHost(access, subject, signal);
     try {
       await host.#start(subject);
       host.#login.write(encodeRequest('-', verb, args));

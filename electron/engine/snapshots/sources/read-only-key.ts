@@ -13,6 +13,7 @@ import { type HostAccess, type HostRequest, keyPathOf, type SourceFolder } from 
 import { isInside } from './host-files.ts';
 import { proxyPageOf } from './measure/sites/request-site.ts';
 import { PATH_VERBS, type ReadScope, readScript, type Subject } from './script/read-script.ts';
+import { shellCommand } from '../../../contract/quoting.ts';
 
 export interface ReadOnlyKey {
   /** The SSH destination whose `authorized_keys` gets the line. */
@@ -68,6 +69,7 @@ export async function prepareReadOnlyKey(request: KeyRequest, signal: AbortSigna
     script: [
       '#!/bin/sh',
       `# Forced SSH command that lets Blackstart read the system ${system}. Only the functions named do_* can be called.`,
+      ...relaunch(subject),
       `${readScript(subject, scope)}\n`,
     ].join('\n'),
     script_path: scriptPath,
@@ -77,6 +79,10 @@ export async function prepareReadOnlyKey(request: KeyRequest, signal: AbortSigna
     paths: scope.paths,
   };
 }
+
+/** A forced command gets no arguments from the client. */
+const relaunch = ({ launcher }: Subject): string[] =>
+  launcher === undefined ? [] : [`[ "$1" = launched ] || exec ${shellCommand(launcher)} sh "$0" launched`];
 
 async function findScope({ read, scope }: KeyRequest, access: HostAccess): Promise<ReadScope> {
   const requests: HostRequest[] = [];

@@ -15,8 +15,9 @@ import { type Packing, writeTar } from '../write-tar.ts';
 import { savedPathsOf } from '../../open/origin-of.ts';
 import { type BackupTree, selectContent, type SelectedContent } from './select-content.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { ACL, CAPABILITY, type FileAttributes } from '../../core/file-attributes.ts';
+import { CAPABILITY, type FileAttributes, withAclIds } from '../../core/file-attributes.ts';
 import { matchOwners } from './match-owners.ts';
+import { unshiftOwners } from './unshift-owners.ts';
 
 interface Seen {
   reassigned: number;
@@ -30,10 +31,16 @@ type IdMap = ReadonlyMap<number, number>;
 export async function prepareFiles(
   staged: Staged,
   request: StageRequest,
-  { scratchDir, signal, productionOwners }: Pick<BackupContext, 'scratchDir' | 'signal' | 'productionOwners'>,
+  {
+    scratchDir,
+    signal,
+    productionOwners,
+    namespaces,
+  }: Pick<BackupContext, 'scratchDir' | 'signal' | 'productionOwners' | 'namespaces'>,
 ): Promise<PreparedInput> {
   const { top, names } = chooseContent(staged, request);
-  const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
+  const inBackup: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
+  const owners = unshiftOwners(inBackup, namespaces);
   const main = mainOwnerOf(owners, top);
   const { users, groups } = parseNewIds(request);
   // A backup that only root owns has usually lost its owners.
@@ -86,7 +93,7 @@ export async function prepareFiles(
     notes: [
       `${what} in the backup.`,
       ...(main === undefined ? ['The backup does not record file ownership.'] : []),
-      ...describeAccess(seen, owners),
+      ...describeAccess(seen, inBackup),
     ],
   };
 }
@@ -96,12 +103,12 @@ function parseNewIds({ new_ids: ids }: StageRequest): { users: IdMap; groups: Id
 }
 
 function attributesOnTarget(recorded: FileAttributes, users: IdMap, groups: IdMap): FileAttributes | undefined {
-  const translate = (_entry: string, tag: string, id: string): string =>
-    `${tag}:${(tag === 'user' ? users : groups).get(Number(id)) ?? id}:`;
-  const attributes = new Map(recorded);
+  const attributes = withAclIds(
+    recorded,
+    (id) => users.get(id) ?? id,
+    (id) => groups.get(id) ?? id,
+  );
   attributes.delete(CAPABILITY);
-  for (const [key, value] of attributes)
-    if (key.startsWith(ACL)) attributes.set(key, value.replace(/(user|group):(\d+):/gu, translate));
   return attributes.size === 0 ? undefined : attributes;
 }
 

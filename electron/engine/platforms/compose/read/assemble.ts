@@ -21,10 +21,14 @@ import { bytesOf, type ProjectFiles } from './project-files.ts';
 import { volumeKeys } from './services.ts';
 import { findOutsideDatabases } from './outside-databases.ts';
 import type { ExternalNetwork } from './external-networks.ts';
+import { unmappedOwnerGaps } from './rootless.ts';
 
 export type ComposeSettings = Extract<SnapshotSettings, { compose: string }>;
 
-export interface ProjectState extends Pick<ComposeProject, 'engine_version' | 'profiles' | 'origin' | 'time_zone'> {
+export interface ProjectState extends Pick<
+  ComposeProject,
+  'engine_version' | 'namespace_ids' | 'profiles' | 'origin' | 'time_zone'
+> {
   settings: ComposeSettings;
   measures: boolean;
   host: Deployment['host'];
@@ -110,6 +114,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
     files: texts.filter(({ path }) => !files.envFiles.includes(path)),
   });
   const collected = await config.finish();
+  gaps.push(...unmappedOwnerGaps(state.namespace_ids, collected));
   const uses = services.flatMap(({ image, imageName, otherImages }) => [{ image, name: imageName }, ...otherImages]);
   const byImage = Map.groupBy(uses, ({ image }) => image?.Id);
   const reading = withDataDirectories({
@@ -150,6 +155,7 @@ function runtimeOf({
   settings,
   files,
   engine_version,
+  namespace_ids,
   profiles,
   origin,
   time_zone,
@@ -161,6 +167,7 @@ function runtimeOf({
     project,
     engine: settings.engine ?? 'docker',
     engine_version,
+    ...(namespace_ids !== undefined && { namespace_ids }),
     folder,
     files: [...files.files],
     env_files: [...files.envFiles],

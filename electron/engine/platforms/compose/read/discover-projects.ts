@@ -10,6 +10,7 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { type Container, NOT_INSTALLED, parseContainers } from './inspect.ts';
 import { defaultFolder, openLocalProject } from './read-local-project.ts';
 import { containerName, isStandalone, labelOf } from './container-labels.ts';
+import { isRootless } from './rootless.ts';
 
 const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
@@ -24,7 +25,9 @@ export async function discoverProjects(host: ProductionHost): Promise<Discovery>
       const containers = parseContainers(answer, engine, host.address).filter(({ Id }) => !seen.has(Id));
       for (const { Id } of containers) seen.add(Id);
       const projects = Map.groupBy(containers, (one) => labelOf(one, 'project'));
-      for (const project of projects.keys()) found.candidates.push(toCandidate(project, projects, engine));
+      const rootless =
+        engine === 'docker' && projects.size > 0 && isRootless((await host.ask('engine')).stdout.toString());
+      for (const project of projects.keys()) found.candidates.push(toCandidate(project, projects, engine, rootless));
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
       found.problems.push(thrown);
@@ -38,6 +41,7 @@ function toCandidate(
   project: string,
   projects: ReadonlyMap<string, Container[]>,
   engine: 'docker' | 'podman',
+  rootless: boolean,
 ): Candidate {
   const own = projects.get(project) ?? [];
   const standalone = own.find(isStandalone);
@@ -53,6 +57,7 @@ function toCandidate(
       compose: project,
       ...(standalone && { container }),
       ...(engine === 'podman' && { engine }),
+      ...(rootless && { rootless }),
       on: HOST_TARGET,
     },
   };

@@ -24,6 +24,7 @@ import { readExternalNetwork } from './external-networks.ts';
 import { readDefinition } from './read-definition.ts';
 import { imageNamed, otherImageGaps, readRunningImages, withOtherImages } from './read-images.ts';
 import { pausingArguments, readRebuildTraces, type RebuildTraces, withoutOverrides } from './rebuild-traces.ts';
+import { parseNamespaceIds, rootlessGaps } from './rootless.ts';
 
 export async function readProject(
   host: ProductionHost,
@@ -74,8 +75,10 @@ export async function readProject(
     origin,
     time_zone,
     engine_version: /\d[\w.+~-]{0,60}/u.exec(version.stdout.toString())?.[0] ?? '',
+    namespace_ids: parseNamespaceIds(version.stdout.toString()),
     profiles,
     gaps: [
+      ...rootlessGaps(version.stdout.toString()),
       ...imageGaps,
       ...(edits ?? []),
       ...[definition, ...networks, ...databases].flatMap(({ gaps }) => gaps),

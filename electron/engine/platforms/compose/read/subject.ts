@@ -5,6 +5,7 @@ import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/insta
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
 import { nameFilter } from '../../../runbooks/system-file/targets/compose.ts';
+import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 
 export const COMPOSE_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
 const MEASURING_VERBS = [
@@ -21,13 +22,22 @@ export function subjectOfProject({
   compose,
   container,
   engine = 'docker',
-}: Pick<ComposeSettings, 'compose' | 'container' | 'engine'>): Subject {
+  rootless,
+}: Pick<ComposeSettings, 'compose' | 'container' | 'engine' | 'rootless'>): Subject {
+  const isRootless = rootless === true && engine === 'docker';
   return {
     verbs: [COMPOSE_VERBS, ...MEASURING_VERBS].join('\n\n'),
-    variables: { project: compose, engine, ...(container !== undefined && { name_filter: nameFilter(container) }) },
+    variables: {
+      project: compose,
+      engine,
+      ...(container !== undefined && { name_filter: nameFilter(container) }),
+      ...(isRootless && { rootless: 'yes' }),
+    },
+    ...(isRootless && { launcher: ENTER_ROOTLESS }),
     protocol1: {
       verbs: 'projects containers engine images volumes networks changes hashes database save'.split(' '),
       async matches(ask) {
+        if (isRootless) return false;
         const [version, containers] = await Promise.all([ask('engine'), ask('containers')]);
         const installedFor = version.stdout.includes('podman') ? 'podman' : 'docker';
         if (version.status === 0 && installedFor !== engine) return false;

@@ -97,11 +97,21 @@ do_containers() {
   fi
 }
 
+describe_rootless() {
+  if [ -n "$BLACKSTART_LOGIN_UID" ]; then
+    echo rootless
+    sed 's/^/users /' /proc/self/uid_map
+    sed 's/^/groups /' /proc/self/gid_map
+  elif docker info --format '{{.SecurityOptions}}' 2>/dev/null | grep -q name=rootless; then
+    echo rootless
+  fi
+}
+
 do_engine() {
   if [ "$engine" = podman ]; then
     podman --version
   else
-    docker version --format '{{.Server.Version}}'
+    docker version --format '{{.Server.Version}}' && describe_rootless
   fi
 }
 
@@ -135,7 +145,7 @@ do_manager() {
 
 # Prints where a rebuild keeps a derived Compose file, the ids of its owner, and the daemon's defaults.
 do_defaults() {
-  if [ "$engine" = docker ] || [ "$(id -u)" = 0 ]; then
+  if [ -z "$BLACKSTART_LOGIN_UID" ] && { [ "$engine" = docker ] || [ "$(id -u)" = 0 ]; }; then
     printf '%s\n' /var/lib '0 0'
   else
     printf '%s\n' "$HOME/.local/state" "$(id -u) $(id -g)"

@@ -38,3 +38,16 @@ inspect_volume() {
     *) echo "remote $1 $driver" ;;
   esac
 }
+
+# Reports what the account of a rootless Docker daemon may not do. The arguments are the folders that a rebuild writes to.
+inspect_rootless() {
+  [ -n "$BLACKSTART_LOGIN_UID" ] || return 0
+  echo rootless
+  PATH=$PATH:/usr/sbin:/sbin getcap "$(command -v rootlesskit)" | grep -q cap_net_bind_service ||
+    echo "first-port $(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)"
+  for folder; do
+    existing=$folder
+    while [ ! -e "$existing" ]; do existing=$(dirname -- "$existing"); done
+    [ -w "$existing" ] || printf 'unwritable %s\n' "$folder"
+  done | head -n 5
+}

@@ -1,10 +1,11 @@
 /** Checks the container engine of a target, and whether it already holds the project. */
+import { posix } from 'node:path';
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { failed, lacking, passed, warning } from '../../../rebuild/findings.ts';
 import { composeProgram, nameFilter } from '../../../runbooks/system-file/targets/compose.ts';
-import { ifFilled } from '../../../rebuild/host-facts.ts';
+import { dataFolders, ifFilled } from '../../../rebuild/host-facts.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { projectOf, standaloneNames } from './project.ts';
@@ -29,6 +30,12 @@ const replacedFiles = (snapshot: Snapshot): string[] => [
 /** The folder of a bound volume can hold data before the volume exists, for example on a disk from the old host. */
 const boundFolders = ({ data }: Snapshot): string[] => data.map(deviceOf).filter((path) => path !== '');
 
+function writtenFolders(snapshot: Snapshot): string[] {
+  const ofFiles = replacedFiles(snapshot).map((path) => posix.dirname(path));
+  const ofData = dataFolders(snapshot).map(({ name }) => name);
+  return [...new Set([projectOf(snapshot).folder, ...ofData, ...boundFolders(snapshot), ...ofFiles])];
+}
+
 const FUNCTIONS = scriptFile(new URL('./inspect-engine.sh', import.meta.url));
 
 export function inspectEngine(snapshot: Snapshot): string[] {
@@ -41,6 +48,7 @@ export function inspectEngine(snapshot: Snapshot): string[] {
     ...volumesOf(snapshot).map(({ name }, index) => `  inspect_volume ${index} ${shellWord(name)}`),
     'fi',
     shellCommand(['inspect_compose', ...composeProgram({ engine })]),
+    shellCommand(['inspect_rootless', ...writtenFolders(snapshot)]),
     `disk project ${shellWord(folder)}`,
     ...boundFolders(snapshot).map((path, index) => ifFilled(path, `bound ${index}`)),
     '{ :',
@@ -66,8 +74,8 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
       warning('software', `${name} ${version} is older than production's ${before}.`, 'Upgrade it if a step fails.'),
     );
   if (compose === '') findings.push(lacking([`${engine}-compose`], 'Compose is not installed.', `Install ${plugin}.`));
-  // Rootless Podman keeps everything under one account.
-  if (!facts.isRoot && engine === 'docker')
+  // A rootless engine keeps everything under one account.
+  if (!facts.isRoot && engine === 'docker' && facts.all('rootless').length === 0)
     findings.push(
       failed(
         'login',
@@ -78,6 +86,31 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
   return findings.length > 0
     ? findings
     : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
+}
+
+function judgeRootless({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const findings: RebuildFinding[] = [];
+  const folders = facts.all('unwritable').map((words) => words.join(' '));
+  if (folders.length > 0)
+    findings.push(
+      failed(
+        'login',
+        `The account of rootless Docker cannot write to ${folders.join(', ')}.`,
+        'As root, create each folder and give it to that account. Or rebuild on a Docker daemon that runs as root.',
+      ),
+    );
+  const published = snapshot.workloads.flatMap(({ ports }) => ports.map(({ port }) => port));
+  const lowest = Math.min(...published.filter((port) => port > 0));
+  // This is only a warning, because the daemon may have the capability from elsewhere.
+  if (lowest < Number(facts.text('first-port')))
+    findings.push(
+      warning(
+        'software',
+        `Rootless Docker may not be allowed to publish port ${lowest}.`,
+        `As root, run: sysctl net.ipv4.ip_unprivileged_port_start=${lowest}`,
+      ),
+    );
+  return findings;
 }
 
 /**
@@ -139,6 +172,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
   return {
     findings: [
       ...judgeSoftware(inspected),
+      ...judgeRootless(inspected),
       ...judgeArguments(inspected),
       ...judgeTimeZone(inspected, 'services'),
       ...judgeJobs(inspected),

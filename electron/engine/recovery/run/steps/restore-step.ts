@@ -32,6 +32,7 @@ import { faultOf, probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
+import { findNamespaces } from './production-namespaces.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -89,6 +90,7 @@ export async function executeStageAction(
     onOpened,
     productionImages,
     productionOwners: () => production?.owners() ?? null,
+    namespaces: findNamespaces(context, step),
     digestsFile: observer?.digestsFile,
   });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));

@@ -4,6 +4,7 @@ import type { RunbookDraft } from '../draft.ts';
 import { withoutSecretLoader } from '../../system-file/targets/command-wrappers.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
 import { type ProgramUse, type CommandRule, isInnermost, positionalArguments, optionValues } from './subject.ts';
+import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 
 /** Programs that expand globs themselves, or whose arguments are in another language. */
 const OWN_PATTERNS: ReadonlySet<string> = new Set([
@@ -152,9 +153,13 @@ export const shellSyntaxInArgv: CommandRule = (found) => {
 const loadsSecret = ({ program, args }: ProgramUse['command']): boolean =>
   withoutSecretLoader([program, ...args]).length <= args.length;
 
+const entersRootless = ({ args }: ProgramUse['command']): boolean =>
+  ENTER_ROOTLESS.slice(1).every((word, index) => args[index] === word);
+
 export const shell: CommandRule = ({ command }) =>
   (isShell(command.program) &&
     !loadsSecret(command) &&
+    !entersRootless(command) &&
     (inlineShellScript(command.program, command.args) !== null ||
       (positionalArguments(command.args).length === 0 &&
         !command.args.some((arg) => /^--(?:version|help)$/u.test(arg))))) ||

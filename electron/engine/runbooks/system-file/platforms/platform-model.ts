@@ -2,7 +2,13 @@
  * The pure half of a `Platform` (`platforms/platform.ts`). System files are compiled and snapshots are judged in low
  * layers and at startup, so this half does no I/O and imports almost nothing.
  */
-import type { DataItem, Deployment, KubernetesNamespace, SystemdServices } from '../../../../contract/snapshot.ts';
+import type {
+  DataItem,
+  Deployment,
+  KubernetesNamespace,
+  NamespaceIds,
+  SystemdServices,
+} from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings, SourceKind } from '../../../../contract/system.ts';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
 
@@ -20,6 +26,8 @@ export interface RuntimeFacts {
   containerLookup?: readonly string[];
   /** Whether the data is restored inside a user namespace, where the host's ids in a baseline do not apply. */
   hasShiftedIds?: (item: DataItem) => boolean;
+  /** Set if production was read inside a user namespace. A backup that was made outside has the host's ids. */
+  namespaceIds?: NamespaceIds | undefined;
   /** The networks that come back with the workloads, so their addresses are not the host's. */
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */

@@ -77,4 +77,5 @@ export const decryptCommand = (site: RebuildSite, file: string): string =>
   asShellLine(['age', '--decrypt', '--identity', 'KEY', `${snapshotFolder(site)}/${file}`]);
 
 /** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
-export const FIND_STATE_FOLDER = 'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "$(id -u)" != 0 ] || d=/var/lib';
+export const FIND_STATE_FOLDER =
+  'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "${BLACKSTART_LOGIN_UID:-$(id -u)}" != 0 ] || d=/var/lib';

@@ -1,8 +1,9 @@
 /** Command wrappers shared by several target types. */
 import { quoteTemplate, shellCommand } from '../../../../contract/quoting.ts';
-import { type PlacedCommand, withPlainSettings, asAccount } from '../../../base/shell/placed-command.ts';
+import { type PlacedCommand, withPlainSettings, asAccount, programOf } from '../../../base/shell/placed-command.ts';
 import { secretFilesIn } from '../../format/template.ts';
 import { TargetError } from './target-behaviour.ts';
+import { ENTER_ROOTLESS } from '../../../base/shell/enter-rootless.ts';
 
 /**
  * Returns the complete command as an argv. Secrets are loaded into variables from files, so they never appear in an
@@ -32,6 +33,10 @@ export function asRoot(command: PlacedCommand): PlacedCommand {
   const sudo = asAccount({ ...inner, argv: [] }, 'root', false).argv.join(' ');
   return { ...inner, argv: ['sh', '-c', `[ "$(id -u)" = 0 ] || exec ${sudo} "$@"; exec "$@"`, 'sh', ...inner.argv] };
 }
+
+/** Returns the argv prefix for the host of a rootless Docker project. Its other accounts only exist outside the namespace. */
+export const rootlessPrefix = ({ argv }: PlacedCommand): string[] =>
+  ['sudo', 'runuser'].includes(programOf(argv)) ? [] : ENTER_ROOTLESS;
 
 /** Quotes an argv for a POSIX shell, so the program receives exactly these arguments regardless of their values. */
 export function asShellLine(argv: readonly string[]): string {

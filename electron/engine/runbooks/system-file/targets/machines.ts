@@ -3,7 +3,14 @@ import type { TargetOf } from '../../../../contract/system.ts';
 import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
 import { asAccount, withPlainSettings } from '../../../base/shell/placed-command.ts';
 import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/target-behaviour.ts';
-import { asRoot, asShellLine, toArgv, refuseSecretFiles, secretCannotEnter } from './command-wrappers.ts';
+import {
+  asRoot,
+  asShellLine,
+  toArgv,
+  refuseSecretFiles,
+  rootlessPrefix,
+  secretCannotEnter,
+} from './command-wrappers.ts';
 import {
   composeProgram,
   bypassesCompose,
@@ -18,7 +25,10 @@ const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<T
 
 export const LAPTOP: TargetBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };
 
-export function sshHost({ ssh, via, port, identity, sudo }: TargetOf<'ssh'>, { name }: TargetSetting): TargetBehaviour {
+export function sshHost(
+  { ssh, via, port, identity, sudo }: TargetOf<'ssh'>,
+  { name, isRootless }: TargetSetting,
+): TargetBehaviour {
   const options = Object.entries({ '-J': via, '-p': port, '-i': identity }).flatMap(([option, value]) =>
     value === undefined ? [] : [option, String(value)],
   );
@@ -28,8 +38,10 @@ export function sshHost({ ssh, via, port, identity, sudo }: TargetOf<'ssh'>, { n
     fields: { host: ssh },
     enter(command) {
       // A rebuild's login is a parameter. It may be root, on a host without sudo.
-      const elevate = () => (/^\{\{\w+\}\}$/u.test(ssh) ? asRoot(command) : asAccount(command, 'root', false));
-      const words = toArgv(sudo === true ? elevate() : command);
+      const isNewLogin = /^\{\{\w+\}\}$/u.test(ssh);
+      const elevate = () => (isNewLogin ? asRoot(command) : asAccount(command, 'root', false));
+      const prefix = isRootless === true && (isNewLogin || sudo !== true) ? rootlessPrefix(command) : [];
+      const words = [...prefix, ...toArgv(sudo === true ? elevate() : command)];
       const argv = ['ssh', `${TARGET_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
       return { argv, env: {}, readsInput: command.readsInput };
     },

@@ -11,6 +11,7 @@ export interface ResolvedTarget {
   /** Null for this laptop. */
   parent: ResolvedTarget | null;
   isTemporary: boolean;
+  isRootless?: boolean;
 }
 
 export interface TargetSetting {
@@ -18,6 +19,8 @@ export interface TargetSetting {
   parent: ResolvedTarget | null;
   /** Clusters are pinned in a run, but not in a check. */
   isPinned: boolean;
+  /** Set for the host of a rootless Docker project. */
+  isRootless?: boolean;
 }
 
 /** Thrown when a step or check cannot be compiled. */

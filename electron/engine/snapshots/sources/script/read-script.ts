@@ -30,6 +30,8 @@ export interface Subject {
   verbs: string;
   /** The shell variables of that code. They identify the subject: a script with other values is refused. */
   variables: Readonly<Record<string, string>>;
+  /** An argv prefix for the shell that runs the script over SSH. */
+  launcher?: readonly string[];
   /** A script of protocol 1 greets with neither its subject nor its verbs. Without this, it is refused. */
   protocol1?: {
     verbs: readonly string[];

@@ -80,7 +80,7 @@ inventory_cron() {
 
 do_inventory() {
   set +f
-  echo "user|$(id -u)"
+  echo "user|${BLACKSTART_LOGIN_UID:-$(id -u)}"
   inventory_containers docker
   # Podman would create its storage if this account has never used it.
   storage=$HOME/.local/share/containers

@@ -21,7 +21,8 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   }),
   nameOf: ({ compose, container }) => container ?? compose,
   mayBeRootless: ({ engine }) => engine === 'podman',
-  factsOf: ({ engine, project, folder, files, env_files, networks }) => ({
+  factsOf: ({ engine, project, folder, files, env_files, networks, namespace_ids }) => ({
+    namespaceIds: namespace_ids,
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],
     containerLookup: [engine, project],
