@@ -16,7 +16,7 @@ it("signs a script that the system file names, but no file that is named like a 
   const cli = commandFolder();
   onTestFinished(cli.remove);
   const { deployment } = await sampleShop();
-  const written = sampleShopFiles(deployment, { works: { run: ['sh', 'probe'] } });
+  const written = sampleShopFiles(deployment, { works: { run: ['sh', 'probe'], on: 'server' } });
   for (const [name, text] of Object.entries({ ...written, env: '', docker: '', probe: '' })) cli.write(name, text);
   const place = { folder: cli.folder, file: 'shop-rebuild.runbook.md' };
   const { files } = surveyFiles(place, readEntries(place));
