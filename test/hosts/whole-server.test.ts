@@ -40,7 +40,9 @@ afterAll(() => admin.close());
 it('makes every system Ready with one command and at most three answers', SLOW, async () => {
   const { lab, office } = admin;
   const backups = office.nas.digests();
-  const systems = await admin.expectReady(await admin.add(office.server));
+  const shown = await admin.add(office.server);
+  const systems = await admin.expectReady(shown);
+  expect(shown).toContain('no system restores: srv/exports (1 file).');
   expect(Object.fromEntries(systems.map(({ system, depends_on }) => [system, depends_on.toSorted()]))).toMatchObject({
     crm: ['postgres', 'proxy'],
     gitea: ['proxy'],
@@ -57,6 +59,8 @@ it('recovers it on a server that only admits ubuntu, with its jobs paused', SLOW
   await admin.office.server.destroy();
   second = await admin.lab.startHost({ ...OFFICE_HOST, name: 'app2', sudoUser: 'ubuntu' });
   ({ incident } = await admin.recover(second));
+  const { stdout } = await admin.cli.run('action-items', 'list');
+  expect(stdout.match(/srv\/exports \(1 file\)/gu), stdout).toHaveLength(1);
   expect(await second.run("grep -rE '^[^#].*(backup.sh|crm invoices)' /etc/cron* /var/spool/cron || true")).toBe('');
 });
 

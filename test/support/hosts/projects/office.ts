@@ -52,6 +52,8 @@ export async function startOffice(
   ]);
   for (const { hostName } of Object.values(SITES)) await openBrowser(lab, hostName, server.address)('/', ...UNTIL_UP);
   await installInvoiceJob(server);
+  // It is backed up, but belongs to no system.
+  await server.write('/srv/exports/customers.csv', 'id,name\n');
   const nas = await startNas(lab, repository);
   for (const host of new Set([database, server])) {
     const dumps = [host === database ? DUMP_POSTGRES : [], host === server ? DUMP_APPLICATIONS : []].flat();
