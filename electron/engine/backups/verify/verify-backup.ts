@@ -66,8 +66,7 @@ export async function verifyBackup(
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
   const comparison = compareWithReference(kept, series, copy, {
-    // A repository's restore points have unique names, and their stored ids do not include the time.
-    stamp: evidence.dated_by === undefined ? undefined : evidence.made_at,
+    stamp: stampOf(evidence),
     against: isComplete ? against : 'nothing',
     isComplete,
     isInScope,
@@ -75,6 +74,9 @@ export async function verifyBackup(
   });
   return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
 }
+
+/** A repository's restore points have unique names, and their stored ids do not include the time. */
+const stampOf = ({ dated_by, made_at }: NodeVerdict['evidence']) => (dated_by === undefined ? undefined : made_at);
 
 const isEmpty = ({ database }: Counts): boolean => database?.tables.every(({ rows }) => rows === 0) === true;
 

@@ -24,7 +24,7 @@ export function judgeUnloaded(system: string, has: { valid: boolean; invalid: bo
 export function withDatabaseLoss(
   own: readonly (number | null)[],
   dependencies: readonly { system: string; lost_s?: number | null }[],
-  covered: SystemLinks['covered'],
+  covered: SystemLinks['covered'] = [],
 ): number | null {
   const holders = covered.flatMap(({ system, need }) => (need.kind === 'database' ? system : []));
   const shared = dependencies.filter(({ system }) => holders.includes(system));

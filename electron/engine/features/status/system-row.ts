@@ -167,7 +167,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     recovery_time: time,
-    lost_s: dependsOnClock ? null : withDatabaseLoss(ownLoss, dependencies, links?.covered ?? []),
+    lost_s: dependsOnClock ? null : withDatabaseLoss(ownLoss, dependencies, links?.covered),
     ...objectives,
     ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
