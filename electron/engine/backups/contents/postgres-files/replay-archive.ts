@@ -1,7 +1,7 @@
 /** Shared by all formats with a WAL archive: runs recovery and finds how far the archive reaches. */
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { iso } from '../../../../contract/wording.ts';
-import { ageSeconds, judgeAge } from '../../core/age.ts';
+import { ageSeconds, judgeAge, timeFacts } from '../../core/age.ts';
 import { faultCorrupt, prefixFault } from '../../core/fault.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { exactTiming, type ReadTask } from '../../core/reading.ts';
@@ -92,5 +92,7 @@ export async function noteRecoverableTime({ spec, context, reading }: ReadTask, 
   const at = Math.max(endedMs, replayed?.lastCommitMs ?? -Infinity, end?.at ?? -Infinity);
   const isFinal = replayed !== null || end?.isFinal === true;
   reading.timing = { ...exactTiming(endedMs, copies), recoverable: { at, isFinal } };
+  // The recoverable time is derived from the difference of the two ages, so both must have the same base.
+  reading.note(timeFacts(endedMs, now));
   reading.note({ newest_s: ageSeconds(at, now), ...(replayed === null ? {} : { recovered_to: iso(at) }) });
 }
