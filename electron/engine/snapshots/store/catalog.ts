@@ -12,7 +12,7 @@ import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pa
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { UnrestoredFiles } from './unrestored-files.ts';
-import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
+import { completes, earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { compactSightings, HostSighting, listStays, sightingsOf, withBackupNames } from './host-history.ts';
 import type { HostStay } from '../../backups/names/host-stays.ts';
@@ -112,16 +112,17 @@ export class SnapshotCatalog {
     return pairSnapshots(this.dated(system), madeAt, suspicions).flatMap(({ id }) => this.find(system, id) ?? []);
   }
 
-  /** Oldest first, including corrupt snapshots. */
+  /** Oldest first, including corrupt snapshots, but none that the next one completes. */
   dated(system: string): DatedSnapshot[] {
     const { confirmed } = this.history(system);
     const started = this.startTimes(system);
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
-    const all = this.ids(system).map((id) => {
+    const stored = this.ids(system).map((id) => {
       const taken = iso(timeOfSnapshotId(id));
       const software = Software.safeParse(parseJson(this.#manifestText(system, id))).data;
       return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, software };
     });
+    const all = stored.filter(({ software }, index) => !completes(stored[index + 1]?.software, software));
     return all.map(({ software, ...snapshot }, index) => {
       const before = all[index - 1];
       const lastSeen = Date.parse(before?.confirmed_at ?? '');

@@ -8,6 +8,7 @@ import { iso } from '../../../contract/wording.ts';
 export const Software = z.object({
   workloads: z.array(Workload.pick({ name: true, role: true, image: true, other_images: true })),
   runtime: SystemdServices.pick({ packages: true }).partial(),
+  omitted_images: z.array(z.string()).optional(),
 });
 export type Software = z.infer<typeof Software>;
 
@@ -34,6 +35,13 @@ export function findUpgrade(
     .flatMap((one) => (one.role === role ? (started[one.name] ?? []) : []))
     .filter((at) => at > lastSeen);
   return { at: times.length === 0 ? null : iso(Math.max(...times)) };
+}
+
+/** True if `later` has every image that could not be copied for `earlier`, which cannot start without them. */
+export function completes(later: Software | undefined, earlier: Software | undefined): boolean {
+  if (later === undefined || earlier?.omitted_images === undefined) return false;
+  const images = later.workloads.flatMap(({ image, other_images: others = [] }) => [image, ...others]);
+  return earlier.omitted_images.every((id) => images.some((image) => image?.id === id));
 }
 
 /** A systemd service without a stored program runs from packages. */

@@ -418,9 +418,11 @@ describe('a layer that `docker save` omits', async () => {
     });
     expect(await store.images.verify(latest())).toEqual([]);
     expect((await store.open(latest(), SAMPLE_KEY)).values).toEqual(reading.values);
+    const backupTime = Date.parse(latest().taken_at) + 1;
     expect(await take(reading)).toMatchObject({ outcome: 'unchanged', changes: [] });
     expect(await take(reading, { checkOnly: true })).toMatchObject({ outcome: 'unchanged' });
     expect(await take(await sampleReading({ images: { web, proxy } }))).toMatchObject({ outcome: 'stored' });
     expect(latest()).toMatchObject({ gaps: [], images: [{ id: web.id }, { id: proxy.id }] });
+    expect(store.forBackup(latest().system, backupTime)[0]?.id).toBe(latest().id);
   });
 });
