@@ -1,7 +1,10 @@
 /** Installs the missing packages that the operator has agreed to. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { isConsented } from '../../contract/package-offer.ts';
 import { describeFinding } from '../../contract/rebuild.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
+import { writeFileDurably } from '../base/files/durable-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { isPackageName } from '../snapshots/store/packages.ts';
 import { HostFacts, inspectionScript } from './host-facts.ts';
@@ -56,19 +59,30 @@ export async function installReviewedPackages(platform: HostPlatform, context: T
   if (!hasConsent(context)) return {};
   const before = await inspect(platform, context);
   if (before === null) return NOT_INSPECTED;
+  // The note lists what the target is known to hold. It stays until the target has passed, so a retry judges it too.
+  const note = join(context.runDir, 'before-packages');
+  if (!existsSync(note)) {
+    if (before.wanted.length === 0) return {};
+    writeFileDurably(note, before.present.join('\0'));
+  }
   const names = await listInstallable(context.run, before.wanted);
-  if (names.length === 0) return {};
-  await install(names, context);
+  if (names.length > 0) await install(names, context);
   const after = await inspect(platform, context);
   if (after === null) return NOT_INSPECTED;
   for (const finding of after.findings)
     if (finding.outcome === 'warn') context.print(`Warning: ${describeFinding(finding)}`);
   const problems = after.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   // A database server can start on the files of an earlier installation.
-  const found = after.present.filter((name) => !before.present.includes(name));
+  const known = readFileSync(note, 'utf8').split('\0');
+  const found = after.present.filter((name) => !known.includes(name));
   if (found.length > 0 && context.values['target_occupied'] !== 'true')
     problems.push(
       `The target now holds ${joinWithAnd(found)}, which the rebuild replaces. Copy what you need, then retry.`,
     );
-  return problems.length === 0 ? {} : { problem: problems.join(' ') };
+  if (problems.length === 0) {
+    rmSync(note);
+    return {};
+  }
+  writeFileDurably(note, after.present.join('\0'));
+  return { problem: problems.join(' ') };
 }

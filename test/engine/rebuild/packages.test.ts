@@ -42,6 +42,11 @@ it('installs a package that no accepted snapshot names only after the review', a
   expect(values['snapshot_changes']).toContain('telnetd');
 
   const afterReview = compileRebuild('load-images', placer).slice(0, 1);
+  const withoutRepository: TaskContext['run'] = async (input) => ({
+    ...(await run(input)),
+    stdout: `systemd 252\n${EMPTY_HOST}`,
+  });
+  expect(await perform(afterReview, { ...context, run: withoutRepository })).toContain('Missing packages: telnetd');
   expect(await perform(afterReview, context)).toContain('Missing packages: telnetd');
   expect(await perform(afterReview, context)).toBeUndefined();
   expect(attempts).toBe(2);
