@@ -9,6 +9,7 @@ type Finding = Pick<SystemRow, 'verdict' | 'because' | 'fix'>;
 export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' | 'because'> {
   /** Set if its runbooks, or some of them, could not be loaded. */
   isUnloaded?: true;
+  lost_s?: number | null;
 }
 
 /** Returns null if the dependency's own row tells everything. */
@@ -23,7 +24,7 @@ export function judgeUnloaded(system: string, has: { valid: boolean; invalid: bo
 /** A system also loses what the system with its database loses. Null if either is unknown. */
 export function withDatabaseLoss(
   own: readonly (number | null)[],
-  dependencies: readonly { system: string; lost_s?: number | null }[],
+  dependencies: readonly Pick<JudgedDependency, 'system' | 'lost_s'>[],
   covered: SystemLinks['covered'] = [],
 ): number | null {
   const holders = covered.flatMap(({ system, need }) => (need.kind === 'database' ? system : []));
@@ -67,11 +68,17 @@ export function findFailedDependency(dependencies: readonly JudgedDependency[]):
 export function findDoubtfulDependency(
   dependencies: readonly JudgedDependency[],
   covered: SystemLinks['covered'],
+  rpoSeconds?: number | null,
 ): Finding | null {
   for (const dependency of dependencies) {
     const kinds = covered.flatMap(({ system, need }) => (system === dependency.system ? need.kind : []));
     const { verdict, isUnloaded } = dependency;
     if (isUnloaded) return findingOf(dependency, verdict, 'cannot be checked');
+    const isTooOld = kinds.includes('database') && (dependency.lost_s ?? 0) > (rpoSeconds ?? Infinity);
+    if (verdict === 'ready' && isTooOld) {
+      const because = 'Back up the database more often, or change the RPO.';
+      return findingOf({ ...dependency, because }, 'at-risk', "has no verified backup within this system's RPO");
+    }
     if (kinds.length === 0 || verdict === 'ready' || verdict === 'down') continue;
     if (verdict === 'not-rehearsed') return findingOf(dependency, verdict, 'is not rehearsed');
     if (verdict !== 'at-risk') return findingOf(dependency, 'not-checked', 'is not fully checked');

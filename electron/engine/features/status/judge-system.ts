@@ -60,6 +60,7 @@ export interface VerdictFacts extends PrerequisiteFacts {
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
   links?: Pick<SystemLinks, 'covered' | 'unmet' | 'outside_routes'> | undefined;
+  rpoSeconds?: number | null;
   dependencies?: readonly JudgedDependency[];
   down: Downtime | null;
   now: number;
@@ -276,7 +277,8 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
     return { verdict: 'not-rehearsed', because: whyNotRehearsed(facts), fix };
   }
   const { dependencies = [], links } = facts;
-  const doubt = findFailedDependency(dependencies) ?? findDoubtfulDependency(dependencies, links?.covered ?? []);
+  const doubt =
+    findFailedDependency(dependencies) ?? findDoubtfulDependency(dependencies, links?.covered ?? [], facts.rpoSeconds);
   if (doubt !== null) return doubt;
   const { scope, snapshot: id } = passed.coverage;
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;

@@ -156,6 +156,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     lockedSystems: facts.lockedSystems,
     links,
     dependencies,
+    rpoSeconds: objectives.rpo_s,
   });
   return {
     system,

@@ -113,6 +113,15 @@ describe('a system that needs others', () => {
     },
   );
 
+  it("is at risk if its database's backup is older than its own RPO", () => {
+    const links = { covered: [{ need, system: 'store', text: '' }], unmet: [] };
+    const dependencies = [{ system: 'store', verdict: 'ready', because: '', lost_s: 7200 } as const];
+    const verdicts = [3600, 7200].map(
+      (rpoSeconds) => judge(five(), [run(1)], { links, dependencies, rpoSeconds }).verdict,
+    );
+    expect(verdicts).toEqual(['at-risk', 'ready']);
+  });
+
   it('says that a route from outside the server was not compared', () => {
     const links = { covered: [], unmet: [], outside_routes: [{ kind: 'tunnel', name: 'gate' } as const] };
     expect(judge(five(), [run(1)], { links }).because).toContain('Not compared: the route through the tunnel gate.');
