@@ -240,6 +240,7 @@ it('adds a system from its backups alone, once it is confirmed', async () => {
   const added = await cli.add('--backups', 'nas', '--yes', '--sign');
   expect(added.json()).toMatchObject({ runbook: 'shop-restore', snapshot: null, signed: true, proofs: [{}, {}] });
   expect([added.status, cli.written()]).toEqual([0, ['shop.runbook.md', 'shop.system.yaml']]);
+  expect(errorOf(await cli.add('--backups', 'missing', '--yes')).code).toBe('refused');
 });
 
 it.runIf(process.platform === 'linux').each(['system add', 'prove --save'])(

@@ -82,13 +82,15 @@ function printResults({ session, options }: FinishContext, added: AddedServer, r
   printSinglePoints(terminal, combineSinglePoints(rows));
 }
 
+export type Finished = Awaited<ReturnType<typeof finishAdding>>;
+
 /** Without a source there is no `draft`, and the systems were rehearsed when they were saved. */
 export async function finishAdding(
   context: FinishContext,
   saved: AddedServer,
   { wantsNightly, draft }: { wantsNightly: boolean; draft?: ServerDraft },
   signal: AbortSignal,
-): Promise<{ json: object; status: ExitStatus }> {
+) {
   const { session, options, withProgress } = context;
   const { terminal } = session;
   terminal.line('', describeSaved(saved));
@@ -110,6 +112,6 @@ export async function finishAdding(
   printUnprotected(session, servers);
   printNextSteps(context, draft?.selected ?? [], added, signed);
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
-  const status = isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
+  const status: ExitStatus = isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
   return { json: { ...added, ...results, signed, servers }, status };
 }

@@ -27,7 +27,7 @@ import type { KeepOptions } from '../prove/keep-options.ts';
 import { askConfirmation, cancelled, notConfirmed } from './confirm.ts';
 import { type AddContext, contextOf } from './context.ts';
 import type { NightlyOffer } from './draft.ts';
-import { finishAdding } from './finish.ts';
+import { finishAdding, type Finished } from './finish.ts';
 import { describeNightly } from './print-server.ts';
 
 export interface VerifiedBackup {
@@ -40,8 +40,7 @@ export interface Kept {
   runbooks: { kept: KeptRunbook; added: AddedSystem; from: BackupProof[] }[];
   /** Backups that were verified, but whose runbook could not be saved. */
   unsaved: { path: string; error: ErrorEnvelope }[];
-  /** The fields that `system add --json` prints. */
-  json?: object;
+  finished?: Finished;
 }
 
 type Context = AddContext<KeepOptions>;
@@ -78,8 +77,8 @@ export async function saveSystems(
   }
   const systems = kept.runbooks.map(({ added }) => added);
   if (systems.length === 0) return kept;
-  const { json } = await finishAdding(context, { ...NOTHING_ADDED, systems }, offer, signal);
-  return { ...kept, json };
+  const finished = await finishAdding(context, { ...NOTHING_ADDED, systems }, offer, signal);
+  return { ...kept, finished };
 }
 
 /** With `--save` or `--yes`, a rehearsal without isolation is the only thing that is asked. */

@@ -26,7 +26,7 @@ import { type AddContext, contextOf } from '../add-system/context.ts';
 import { provePaths } from '../prove/prove-paths.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { findExisting } from '../../engine/features/add-system/scan-production.ts';
-import { systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
+import { placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 
 export function systemAddCommand(): CliCommand {
   const command = withAddOptions(new CliCommand('add'));
@@ -46,8 +46,15 @@ export function systemAddCommand(): CliCommand {
         if (name === undefined || backups === undefined || from !== undefined || hasSource(session, name))
           return addSystems(contextOf(session, options, signal), name ?? '', signal);
         refuseSourceOptions(givenFlags(command));
+        // A name that is in use is refused before the restore tests, which can take hours.
+        if (yes) placeSystem(session.writer(), name, session.path(options.into ?? '.'));
         const dependsOn = options.dependsOn.flatMap(splitList);
-        return provePaths(session, backups, { ...options, name, dependsOn, ...(yes && { save: true }) }, signal);
+        return provePaths(
+          session,
+          backups,
+          { ...options, name, dependsOn, judgesSystem: true, ...(yes && { save: true }) },
+          signal,
+        );
       });
     });
 }

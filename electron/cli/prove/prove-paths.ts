@@ -5,6 +5,7 @@ import { type BackupProof, type BackupSource, describeSkippedFiles } from '../..
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { openBackup, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';
 import type { KeepOptions } from './keep-options.ts';
+import type { Finished } from '../add-system/finish.ts';
 import { saveSystems, type VerifiedBackup } from '../add-system/without-source.ts';
 import { printPick, readSampleSeed, type SampleOptions } from './keep-proving.ts';
 import { printAmended, printRestoreTest, withProgressLine } from './print-restore-test.ts';
@@ -24,6 +25,8 @@ export interface ProveOptions extends SourceOptions, KeepOptions, SampleOptions 
   time?: string | undefined;
   fullSize?: string;
   report?: string;
+  /** For `system add`, whose exit status also depends on the system's verdict. */
+  judgesSystem?: true;
 }
 
 interface Results {
@@ -33,7 +36,7 @@ interface Results {
   errors: { path: string; error: ErrorEnvelope }[];
   /** Backups that were verified, but whose runbook could not be saved. */
   unsaved: Results['errors'];
-  added?: object | undefined;
+  finished?: Finished | undefined;
 }
 
 /** Tests every backup found at the given paths. A backup that cannot be opened does not stop the remaining tests. */
@@ -92,7 +95,8 @@ export async function provePaths(
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
   }
-  return printSummary(session, results, await writePages(session, results.proofs, options.report));
+  const status = printSummary(session, results, await writePages(session, results.proofs, options.report));
+  return status === EXIT.good && options.judgesSystem ? (results.finished?.status ?? status) : status;
 }
 
 /**
@@ -112,8 +116,8 @@ async function evaluateAndSave(
 ): Promise<void> {
   const amended = await session.writer().proofs.judgeTogether(system, run.signal);
   for (const one of amended) printAmended(session.terminal, one);
-  const { runbooks, unsaved, json } = await saveSystems(session, proven, options, run);
-  results.added = json;
+  const { runbooks, unsaved, finished } = await saveSystems(session, proven, options, run);
+  results.finished = finished;
   results.runbooks.push(...runbooks.map(({ kept }) => kept));
   results.unsaved.push(...unsaved);
   for (const { proof: first } of proven) {
@@ -174,7 +178,7 @@ async function proveOne(
 
 export function printSummary(
   { terminal }: Session,
-  { proofs, runbooks, errors, unsaved, added }: Results,
+  { proofs, runbooks, errors, unsaved, finished }: Results,
   pages: readonly string[],
 ): ExitStatus {
   const outcomes = [
@@ -183,7 +187,7 @@ export function printSummary(
   ];
   const good = proofs.filter(({ outcome }) => isVerified(outcome)).length;
   terminal.document({
-    ...added,
+    ...finished?.json,
     outcome: ['fail', 'unknown', 'warn'].find((worst) => outcomes.some((one) => one === worst)) ?? 'pass',
     proofs,
     pages,
