@@ -24,6 +24,8 @@ import { describeServers } from '../../../contract/not-protected.ts';
 const MAX_LINES = 100;
 /** One system must not push the others out of a short message. */
 const MAX_DIFFERENCES = 10;
+const LEFT_OUT = 'It was not refreshed or checked, because its files changed after they were signed.';
+const UNFINISHED = 'Some of the work on its snapshots did not finish.';
 
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   pass: 'Backups verified',
@@ -79,7 +81,7 @@ function describeSystem(nightly: NightlySystem): string[] {
     ...(refresh === null || refresh.outcome === 'unchanged' ? [] : [describeRefresh({ ...refresh, error: null })]),
     ...(refresh?.baseline_error === undefined ? [] : ['Production was not measured.']),
     ...(rehearsal === null ? [] : [`The rehearsal ${REHEARSALS[rehearsal.outcome]}.`]),
-    ...(problems.length === 0 ? [] : ['Some of the work on its snapshots did not finish.']),
+    ...(problems.length === 0 ? [] : [refresh === null ? LEFT_OUT : UNFINISHED]),
   ].map((line) => `- ${systemName(system)}: ${line}`);
 }
 
