@@ -40,8 +40,10 @@ let lab: HostLab;
 beforeAll(async () => void (lab = await startHostLab()), FIRST_START_MS);
 afterAll(() => lab.close());
 
-async function startServer(options: HostOptions): Promise<Host> {
-  const server = await lab.startHost({ packages: ['curl', 'uidmap'], ...options });
+async function startServer(options: HostOptions, user: string): Promise<Host> {
+  // An extra package costs a new root. Only an ordinary user needs uidmap, and a Podman host already has it.
+  const packages = user === 'root' || options.engine === 'podman' ? [] : ['uidmap'];
+  const server = await lab.startHost({ packages, ...options });
   onTestFinished(() => server.destroy());
   await server.run(`${ADD_USER}; ${LIKE_A_MACHINE}; echo private >/srv/note`);
   return server;
@@ -82,7 +84,7 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
   'runs a project on an empty $engine for $user, isolated from its machine',
   SLOW,
   async ({ user, ...options }) => {
-    const server = await startServer(options);
+    const server = await startServer(options, user);
     const { start, dataDir } = await sandboxOn(server, user, 'containers');
     const sandbox = await start();
     const inside = (script: string, input?: Buffer): Promise<string> =>
@@ -142,7 +144,7 @@ it.runIf(isLongRun).each(['root', 'kim'])(
   'boots systemd for %s, without the services of its machine',
   SLOW,
   async (user) => {
-    const server = await startServer({ systemd: true });
+    const server = await startServer({ systemd: true }, user);
     await server.run(START_SESSION);
     const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
     const script =
@@ -165,7 +167,7 @@ it.each(isLongRun ? SHARED_HOSTS : SHARED_HOSTS.slice(0, 1))(
   'connects a shared host with $engine to a second host for $user, and to nothing else',
   SLOW,
   async ({ user, ...options }) => {
-    const server = await startServer(options);
+    const server = await startServer(options, user);
     const hasSystemd = options.systemd !== false;
     if (hasSystemd) await server.run(START_SESSION);
     const { machine, dataDir } = await sandboxOn(server, user, 'containers');
@@ -211,7 +213,7 @@ it.each(isLongRun ? SHARED_HOSTS : SHARED_HOSTS.slice(0, 1))(
 );
 
 it('refuses production, an unidentified server, another processor and a server without an engine', SLOW, async () => {
-  const server = await startServer({ systemd: true });
+  const server = await startServer({ systemd: true }, 'root');
   const refusal = async (keys?: string[]) => (await sandboxOn(server, 'root', 'containers', keys)).start();
   await expect(refusal([server.fingerprint])).rejects.toThrow("It has production's host key.");
   await expect(refusal([])).rejects.toThrow('it may be production');

@@ -50,7 +50,7 @@ export interface Host {
 
 const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
 const SERVICE_PACKAGES = ['postgresql', 'nginx-light', 'git'];
-const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'];
+const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose', 'uidmap'];
 const ENGINE_PACKAGES = {
   docker: { 12: ['docker.io', 'iptables'], 13: ['docker.io', 'docker-cli', 'iptables'] },
   podman: { 12: PODMAN_PACKAGES, 13: PODMAN_PACKAGES },
