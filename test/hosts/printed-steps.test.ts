@@ -18,6 +18,7 @@ import { ATTACHMENT, composeCommand, inService, openBrowser } from '../support/h
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { installWordPress } from '../support/hosts/projects/wordpress.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
+import { resticInitStandIn } from '../support/restic.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
@@ -83,8 +84,8 @@ function backUpWithRestic(folder: string, repository: string, { database, files 
   mkdirSync(join(folder, 'uploads'));
   execFileSync('tar', ['-xpf', files ?? '', '--numeric-owner', '-C', join(folder, 'uploads')]);
   const env = { PATH: process.env['PATH'], RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: BACKUP_PASSPHRASE };
-  for (const args of [['init'], ['backup', database ?? '', join(folder, 'uploads')]])
-    execFileSync('restic', ['--no-cache', ...args], { env });
+  resticInitStandIn(repository, BACKUP_PASSPHRASE);
+  execFileSync('restic', ['--no-cache', 'backup', database ?? '', join(folder, 'uploads')], { env });
 }
 
 const ENGINES = isLongRun ? (['docker', 'podman'] as const) : (['docker'] as const);
