@@ -11,6 +11,9 @@ import {
   isTabletopReport,
 } from '../../electron/engine/reports/run-report/after-action/tabletop-report.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const here = commandFolder({ PASS: 'four words of a kind' });
 afterAll(() => here.remove());

@@ -13,6 +13,9 @@ import { openFolder } from '../support/till.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 import { BACKUP_SECRET } from '../../electron/engine/backups/core/spec.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSWORD = 'password of the office repository';
 const VOLUMES = 'var/lib/docker/volumes';

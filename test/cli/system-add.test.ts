@@ -20,6 +20,9 @@ import { addSmallSystem } from '../support/small-systems.ts';
 import { loadRunbook } from '../support/load-runbook.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const COMPOSE = `name: shop
 services:

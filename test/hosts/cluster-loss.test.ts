@@ -12,6 +12,9 @@ import { ATTACHMENT, openBrowser } from '../support/hosts/projects/project.ts';
 import { SHOP } from '../support/hosts/projects/shop.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const MINUTE_MS = 60_000;
 const SECRETS = [SHOP.appKey, SHOP.databasePassword, REGISTRY_LOGIN.password, PGBACKREST.passphrase];

@@ -12,6 +12,9 @@ import { inService } from '../support/hosts/projects/project.ts';
 import { installShop } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const EMBEDDINGS = `CREATE EXTENSION embedding; CREATE TABLE photos (id int, meaning embedding);
   INSERT INTO photos VALUES (1, '{1,2}'), (2, '{3,4}')`;

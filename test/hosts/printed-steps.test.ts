@@ -31,6 +31,9 @@ import {
   writePaperlessExport,
 } from '../support/hosts/projects/paperless-stand-in.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const OPTIONS = { timeout: FIRST_START_MS };
 const BACKUP_PASSPHRASE = "the backup's passphrase";

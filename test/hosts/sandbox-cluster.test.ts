@@ -6,6 +6,9 @@ import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
 import { laptopFor } from '../support/hosts/laptop.ts';
 import { installHelmShop } from '../support/hosts/projects/helm-shop.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 it('is only rehearsed on a cluster that is not production and isolates it', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();

@@ -8,6 +8,9 @@ import { loadImage } from '../support/hosts/images.ts';
 import { laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { tarOfVolume } from '../support/hosts/projects/project.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 /** The scanner is only healthy with a file that somebody has created in its container. */
 const COMPOSE = `x-small: &small { image: 'busybox:1', stop_signal: SIGKILL }

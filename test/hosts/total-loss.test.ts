@@ -13,6 +13,9 @@ import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
 import { comparerOf } from '../support/hosts/compare-again.ts';
 import { expectEachLossNamed, tuneGitea } from '../support/hosts/spoil-gitea.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const CONTAINERD = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
 

@@ -10,6 +10,9 @@ import { type RootServer, startPostgresRoot } from '../../../support/postgres-ro
 import { makeBench } from '../../../support/probe.ts';
 import { prepareServer, readServer, runClient } from '../../../support/prepare-server.ts';
 import { RestoreBench } from '../../../support/restore-step.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let root: Awaited<ReturnType<typeof startPostgresRoot>>;
 beforeAll(async () => {

@@ -15,6 +15,9 @@ import { type HelmShop, installHelmShop } from '../../../../support/hosts/projec
 import { runProgram } from '../../../../support/hosts/shell.ts';
 import { sourceFolder } from '../../../../support/source-folder.ts';
 import { runbookText, writeSystem } from '../../../../support/system-folder.ts';
+import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const { signal } = new AbortController();
 const SLOW = { timeout: 240_000 };
