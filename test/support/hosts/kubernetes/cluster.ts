@@ -9,7 +9,7 @@ import type { Host } from '../host.ts';
 import { imageArchive } from '../images.ts';
 import type { Registry } from '../registry.ts';
 import { condaProgram } from '../roots.ts';
-import { runProgram, type Streams } from '../shell.ts';
+import { retried, runProgram, type Streams } from '../shell.ts';
 import { addContext, kubeconfigOf } from './kubeconfig.ts';
 
 export interface ClusterOptions {
@@ -109,6 +109,11 @@ export async function startCluster(lab: HostLab, options: ClusterOptions): Promi
   return cluster;
 }
 
+export async function enforceNetworkPolicy({ host }: Cluster): Promise<void> {
+  await host.startDaemon('network-policy', 'network-policy-stand-in watch');
+  await host.run(retried('iptables -S INPUT | grep egress'));
+}
+
 async function startAddOns(cluster: Cluster): Promise<void> {
   const { host, storageClass = 'standard', ingressClass, enforcesNetworkPolicy = false } = cluster;
   const storage = {
@@ -125,7 +130,7 @@ async function startAddOns(cluster: Cluster): Promise<void> {
     spec: { controller: 'traefik.io/ingress-controller' },
   };
   await cluster.apply(storage, ...(ingressClass === undefined ? [] : [ingress]));
-  if (enforcesNetworkPolicy) await host.startDaemon('network-policy', 'network-policy-stand-in watch');
+  if (enforcesNetworkPolicy) await enforceNetworkPolicy(cluster);
   if (ingressClass === undefined) return;
   const flags = [
     '--entrypoints.web.address=:80',
