@@ -103,23 +103,26 @@ describe('a printed recovery key', { timeout: LONG }, () => {
     }
   });
 
-  it.each(['keyfile', 'repokey'])('is the paper key of a Borg repository with %s', async (mode) => {
-    sh(`echo orders > orders; borg init -e ${mode} repo; borg create repo::monday orders
+  it.each(isLongRun ? ['keyfile', 'repokey'] : ['keyfile'])(
+    'is the paper key of a Borg repository with %s',
+    async (mode) => {
+      sh(`echo orders > orders; borg init -e ${mode} repo; borg create repo::monday orders
       borg key export --paper repo paper.txt; borg key export repo exported; tail -n +4 paper.txt > typed.txt
       BORG_NEW_PASSPHRASE=other borg key change-passphrase repo`); // Now only the paper key has the old passphrase.
-    const paper = read('paper.txt').toString();
-    expect(await open('borg', paper)).toBe(await open('borg', read('exported')));
-    expect(enrolledVariants('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
-    expect(await open('borg', mistype(paper, '^id: '))).toMatch(/^refused/u);
-    const typos = await Promise.all([4, 5].map((line) => open('borg', mistype(paper, `^ ${line}: `))));
-    expect(typos.join()).toMatch(/line [45] of the Borg paper key does not match/u); // 1 typo in 256 passes the line checksum.
-    expect((await escrow('enroll --key b --scheme raw --secret-file paper.txt --json')).json()).toMatchObject({
-      scheme: 'borg',
-    });
-    await escrow('set --key b --backups repo');
-    const checked = await escrow('verify --key b --secret-file typed.txt --backups --passphrase-env LOCK --json');
-    expect(checked.json()).toMatchObject({ ok: true, level: 'L4' });
-  });
+      const paper = read('paper.txt').toString();
+      expect(await open('borg', paper)).toBe(await open('borg', read('exported')));
+      expect(enrolledVariants('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
+      expect(await open('borg', mistype(paper, '^id: '))).toMatch(/^refused/u);
+      const typos = await Promise.all([4, 5].map((line) => open('borg', mistype(paper, `^ ${line}: `))));
+      expect(typos.join()).toMatch(/line [45] of the Borg paper key does not match/u); // 1 typo in 256 passes the line checksum.
+      expect((await escrow('enroll --key b --scheme raw --secret-file paper.txt --json')).json()).toMatchObject({
+        scheme: 'borg',
+      });
+      await escrow('set --key b --backups repo');
+      const checked = await escrow('verify --key b --secret-file typed.txt --backups --passphrase-env LOCK --json');
+      expect(checked.json()).toMatchObject({ ok: true, level: 'L4' });
+    },
+  );
 });
 
 describe('an encrypted file', { timeout: LONG }, () => {

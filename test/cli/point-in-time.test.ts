@@ -103,25 +103,28 @@ describe.each(Object.entries(SOURCES))('%s', { timeout: 180_000 }, (name, source
     },
   );
 
-  it('refuses a time that the archive does not cover, and says which times it covers', async () => {
-    const cli = laptop();
-    const damaged = at(`gap-${name}`);
-    history.run('mkdir', damaged);
-    history.run('cp', '-al', 'repo', 'barman', 'base', 'wal', damaged);
-    for (const { path } of listFiles(damaged)) if (path.includes(history.middleSegment)) rmSync(path);
-    for (const [home, time, why] of [
-      [history.home, history.times.beforeBackups, 'before the first consistent point'],
-      [history.home, new Date().toISOString(), 'after the last archived WAL record'],
-      [damaged, history.times.idle, 'has a gap'],
-    ] as const) {
-      const error = errorOf(await cli.run('restore', ...source(home), '--time', time, '--to', 'new', '--json'));
-      expect(error).toMatchObject({ reason: 'time-not-covered', message: expect.stringContaining(why) });
-      expect(error.message).toMatch(/The WAL archive covers \d{4}-/u);
-    }
-    expect(existsSync(join(cli.folder, 'new'))).toBe(false);
-    const { proof } = await proveIn(cli, ...source(damaged), '--time', history.times.second);
-    expect(rowsOf(proof), proof.summary).toEqual({ orders: 3 });
-  });
+  it.runIf(isLongRun || name !== 'Barman')(
+    'refuses a time that the archive does not cover, and says which times it covers',
+    async () => {
+      const cli = laptop();
+      const damaged = at(`gap-${name}`);
+      history.run('mkdir', damaged);
+      history.run('cp', '-al', 'repo', 'barman', 'base', 'wal', damaged);
+      for (const { path } of listFiles(damaged)) if (path.includes(history.middleSegment)) rmSync(path);
+      for (const [home, time, why] of [
+        [history.home, history.times.beforeBackups, 'before the first consistent point'],
+        [history.home, new Date().toISOString(), 'after the last archived WAL record'],
+        [damaged, history.times.idle, 'has a gap'],
+      ] as const) {
+        const error = errorOf(await cli.run('restore', ...source(home), '--time', time, '--to', 'new', '--json'));
+        expect(error).toMatchObject({ reason: 'time-not-covered', message: expect.stringContaining(why) });
+        expect(error.message).toMatch(/The WAL archive covers \d{4}-/u);
+      }
+      expect(existsSync(join(cli.folder, 'new'))).toBe(false);
+      const { proof } = await proveIn(cli, ...source(damaged), '--time', history.times.second);
+      expect(rowsOf(proof), proof.summary).toEqual({ orders: 3 });
+    },
+  );
 });
 
 it('fails instead of passing off older data if the WAL before the time is corrupt', { timeout: 60_000 }, async () => {

@@ -210,19 +210,26 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     },
   );
 
-  it.each([
+  const CHAINS = [
     { kind: 'encrypted', option: '', fields: { key: 'backup_key' } },
     { kind: 'plain', option: '--no-encryption', fields: {} },
-  ])('come from the earlier set of a Duplicity chain that is $kind', async ({ option, fields }) => {
-    const { at, shell, recover, invoice } = laptop();
-    const start = Math.floor(Date.now() / 1000) - 7200;
-    const backUp = (time: number): string => `duplicity ${option} --current-time=${time} source file://nas`;
-    shell(`export PASSPHRASE="$(cat key)"; ${backUp(start)}; echo later > source/invoice.txt; ${backUp(start + 3600)}`);
-    const chosen = new Date(start * 1000).toISOString().slice(0, 19);
-    const backup = { at: at('nas'), only: '.', ...fields };
-    await recover({ backup, chosen, listed: chosen.slice(11), env: { TZ: 'UTC' } });
-    expect(invoice()).toBe('restored\n');
-  });
+  ];
+
+  it.each(isLongRun ? CHAINS : CHAINS.slice(0, 1))(
+    'come from the earlier set of a Duplicity chain that is $kind',
+    async ({ option, fields }) => {
+      const { at, shell, recover, invoice } = laptop();
+      const start = Math.floor(Date.now() / 1000) - 7200;
+      const backUp = (time: number): string => `duplicity ${option} --current-time=${time} source file://nas`;
+      shell(
+        `export PASSPHRASE="$(cat key)"; ${backUp(start)}; echo later > source/invoice.txt; ${backUp(start + 3600)}`,
+      );
+      const chosen = new Date(start * 1000).toISOString().slice(0, 19);
+      const backup = { at: at('nas'), only: '.', ...fields };
+      await recover({ backup, chosen, listed: chosen.slice(11), env: { TZ: 'UTC' } });
+      expect(invoice()).toBe('restored\n');
+    },
+  );
 });
 
 describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
@@ -386,17 +393,22 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     expect(await intoDatabase(own, { backup, chosen, time })).toBe('orders: 1 2');
   });
 
-  it.each([
+  const BASE_BACKUPS = [
     { form: 'tar archives and a compressed WAL archive', options: '-Ft -z -R', hasArchive: true, orders: '1 2 3' },
     { form: 'plain files', options: '-R', hasArchive: false, orders: '1' },
-  ])('becomes a data directory from pg_basebackup with $form', async ({ options, hasArchive, orders }) => {
-    const server = newServer();
-    const own = laptop();
-    server.run('mkdir', 'wal');
-    takeOrders(server, 'gzip < %p > ../wal/%f.gz', `pg_basebackup -c fast -N ${options} -D base`);
-    const backup = { at: server.at('base'), ...(hasArchive ? { wal: server.at('wal') } : {}) };
-    expect(await intoFolder(server, own, { backup })).toBe(`orders: ${orders}`);
-  });
+  ];
+
+  it.each(isLongRun ? BASE_BACKUPS : BASE_BACKUPS.slice(0, 1))(
+    'becomes a data directory from pg_basebackup with $form',
+    async ({ options, hasArchive, orders }) => {
+      const server = newServer();
+      const own = laptop();
+      server.run('mkdir', 'wal');
+      takeOrders(server, 'gzip < %p > ../wal/%f.gz', `pg_basebackup -c fast -N ${options} -D base`);
+      const backup = { at: server.at('base'), ...(hasArchive ? { wal: server.at('wal') } : {}) };
+      expect(await intoFolder(server, own, { backup })).toBe(`orders: ${orders}`);
+    },
+  );
 });
 
 describe('MongoDB', { timeout: DOWNLOAD_MS }, () => {
@@ -429,18 +441,23 @@ describe('MongoDB', { timeout: DOWNLOAD_MS }, () => {
     return [lastBlock, lastBlock - 20].map((length) => gzipSync(archive.subarray(0, length)));
   }
 
-  it.each([
+  const DUMPS = [
     { form: 'an archive', dump: '--archive --gzip > nas/shop.archive.gz', path: 'nas/shop.archive.gz', member: '' },
     { form: 'a folder', dump: '--gzip --out=nas/dump', path: 'nas/dump', member: 'shop/orders.bson.gz' },
     { form: 'the folder of one database', dump: '--out=nas/dump', path: 'nas/dump/shop', member: 'orders.bson' },
-  ])('is loaded from $form, unless that is truncated', async ({ dump, path, member }) => {
-    const { at, shell, recover } = laptop(env);
-    const orders = `--quiet --uri=${uri} --db=shop --collection=orders`;
-    shell(`seq 30 | sed 's/.*/{"n": &}/' | mongoimport ${orders} --drop; mongodump --quiet --uri=${uri} --db=shop ${dump}
+  ];
+
+  it.each(isLongRun ? DUMPS : DUMPS.slice(0, 2))(
+    'is loaded from $form, unless that is truncated',
+    async ({ dump, path, member }) => {
+      const { at, shell, recover } = laptop(env);
+      const orders = `--quiet --uri=${uri} --db=shop --collection=orders`;
+      shell(`seq 30 | sed 's/.*/{"n": &}/' | mongoimport ${orders} --drop; mongodump --quiet --uri=${uri} --db=shop ${dump}
       mongoimport ${orders} --drop </dev/null`);
-    expect(shell(`mongoexport ${orders} | wc -l`)).toBe('0');
-    const truncated = { file: at(path, member), forms: truncate(at(path, member)) };
-    const output = await recover({ backup: { at: at(path) }, place: { mongodb: uri }, env, truncated });
-    expect(shell(`mongoexport ${orders} | wc -l`), output).toBe('30');
-  });
+      expect(shell(`mongoexport ${orders} | wc -l`)).toBe('0');
+      const truncated = { file: at(path, member), forms: truncate(at(path, member)) };
+      const output = await recover({ backup: { at: at(path) }, place: { mongodb: uri }, env, truncated });
+      expect(shell(`mongoexport ${orders} | wc -l`), output).toBe('30');
+    },
+  );
 });
