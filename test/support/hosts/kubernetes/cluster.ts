@@ -19,8 +19,6 @@ export interface ClusterOptions {
   storageClass?: string;
   /** Starts Traefik on the node's ports 80 and 443. */
   ingressClass?: string;
-  /** Without this, the cluster accepts a NetworkPolicy and ignores it, as one with Flannel does. */
-  enforcesNetworkPolicy?: boolean;
 }
 
 export interface Cluster extends ClusterOptions {
@@ -109,13 +107,14 @@ export async function startCluster(lab: HostLab, options: ClusterOptions): Promi
   return cluster;
 }
 
+/** Without this, the cluster accepts a NetworkPolicy and ignores it, as one with Flannel does. */
 export async function enforceNetworkPolicy({ host }: Cluster): Promise<void> {
   await host.startDaemon('network-policy', 'network-policy-stand-in watch');
   await host.run(retried('iptables -S INPUT | grep egress'));
 }
 
 async function startAddOns(cluster: Cluster): Promise<void> {
-  const { host, storageClass = 'standard', ingressClass, enforcesNetworkPolicy = false } = cluster;
+  const { host, storageClass = 'standard', ingressClass } = cluster;
   const storage = {
     apiVersion: 'storage.k8s.io/v1',
     kind: 'StorageClass',
@@ -130,7 +129,6 @@ async function startAddOns(cluster: Cluster): Promise<void> {
     spec: { controller: 'traefik.io/ingress-controller' },
   };
   await cluster.apply(storage, ...(ingressClass === undefined ? [] : [ingress]));
-  if (enforcesNetworkPolicy) await enforceNetworkPolicy(cluster);
   if (ingressClass === undefined) return;
   const flags = [
     '--entrypoints.web.address=:80',
