@@ -7,7 +7,7 @@ import type { ReadinessState } from '../contract/vocabulary.ts';
 import type { RequiredChecks } from '../engine/features/status/system-checks.ts';
 import { type JudgedSystem, withoutInputs } from '../engine/features/status/system-row.ts';
 
-interface ReleasedFields {
+export interface ReleasedFields {
   /**
    * - `down`, `no`: the verdict is `down` or `not-ready`.
    * - `unknown`: a required check has no current result, or no backup within the RPO is verified.
