@@ -319,6 +319,14 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await enterUntil(page, async () => !(await dialog.isVisible()));
   await list.getByText(/^Released by/u).waitFor();
   expect.soft(await fresh.run('docker ps')).toContain('worker');
+  if (isLongRun) {
+    await press(page, list.getByRole('button', { name: 'Refresh from the new site' }));
+    await dialog.waitFor();
+    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await list.getByText(/^Refreshed on/u).waitFor(SLOW);
+    await press(page, list.getByRole('button', { name: 'Verify the first new backup' }));
+    await list.getByText(/The latest backup is from before the rebuild/u).waitFor(SLOW);
+  }
 
   await press(page, page.getByRole('button', { name: 'Open report' }));
   const part = page.frameLocator('iframe').locator('body');
