@@ -24,9 +24,6 @@ import { flatSteps, followSteps, shellCheck, stepsIn } from '../support/printed-
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
-import { useCheapScryptStandIn } from '../support/scrypt.ts';
-
-useCheapScryptStandIn();
 
 const SETTINGS = [
   '--not-needed=tls=Internal',

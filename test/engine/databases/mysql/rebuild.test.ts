@@ -12,9 +12,6 @@ import { folderWithServer } from '../../../support/kit-server.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
 import { type LocalServer, prepareServer, readServer, runClient } from '../../../support/prepare-server.ts';
 import { RestoreBench } from '../../../support/restore-step.ts';
-import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
-
-useCheapScryptStandIn();
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'my-'));
