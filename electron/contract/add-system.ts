@@ -97,7 +97,7 @@ export const FoundBackup = z.object({
 export type FoundBackup = z.infer<typeof FoundBackup>;
 
 export const TlsSurvey = z.object({
-  /** With `on-server`, something outside the system terminates TLS, and it is unknown for whom. */
+  /** With `on-server`, something outside the system terminates TLS, and its routes are unknown. */
   ends: z.enum(['in-system', 'at-proxy', 'local-ca', 'for-others', 'on-server', 'nowhere', 'unknown']),
   /** The ports that answered a handshake. `owner` is the container or the process, or empty. */
   listeners: z.array(z.object({ port: z.int(), owner: z.string() })),

@@ -16,7 +16,7 @@ export interface AddContext<Options = AddOptions> {
   withProgress: WithProgress;
 }
 
-/** What `prove` also has: any option of `system add` may be missing. */
+/** `prove` uses this context too, so the options of `system add` are optional. */
 export type FinishContext = AddContext<Partial<AddOptions>>;
 
 export function contextOf<Options extends { by?: string }>(

@@ -88,7 +88,7 @@ export function listConnections({ files, values }: Reading, workload: Workload, 
     const port = toPort(findSibling(variables, name, /^port$/iu));
     return addressesIn(`${name}=${value}`, name).map((found) => ({ ...found, port: found.port ?? port }));
   });
-  // A service that mounts its project's folder does not read the Compose file.
+  // A Compose file is not a service's config, even if the service mounts the project's folder.
   const isSeen = (path: string): boolean =>
     isContainer
       ? workload.mounts.some(({ kind, source }) => kind === 'bind' && source !== '/' && isInside(path, source)) &&

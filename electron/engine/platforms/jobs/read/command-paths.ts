@@ -62,6 +62,6 @@ const DEFAULT_SETTINGS: readonly (readonly [RegExp, readonly string[]])[] = [
 export const defaultSettingsOf = (name: string): string[] =>
   DEFAULT_SETTINGS.flatMap(([pattern, paths]) => (pattern.test(name) ? paths : []));
 
-/** Returns where any program may keep its settings. A shell does not read its own in a job. */
+/** Returns the usual paths of a program's config file. A non-interactive shell reads none. */
 export const conventionalSettingsOf = (program: string): string[] =>
   isShell(program) ? [] : [`~/.${program}rc`, `~/.${program}.yml`, `/etc/${program}rc`, `/etc/${program}.conf`];
