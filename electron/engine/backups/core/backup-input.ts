@@ -1,0 +1,14 @@
+/** What a sequential reader reads: a local file, or a backup that is fetched and decrypted on the way. */
+import type { BackupContext } from './context.ts';
+
+export interface BackupStream {
+  /** Yields the decrypted bytes from the start. It only ends after every checksum around them has been verified. */
+  open(context: BackupContext): AsyncIterable<Buffer>;
+  /** Returns a local file with these bytes, for a reader that needs random access. It is written at most once. */
+  onDisk(context: BackupContext): Promise<string>;
+}
+
+export type BackupInput = string | BackupStream;
+
+export const pathOfInput = async (input: BackupInput, context: BackupContext): Promise<string> =>
+  typeof input === 'string' ? input : input.onDisk(context);
