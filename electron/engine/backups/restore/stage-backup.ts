@@ -13,15 +13,13 @@ import { moveTree } from '../contents/copy-tree.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
-import { chooseParts, contentOf, type InnerBackup, isWholePart, listParts } from './choose-parts.ts';
-import { matchesPath, tableAskedOf } from '../names/selection.ts';
-import { stageDatabase } from './stage-database.ts';
-import { type Level, partOf, plainName } from '../plan/opened-path.ts';
+import { chooseParts, contentOf, type InnerBackup, listParts } from './choose-parts.ts';
+import { matchesPath } from '../names/selection.ts';
+import { stageDump, stagePlain } from './stage-dump.ts';
+import { type Level, partOf } from '../plan/opened-path.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
-import { writePlainCopy } from './write-plain.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { isNotTheBackupsFault, type Verdict } from '../core/outcome.ts';
-import type { OpenCopy } from '../core/reading.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -151,31 +149,6 @@ async function stageLevel(
  */
 function mayDeliverDataFolder({ outcome, evidence }: Verdict, { restore }: BackupSpec): boolean {
   return outcome !== 'unknown' || (restore?.target === undefined && isNotTheBackupsFault('backup', evidence));
-}
-
-/**
- * For a folder target, stages a database as a file that standard tools can load. A server's data folder is copied
- * during recovery.
- */
-async function stagePlain({ work, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
-  const format = FORMATS[level.engine];
-  const file = plainName(level.name);
-  const exported = copy.restored?.exported;
-  if (format.isRestoredFirst !== true && copy.path !== null) {
-    const own = await format.writeOut?.(copy.path, { folder, name: file }, work.context);
-    if (own === undefined) await writePlainCopy(copy.path, join(folder, file), work.context);
-    keep({ kind: 'plain', file: own === undefined ? file : own });
-  } else if (exported !== undefined && format.content.dialect?.client === undefined) {
-    await exported.write(join(folder, file), exported.database, null);
-    keep({ kind: 'plain', file });
-  }
-}
-
-async function stageDump({ work, way, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
-  const { order, context } = work;
-  const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
-  const staged = await stageDatabase({ format: FORMATS[level.engine], copy, order, folder, context }, table);
-  if (staged !== null) keep(staged);
 }
 
 /** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
