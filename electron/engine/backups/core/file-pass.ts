@@ -1,4 +1,5 @@
 /** A sequential pass over the files in a backup, in storage order. Every streamable format implements it. */
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupContext } from './context.ts';
 import type { FileOwner, Outline } from './restored-files.ts';
 
@@ -8,6 +9,9 @@ export interface PassedEntry {
   type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
   /** Target of a hard link or symlink. */
   target: string;
+  /** The exact bytes of `name` and `target`, if they may not be valid UTF-8. */
+  rawName?: Buffer | undefined;
+  rawTarget?: Buffer | undefined;
   /** Size of the restored file, including the holes of a sparse file. */
   size: number;
   /** Bytes stored in the backup. For a sparse file, this excludes holes but may include the sparse map. */
@@ -19,13 +23,17 @@ export interface PassedEntry {
 }
 
 /**
- * The chunk is only valid during the call.
+ * The chunk is only valid until the visitor is `ready` again, or during the call if it has no such method.
  * @param at offset in the file; ranges not covered by any chunk are holes
  */
 export type ContentSink = (chunk: Buffer, at: number) => void;
 
 /** Returns null to skip the entry's content. Throwing aborts the pass. */
-export type EntryVisitor = (entry: PassedEntry) => ContentSink | null;
+export interface EntryVisitor<Entry = PassedEntry> {
+  (entry: Entry): ContentSink | null;
+  /** Back-pressure: a pass awaits this after each entry and after each chunk. A rejection aborts the pass. */
+  ready?: (() => Promise<void> | undefined) | undefined;
+}
 
 /**
  * Every pass yields the same entries in the same order. The first pass reads and verifies every byte. Later passes
@@ -36,4 +44,14 @@ export interface FilePass<Result = void> {
   (visit: EntryVisitor, context: BackupContext, isRepeated: boolean): Promise<Result>;
   /** Set if the pass yields only regular files, although the backup has more. */
   outline?: () => Outline;
+  /** Set if the entries are known without reading their content. A restore then does not have to guess the layout. */
+  listing?: () => Iterable<Pick<PassedEntry, 'name' | 'type' | 'owner'>>;
+  /** True if the backup may have extended attributes or ACLs that the pass does not yield. */
+  hasUnreadAttributes?: boolean;
 }
+
+/**
+ * Wraps a pass, so that its first run also sends the files to a restore's target. Such a pass must yield folders, links,
+ * owners and attributes too.
+ */
+export type FileTap = <Result>(pass: FilePass<Result>, facts: BackupFacts) => FilePass<Result>;

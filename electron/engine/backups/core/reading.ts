@@ -7,6 +7,7 @@ import { sizeBytes } from '../../../contract/scalars.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { BackupContext } from './context.ts';
 import type { FoundFault } from './fault.ts';
+import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
 import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
@@ -45,6 +46,8 @@ export interface ReadTask {
   wantedFiles?: ReadonlySet<string | null> | undefined;
   /** A path pattern. If set, a repository may leave out everything else, and verifies only what it extracts. */
   only?: string | undefined;
+  /** Set by a restore of files. They are then streamed if the format has a pass, and never extracted instead. */
+  tap?: FileTap | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
   use(copy: OpenCopy): Promise<void>;
 }

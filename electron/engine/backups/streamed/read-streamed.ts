@@ -16,7 +16,8 @@ import { StreamedFiles } from './streamed-files.ts';
  * @param bytes size of the restored data, if known. If it does not fit on disk, the backup is streamed unless the check
  * sets `full_size`
  */
-export function shouldStream({ spec, context, reading }: ReadTask, bytes?: number): boolean {
+export function shouldStream({ spec, context, reading, tap }: ReadTask, bytes?: number): boolean {
+  if (tap !== undefined) return true;
   if (!reading.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
   return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
 }
@@ -32,11 +33,13 @@ export async function withStreamedFiles<Result>(
   try {
     const read = await withFreeSpace(context, 0, async () => {
       try {
-        const passed = await StreamedFiles.read(pass, folder, task);
-        passed.files.requirePlain();
+        const passed = await StreamedFiles.read(task.tap?.(pass, task.reading.facts) ?? pass, folder, task);
+        // A restore refuses an irregular tree itself, before it asks for any file.
+        if (task.tap === undefined) passed.files.requirePlain();
         return passed;
-      } catch {
+      } catch (thrown) {
         context.signal.throwIfAborted();
+        if (task.tap !== undefined) throw thrown;
         return null;
       }
     });

@@ -40,9 +40,11 @@ export async function readState(
 
 function onlySupplied({ supplies }: TarLink, visit: EntryVisitor): EntryVisitor {
   const latestName = (name: string): string | undefined => supplies.get(plainPath(name) ?? '');
-  return (entry) => {
+  const visitSupplied: EntryVisitor = (entry) => {
     const name = entry.type === 'folder' ? undefined : latestName(entry.name);
     if (name === undefined) return null;
     return visit({ ...entry, name, target: (entry.type === 'link' ? latestName(entry.target) : null) ?? entry.target });
   };
+  visitSupplied.ready = visit.ready;
+  return visitSupplied;
 }

@@ -52,12 +52,14 @@ export async function readTar(
     ended: false,
   };
   const links = new Set<string>();
+  const visitMember: EntryVisitor<Member> = (member) => {
+    note(reading, member, links);
+    if (visit !== undefined) return visit(member);
+    return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
+  };
+  visitMember.ready = visit?.ready;
   try {
-    const { ended } = await readMembers(source, (member) => {
-      note(reading, member, links);
-      if (visit !== undefined) return visit(member);
-      return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
-    });
+    const { ended } = await readMembers(source, visitMember);
     return { ...reading, checksummed: opened.checksummed, ended };
   } finally {
     await source.close();

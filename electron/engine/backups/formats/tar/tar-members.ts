@@ -4,7 +4,7 @@
  * manual.
  */
 import type { ByteSource } from '../../layers/byte-source.ts';
-import type { ContentSink, PassedEntry } from '../../core/file-pass.ts';
+import type { ContentSink, EntryVisitor, PassedEntry } from '../../core/file-pass.ts';
 import { placeSparseContent } from './sparse-content.ts';
 import { TarFault } from './tar-fault.ts';
 
@@ -37,7 +37,7 @@ const SPARSE_MAP = 'GNU.sparse.map';
  * Throws TarFault if the archive is malformed.
  * @param visit Called for each member. It can return a sink for the content.
  */
-export async function readMembers(source: ByteSource, visit: (member: Member) => ContentSink | null): Promise<TarEnd> {
+export async function readMembers(source: ByteSource, visit: EntryVisitor<Member>): Promise<TarEnd> {
   let empty = 0;
   let global = NO_RECORDS;
   let records = NO_RECORDS;
@@ -71,7 +71,8 @@ export async function readMembers(source: ByteSource, visit: (member: Member) =>
     records = NO_RECORDS;
     const sink = visit(member);
     const take = sink !== null && member.isSparse ? placeSparseContent(map ?? null, member.size, sink) : sink;
-    await passContent(source, member.stored, take);
+    if (visit.ready !== undefined) await visit.ready();
+    await passContent(source, member.stored, take, visit.ready);
   }
   return { ended: empty >= 2 };
 }
@@ -180,12 +181,18 @@ async function takeOldMap(source: ByteSource, header: Buffer): Promise<number[]>
   return map;
 }
 
-async function passContent(source: ByteSource, size: number, take: ContentSink | null): Promise<void> {
+async function passContent(
+  source: ByteSource,
+  size: number,
+  take: ContentSink | null,
+  ready?: EntryVisitor['ready'],
+): Promise<void> {
   const padded = Math.ceil(size / BLOCK) * BLOCK;
   for (let at = 0; at < padded;) {
     const chunk = await source.next();
     if (chunk === null) throw cutOff();
     if (at < size) take?.(chunk.subarray(0, size - at), at);
+    if (ready !== undefined) await ready();
     source.giveBack(chunk.subarray(padded - at));
     at += chunk.length;
   }
