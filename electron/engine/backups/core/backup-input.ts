@@ -1,7 +1,11 @@
 /** What a sequential reader reads: a local file, or a backup that is fetched and decrypted on the way. */
+import { statSync } from 'node:fs';
+import { isFolder } from '../../base/files/file-access.ts';
 import type { BackupContext } from './context.ts';
 
 export interface BackupStream {
+  /** The size as stored, in bytes. */
+  readonly size: number;
   /** Yields the decrypted bytes from the start. It only ends after every checksum around them has been verified. */
   open(context: BackupContext): AsyncIterable<Buffer>;
   /** Returns a local file with these bytes, for a reader that needs random access. It is written at most once. */
@@ -12,3 +16,10 @@ export type BackupInput = string | BackupStream;
 
 export const pathOfInput = async (input: BackupInput, context: BackupContext): Promise<string> =>
   typeof input === 'string' ? input : input.onDisk(context);
+
+export const sizeOfInput = (input: BackupInput): number =>
+  typeof input === 'string' ? statSync(input).size : input.size;
+
+/** Returns the path if the backup is a folder, which is never a stream. */
+export const folderOfInput = (input: BackupInput): string | null =>
+  typeof input === 'string' && isFolder(input) ? input : null;

@@ -17,6 +17,7 @@ import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { HostStay } from '../names/host-stays.ts';
 import type { NamespaceIds } from '../../../contract/snapshot.ts';
+import type { BackupInput } from './backup-input.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -25,8 +26,8 @@ export interface OpenedContent {
   isPart: boolean;
   origin: ContentOrigin;
   engine: BackupEngine;
-  /** Path of the decrypted backup, or null for a repository. */
-  path: string | null;
+  /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
+  input: BackupInput | null;
   restored: RestoredContent | null;
   /** The result of a restore test's counting. The tables of all databases but the first have theirs in `part`. */
   counts?: { tables: readonly CountedTable[]; databases: readonly { name: string }[] } | undefined;

@@ -12,6 +12,7 @@ import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, lev
 import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 import type { BackupTime } from '../names/made-at.ts';
+import type { BackupInput } from './backup-input.ts';
 
 export interface BackupTiming extends Pick<BackupTime, 'isDay'> {
   /** Creation time of the backup. If the time zone is unknown, it may be as late as `atLatest`. */
@@ -32,8 +33,8 @@ export interface BackupTiming extends Pick<BackupTime, 'isDay'> {
 
 /** Only valid while `ReadTask.use` is running. */
 export interface OpenCopy {
-  /** Path of the decrypted backup, or null for a repository. */
-  path: string | null;
+  /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
+  input: BackupInput | null;
   /** Null if no restore was requested or this laptop cannot perform it. */
   restored: RestoredContent | null;
 }

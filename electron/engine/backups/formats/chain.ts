@@ -4,6 +4,7 @@
  */
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
+import type { BackupInput } from '../core/backup-input.ts';
 
 export interface EarlierBackup {
   /** Path relative to the chain's directory. */
@@ -14,6 +15,9 @@ export interface EarlierBackup {
   open(): Promise<string | FoundFault>;
   close(): Promise<void>;
 }
+
+export const isUnreadable = (opened: BackupInput | FoundFault): opened is FoundFault =>
+  typeof opened !== 'string' && 'fault' in opened;
 
 export interface ChainSource {
   /** Name of the tested backup, in the same form as `EarlierBackup.name`. */

@@ -16,6 +16,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Chain, ChainSource } from './chain.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
+import type { BackupInput } from '../core/backup-input.ts';
 
 export interface RestoreOptions {
   database?: string | undefined;
@@ -40,7 +41,9 @@ export function notListed(found: FoundFault, by = 'reading to the end'): BackupI
   return { listed: levelFailed(by, found), intact: null };
 }
 
-export interface BackupReader {
+export interface BackupReader<Input extends BackupInput = string> {
+  /** True if the reader takes a stream. Any other reader is given a local file. */
+  isSequential?: boolean;
   /** True if the reader needs random access, so a compressed backup must be decompressed first. */
   needsPlainFile?: boolean;
   /**
@@ -60,26 +63,26 @@ export interface BackupReader {
    * Returns the result that `inspect` would give if the restore succeeds. Returns null unless the restore verifies
    * every byte anyway.
    */
-  preview?(path: string, context: BackupContext): Promise<BackupInspection | null>;
+  preview?(input: Input, context: BackupContext): Promise<BackupInspection | null>;
   /** For incremental formats, returns the earlier backups that this one depends on, or null if there are none. */
   findChain?(
-    path: string,
+    input: Input,
     source: ChainSource,
     context: BackupContext,
-  ): Promise<Chain<BackupReader> | FoundFault | null>;
+  ): Promise<Chain<BackupReader<Input>> | FoundFault | null>;
   /**
    * Replaces `inspect` and `restore` if the spec has a separate WAL archive. Returns a warning instead if the backup
    * must be read without it.
    */
   readWithWal?(task: ReadTask, path: string): Promise<string | null>;
-  inspect(path: string, context: BackupContext): Promise<BackupInspection>;
+  inspect(input: Input, context: BackupContext): Promise<BackupInspection>;
   /** For file backups that can be tested without extracting them. The pass returns the same result as `inspect`. */
-  stream?(path: string): FilePass<BackupInspection>;
+  stream?(input: Input): FilePass<BackupInspection>;
   /**
    * Throws RestoreFailed if the backup is at fault. Throws InconclusiveError for a local problem or an unsupported
    * backup.
    */
-  restore(path: string, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup>;
+  restore(input: Input, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
 
 /** Role names are decoded as Latin-1 (one character per byte), because they use the dump's encoding. */
@@ -191,6 +194,11 @@ export interface ServerVersionText {
 
 /** A format in which each backup is one file or one directory. */
 export interface FileFormat extends FormatDescriptor, BackupReader {}
+
+/** A format that is read from start to end, so it needs no copy on this laptop. */
+export interface SequentialFormat extends FormatDescriptor, BackupReader<BackupInput> {
+  isSequential: true;
+}
 
 /** A snapshot or backup set. `series` lists the values of `stanza` that select it. */
 export interface RepositoryRestorePoint {

@@ -171,7 +171,7 @@ async function readLatest(
       reading.set('restored', levelVerified(reader.program, restored.detail));
       if (!reading.holds('intact') && extraction === null) reading.set('intact', intact);
       if (restored.files !== undefined) restored.files = { ...restored.files, omitted };
-      await task.use({ path: null, restored });
+      await task.use({ input: null, restored });
     } finally {
       await restored.stop();
     }

@@ -534,5 +534,5 @@ async function restoreSnapshot(
     return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
   reading.set('restored', levelVerified('restic restore --verify', detail));
-  await repository.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
+  await repository.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -13,6 +13,7 @@ import { unpackByProgram } from './unpack-by-program.ts';
 import { skipSkippableFrames, unpackGzip, unpackZstd } from './unpack-members.ts';
 import { unpackZip } from './unpack-zip.ts';
 import { InconclusiveError } from '../core/outcome.ts';
+import { type BackupInput, pathOfInput } from '../core/backup-input.ts';
 
 /** A gzipped dump inside a zip has two layers. The limit stops a file that decompresses to itself. */
 const MAX_LAYERS = 4;
@@ -37,18 +38,18 @@ interface Layer {
  * @throws InconclusiveError if the file cannot be opened locally.
  */
 export async function openContent(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
   { keepsArchive = false } = {},
 ): Promise<UnpackedContent> {
   const layers: Layer[] = [];
-  let source = new ByteSource(readFile(path, context));
+  let source = new ByteSource(typeof input === 'string' ? readFile(input, context) : input.open(context));
   try {
     for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
       if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
       if (layers.length === MAX_LAYERS)
         throw new ContentFault('damaged', `it has more than ${MAX_LAYERS} compression layers`);
-      source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
+      source = new ByteSource(unpack(found, { source, input, isOuter: layers.length === 0 }, context));
       layers.push(found);
     }
   } catch (thrown) {
@@ -77,17 +78,18 @@ async function findLayer(source: ByteSource): Promise<Layer | null> {
 /** Closes the layer's source together with the layer, whichever ends first. */
 async function* unpack(
   layer: Layer,
-  { source, path, isOuter }: { source: ByteSource; path: string; isOuter: boolean },
+  { source, input, isOuter }: { source: ByteSource; input: BackupInput; isOuter: boolean },
   context: BackupContext,
 ): AsyncGenerator<Buffer> {
   try {
-    yield* unpacked(layer, source, isOuter ? path : null, context);
+    const path = isOuter && layer.compression === 'zip' ? await pathOfInput(input, context) : null;
+    yield* unpacked(layer, source, path, context);
   } finally {
     await source.close();
   }
 }
 
-/** @param path Path of the file if this is the outermost layer, otherwise null. */
+/** @param path Path of the file if this is a zip archive and the outermost layer, otherwise null. */
 function unpacked(
   layer: Layer,
   source: ByteSource,

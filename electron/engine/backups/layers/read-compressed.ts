@@ -1,6 +1,5 @@
 /** Reads a backup's content to the end and reports whether a compression checksum covers it. */
 import { createWriteStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -11,6 +10,7 @@ import { type UnpackedContent, openContent } from './open-content.ts';
 import { levelVerified, levelUnverified, type LevelResult } from '../core/ladder.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../core/fault.ts';
+import { type BackupInput, pathOfInput, sizeOfInput } from '../core/backup-input.ts';
 
 export type CompressionFacts = Pick<UnpackedContent, 'wrapping' | 'checksummed'>;
 
@@ -28,11 +28,11 @@ export interface UnpackTarget {
  * message.
  */
 export async function readCompressed(
-  path: string,
+  input: BackupInput,
   { take, unpackTo = null, change, keepsArchive = false }: UnpackTarget,
   context: BackupContext,
 ): Promise<CompressionFacts> {
-  const opened = await openContent(path, context, { keepsArchive });
+  const opened = await openContent(input, context, { keepsArchive });
   const noting = new Transform({
     transform(chunk: Buffer, _encoding, next) {
       try {
@@ -54,18 +54,18 @@ export async function readCompressed(
  * Throws the same errors as `openContent`.
  */
 export async function withUnpackedFile<T>(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
   work: (plain: CompressionFacts & { path: string }) => Promise<T>,
   { keepsArchive = false } = {},
 ): Promise<T> {
-  const { content, wrapping } = await openContent(path, context, { keepsArchive });
+  const { content, wrapping } = await openContent(input, context, { keepsArchive });
   content.destroy();
-  if (wrapping === 'none') return work({ path, wrapping, checksummed: false });
+  if (wrapping === 'none') return work({ path: await pathOfInput(input, context), wrapping, checksummed: false });
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const plain = join(folder, 'backup');
-    const wrapped = await withFreeSpace(context, (await stat(path)).size, (guarded) =>
-      readCompressed(path, { unpackTo: plain, keepsArchive }, guarded),
+    const wrapped = await withFreeSpace(context, sizeOfInput(input), (guarded) =>
+      readCompressed(input, { unpackTo: plain, keepsArchive }, guarded),
     );
     return await work({ ...wrapped, path: plain });
   });

@@ -113,7 +113,7 @@ export async function openBackup(
     context,
     isPart: nesting.depth > 1,
     wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
-    async use({ path, restored }, reading) {
+    async use({ input, restored }, reading) {
       if (restored === null) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
       if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
@@ -130,7 +130,7 @@ export async function openBackup(
         isPart: nesting.depth > 1,
         origin,
         engine: spec.engine,
-        path,
+        input,
         restored,
         counts: 'error' in content.counts ? undefined : content.counts,
         madeMs,

@@ -190,7 +190,7 @@ async function inspect(task: LocalTask): Promise<void> {
 async function readInspected(task: LocalTask, inspection: BackupInspection): Promise<void> {
   const { path, context, reading, found } = task;
   if (!noteInspection(task, inspection)) return;
-  if (!reading.wants('restored')) return task.use({ path, restored: null });
+  if (!reading.wants('restored')) return task.use({ input: path, restored: null });
   const bytes = inspection.restoredSize ?? found.size;
   const needed = Math.max(found.size, bytes);
   if (!shouldStream(task) && shouldStream(task, needed) && (await stream(task))) return;
@@ -198,7 +198,7 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
     await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
   } catch (thrown) {
     // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
-    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ path, restored: null });
+    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ input: path, restored: null });
     throw thrown;
   }
 }
@@ -269,7 +269,7 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
       await recordDatabaseRoom(task, restored, bytes);
       reading.set('restored', { ...levelVerified('restore', detail), warning });
     } else reading.set('restored', levelUnverified('restore', detail));
-    await task.use({ path, restored });
+    await task.use({ input: path, restored });
   } finally {
     await restored.stop();
   }

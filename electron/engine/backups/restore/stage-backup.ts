@@ -3,8 +3,8 @@
  * modified.
  */
 import { join } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
+import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
 import { listWholeBackup, type RestoredFiles } from '../core/restored-files.ts';
@@ -28,6 +28,7 @@ import { timeOfPart } from '../parts/date-parts.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
 import { kindOfEnding } from '../names/endings.ts';
+import { folderOfInput } from '../core/backup-input.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends Verdict {
@@ -128,8 +129,8 @@ async function stageLevel(
   const paths = order.step === undefined || order.only === null ? [] : [order.only];
   const only = work.extractsAll ? undefined : paths[0];
   const node = await openForRestore({ ...request, replacesData, paths, only, enclosure }, async (copy, origin) => {
-    const { path, restored } = copy;
-    if (path !== null) level.isFolder = isFolder(path);
+    const { input, restored } = copy;
+    if (input !== null) level.isFolder = folderOfInput(input) !== null;
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
     else if (isCopied) await stagePlain(inWork, level, copy);
     else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));

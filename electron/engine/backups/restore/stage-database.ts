@@ -13,6 +13,7 @@ import type { Format, OwnedDump } from '../formats/format.ts';
 import { isTable } from '../names/selection.ts';
 import { askLatestRow } from './latest-row.ts';
 import type { BackupRestoreRequest, StagedDatabase } from './staged.ts';
+import { pathOfInput } from '../core/backup-input.ts';
 
 export interface DatabaseStaging {
   format: Format;
@@ -76,11 +77,11 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
 }
 
 async function writeWithOwners(
-  { format, copy: { path }, order, folder, context }: DatabaseStaging,
+  { format, copy: { input }, order, folder, context }: DatabaseStaging,
   database: string,
 ): Promise<OwnedDump | undefined> {
-  if (order.target.kind !== 'server' || path === null) return undefined;
-  const owned = await format.writeWithOwners?.(path, [database], join(folder, DUMP), context);
+  if (order.target.kind !== 'server' || input === null) return undefined;
+  const owned = await format.writeWithOwners?.(await pathOfInput(input, context), [database], join(folder, DUMP), context);
   if (owned != null && order.takesOwners(owned)) return owned;
   rmSync(join(folder, DUMP), { force: true });
   return undefined;
@@ -98,8 +99,8 @@ async function stageUncounted(staging: DatabaseStaging): Promise<StagedDatabase 
 }
 
 async function stageAllDatabases({ format, copy, order, folder, context }: DatabaseStaging): Promise<StagedDatabase> {
-  const { path, restored } = copy;
-  const owned = path === null ? null : await format.writeAllDatabases?.(path, join(folder, DUMP), context);
+  const { input, restored } = copy;
+  const owned = input === null ? null : await format.writeAllDatabases?.(await pathOfInput(input, context), join(folder, DUMP), context);
   if (owned == null)
     throw new EngineError(
       'refused',

@@ -9,6 +9,7 @@ import { isWholePart } from './choose-parts.ts';
 import { stageDatabase } from './stage-database.ts';
 import type { BackupRestoreRequest, StagedContent } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
+import { pathOfInput } from '../core/backup-input.ts';
 
 interface DumpLevel {
   work: { order: BackupRestoreRequest; context: BackupContext };
@@ -25,9 +26,9 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   const format = FORMATS[level.engine];
   const file = plainName(level.name);
   const exported = copy.restored?.exported;
-  if (format.isRestoredFirst !== true && copy.path !== null) {
-    const own = await format.writeOut?.(copy.path, { folder, name: file }, work.context);
-    if (own === undefined) await writePlainCopy(copy.path, join(folder, file), work.context);
+  if (format.isRestoredFirst !== true && copy.input !== null) {
+    const own = await format.writeOut?.(await pathOfInput(copy.input, work.context), { folder, name: file }, work.context);
+    if (own === undefined) await writePlainCopy(copy.input, join(folder, file), work.context);
     keep({ kind: 'plain', file: own === undefined ? file : own });
   } else if (exported !== undefined && format.content.dialect?.client === undefined) {
     await exported.write(join(folder, file), exported.database, null);

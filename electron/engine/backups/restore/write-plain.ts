@@ -3,14 +3,15 @@
  * replayed.
  */
 import { mkdirSync } from 'node:fs';
-import { isFolder } from '../../base/files/file-access.ts';
 import type { BackupContext } from '../core/context.ts';
 import { copyTree } from '../contents/copy-tree.ts';
 import { readCompressed } from '../layers/read-compressed.ts';
+import { type BackupInput, folderOfInput } from '../core/backup-input.ts';
 
-/** @param path an already decrypted file or folder */
-export async function writePlainCopy(path: string, copy: string, context: BackupContext): Promise<void> {
-  if (!isFolder(path)) return void (await readCompressed(path, { unpackTo: copy }, context));
+/** @param input an already decrypted file or folder */
+export async function writePlainCopy(input: BackupInput, copy: string, context: BackupContext): Promise<void> {
+  const folder = folderOfInput(input);
+  if (folder === null) return void (await readCompressed(input, { unpackTo: copy }, context));
   mkdirSync(copy, { mode: 0o700 });
-  await copyTree(path, copy, context.signal);
+  await copyTree(folder, copy, context.signal);
 }

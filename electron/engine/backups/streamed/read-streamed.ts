@@ -58,5 +58,5 @@ export async function useStreamed(task: ReadTask, files: RestoredFiles, by: stri
   const count = countOf(files.list.length, 'file', 'files');
   task.reading.note({ streamed: true });
   task.reading.set('restored', levelVerified(by, `${count} fully read and counted, not extracted`));
-  await task.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
+  await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -313,8 +313,8 @@ export class FoundBackups {
         const at = partOf(opened);
         const isUsed = (offer: OfferedBackup): boolean => at === offer.part || isInside(at, offer);
         for (const offer of own.filter(isUsed)) {
-          if (files === undefined && dialect === undefined && opened.path !== null)
-            results.push(await isInDump(text, opened.path, signal));
+          if (files === undefined && dialect === undefined && typeof opened.input === 'string')
+            results.push(await isInDump(text, opened.input, signal));
           if (files !== undefined) results.push(await isInFiles(text, files, at === offer.part ? offer.folder : ''));
           for (const { name, query } of dialect === undefined ? [] : databasesIn(opened))
             if (dialect !== undefined && (offer.database ?? name) === name)

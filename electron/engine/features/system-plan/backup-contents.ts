@@ -56,8 +56,8 @@ export function databasesIn({ restored }: OpenedContent) {
 }
 
 /** A pg_dump archive names its database in its header, but is restored under any name. */
-async function readArchivedName({ engine, path }: OpenedContent): Promise<string | null> {
-  const head = engine === 'postgres-custom' && path !== null ? readHead(path) : null;
+async function readArchivedName({ engine, input }: OpenedContent): Promise<string | null> {
+  const head = engine === 'postgres-custom' && typeof input === 'string' ? readHead(input) : null;
   const found = head && (await readArchiveHead(new ArchiveBytes(Readable.from([head]))).catch(() => null));
   return found?.database ?? null;
 }

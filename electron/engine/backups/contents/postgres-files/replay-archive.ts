@@ -54,7 +54,7 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
       reading.remarks.push(...describeRecovery(reading.facts));
       const warnings = [warning ?? [], earlyEnd ?? []].flat();
       reading.set('restored', { ...levelVerified(recovery.by, detail), warning: warnings.join('. ') || undefined });
-      await task.use({ path: null, restored });
+      await task.use({ input: null, restored });
     }
     return target === undefined ? { lastCommitMs, isComplete: earlyEnd === null } : null;
   } finally {

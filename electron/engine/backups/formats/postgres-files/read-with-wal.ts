@@ -21,7 +21,7 @@ export async function readWithWal(task: ReadTask, path: string): Promise<string 
   const { spec, reading } = task;
   try {
     const read = await withSeparateArchive(spec, task.context, (paths, context) =>
-      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, path }) }, path, paths),
+      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, input: path }) }, path, paths),
     );
     if (read === null || typeof read === 'string') return read;
     throw new FaultError(read.summary, read.evidence.fault);

@@ -9,6 +9,7 @@ import { openContent } from '../../layers/open-content.ts';
 import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
 import { orTarFault } from './read-tar.ts';
 import { type Member, readMembers } from './tar-members.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
 
 /**
  * In the pax format, only a directory entry shows that the archive is incremental. The search for one stops after this
@@ -41,7 +42,7 @@ export const noListings = (fault: FoundFault | null = null): Listings => ({
   fault,
 });
 
-export async function readListings(path: string, context: BackupContext): Promise<Listings> {
+export async function readListings(input: BackupInput, context: BackupContext): Promise<Listings> {
   const listings = noListings();
   let searched = 0;
   const visit = (member: Member): ((chunk: Buffer) => void) | null => {
@@ -60,7 +61,7 @@ export async function readListings(path: string, context: BackupContext): Promis
     return null;
   };
   listings.fault = await orTarFault(context, async () => {
-    const source = new ByteSource((await openContent(path, { ...context, progress: () => {} })).content);
+    const source = new ByteSource((await openContent(input, { ...context, progress: () => {} })).content);
     try {
       await readMembers(source, visit);
     } catch (thrown) {

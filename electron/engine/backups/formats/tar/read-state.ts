@@ -6,23 +6,24 @@ import { plainPath } from '../../streamed/entry-tree.ts';
 import { brokenLink } from '../chain.ts';
 import { describeTarFault, readTarOrFault, type TarReading } from './read-tar.ts';
 import type { TarLink } from './tar-chain.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
 
 export interface TarState extends TarReading {
   earlier: (TarLink & { reading: TarReading })[];
 }
 
 export async function readState(
-  path: string,
+  input: BackupInput,
   links: readonly TarLink[],
   context: BackupContext,
   visit?: EntryVisitor,
 ): Promise<TarState | FoundFault> {
-  const own = await readTarOrFault(path, context, undefined, visit);
+  const own = await readTarOrFault(input, context, undefined, visit);
   if ('fault' in own) return own;
   const state: TarState = { ...own, files: links.length === 0 ? own.files : new Map(own.files), earlier: [] };
   let { checksummed } = own;
   for (const link of links) {
-    const reading = await readTarOrFault(link.path, context, undefined, visit && onlySupplied(link, visit));
+    const reading = await readTarOrFault(link.input, context, undefined, visit && onlySupplied(link, visit));
     if ('fault' in reading) return brokenLink(link.backup, reading);
     const fault = describeTarFault(reading);
     if (fault !== null && fault.fault !== 'empty') return brokenLink(link.backup, fault);

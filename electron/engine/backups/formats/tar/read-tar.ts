@@ -8,6 +8,7 @@ import type { EntryVisitor } from '../../core/file-pass.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { TarFault } from './tar-fault.ts';
 import { type Member, readMembers } from './tar-members.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
 
 export interface TarReading extends CompressionFacts {
   members: number;
@@ -33,12 +34,12 @@ export type MemberReader = (name: string, size: number) => ((chunk: Buffer) => v
  * @param visit Called for every member instead of `read`.
  */
 export async function readTar(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
   read: MemberReader = () => null,
   visit?: EntryVisitor,
 ): Promise<TarReading> {
-  const opened = await openContent(path, context);
+  const opened = await openContent(input, context);
   const source = new ByteSource(opened.content);
   const reading: TarReading = {
     wrapping: opened.wrapping,
@@ -67,12 +68,12 @@ export async function readTar(
 }
 
 export function readTarOrFault(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
   member?: MemberReader,
   visit?: EntryVisitor,
 ): Promise<TarReading | FoundFault> {
-  return orTarFault(context, () => readTar(path, context, member, visit));
+  return orTarFault(context, () => readTar(input, context, member, visit));
 }
 
 export async function orTarFault<T>({ signal }: BackupContext, read: () => Promise<T>): Promise<T | FoundFault> {

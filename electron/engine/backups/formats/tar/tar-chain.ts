@@ -8,13 +8,14 @@ import type { FoundFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { areConsecutiveDays, findGapInNames, isNamedDifferential, levelInName } from '../../names/chain-names.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
-import { brokenLink, type ChainSource, type EarlierBackup, missingLink } from '../chain.ts';
+import { brokenLink, type ChainSource, type EarlierBackup, isUnreadable, missingLink } from '../chain.ts';
 import { type ArchiveLevel, exclusionsOf, guessLevel, kindOf, withoutUsualExclusions } from './excluded-files.ts';
 import { type Listings, noListings, readListings } from './read-listings.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
 
 export interface TarLink {
   backup: EarlierBackup;
-  path: string;
+  input: BackupInput;
   /** Maps each member that is part of the latest state to its name in that state. */
   supplies: ReadonlyMap<string, string>;
 }
@@ -44,11 +45,11 @@ const isFull = ({ level }: Archive): boolean => level === 'full' || level === 'l
 
 /** Returns null if the archive is self-contained. */
 export async function findTarChain(
-  path: string,
+  input: BackupInput,
   source: ChainSource,
   context: BackupContext,
 ): Promise<TarChain | FoundFault | null> {
-  const listings = await readListings(path, context);
+  const listings = await readListings(input, context);
   // Faults in the tested archive are reported by the reader.
   if (listings.fault !== null) return null;
   const tested = { name: source.name, listings, level: guessLevel(listings, source.name) };
@@ -81,10 +82,10 @@ async function traceBack(
     const isSettled = archives.slice(length - 1).filter(isFull).length >= 2 && isExcludedByJob(later, wanted);
     if (later.level === 'full' || isSettled) break;
     context.progress('finding earlier archives');
-    const path = await backup.open();
-    const listings = typeof path === 'string' ? await readListings(path, context) : noListings(path);
+    const input = await backup.open();
+    const listings = isUnreadable(input) ? noListings(input) : await readListings(input, context);
     const supplies = new Map([...wanted].filter(([name]) => listings.packed.has(name)));
-    if (typeof path !== 'string' || listings.fault !== null) {
+    if (isUnreadable(input) || listings.fault !== null) {
       const isHarmless =
         archives.slice(length - 1).some(isFull) ||
         [...wanted.keys()].every((name) => listings.omitted.has(name)) ||
@@ -100,7 +101,7 @@ async function traceBack(
       const rest = new Map([...wanted].filter(([name]) => !supplies.has(name)));
       wanted = beforeRenames(rest, listings);
       if (supplies.size > 0 || [...rest.keys()].some((name) => !wanted.has(name))) {
-        links.unshift({ backup, path, supplies });
+        links.unshift({ backup, input, supplies });
         length = archives.length;
         continue;
       }

@@ -23,7 +23,7 @@ import { moveMembers } from './move-members.ts';
 import { readState, type TarState } from './read-state.ts';
 import type { TarReading } from './read-tar.ts';
 import { findTarChain, type TarLink } from './tar-chain.ts';
-import { type BackupInspection, type BackupReader, notListed, type FileFormat } from '../format.ts';
+import { type BackupInspection, type BackupReader, notListed, type SequentialFormat } from '../format.ts';
 import { fileSystemLimit } from '../../core/system-limits.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import type { FoundFault } from '../../core/fault.ts';
@@ -33,8 +33,9 @@ import { FILES } from '../../contents/content.ts';
 import { filesInFolder, type RestoredFiles } from '../../core/restored-files.ts';
 import { extractTar } from './tar-commands.ts';
 import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
 
-export const tar: FileFormat = {
+export const tar: SequentialFormat = {
   title: () => 'tar archive',
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
@@ -44,8 +45,9 @@ export const tar: FileFormat = {
     return [...earlier, input].map((one) => extractTar(one, folder, '--preserve-permissions', ...incremental));
   },
   ...readerOf([]),
-  async findChain(path, source, context) {
-    const chain = await findTarChain(path, source, context);
+  isSequential: true,
+  async findChain(input, source, context) {
+    const chain = await findTarChain(input, source, context);
     if (chain === null || 'fault' in chain) return chain;
     const { links, warning, note } = chain;
     return { dependsOn: links.map(({ backup }) => backup), reader: readerOf(links), warning, note };
@@ -53,24 +55,24 @@ export const tar: FileFormat = {
 };
 
 /** @param links The earlier archives in the chain of an incremental archive. */
-function readerOf(links: readonly TarLink[]): BackupReader {
+function readerOf(links: readonly TarLink[]): BackupReader<BackupInput> {
   return {
-    inspect: async (path, context) => inspect(await readState(path, links, context)),
-    stream: (path) => async (visit, context, isRepeated) => {
-      const inspection = inspect(await readState(path, links, context, visit));
+    inspect: async (input, context) => inspect(await readState(input, links, context)),
+    stream: (input) => async (visit, context, isRepeated) => {
+      const inspection = inspect(await readState(input, links, context, visit));
       if (isRepeated && inspection.listed.ok === false) throw new RestoreFailed(inspection.listed.detail);
       return inspection;
     },
-    restore: (path, context) => restore(path, links, context),
+    restore: (input, context) => restore(input, links, context),
   };
 }
 
 /** Does not preserve owners or modes, and skips devices and FIFOs. Symlinks are restored but never followed. */
-async function restore(path: string, links: readonly TarLink[], context: BackupContext): Promise<RestoredBackup> {
+async function restore(input: BackupInput, links: readonly TarLink[], context: BackupContext): Promise<RestoredBackup> {
   const folder = createTemporaryFolder(context.scratchDir);
   const stop = (): Promise<void> => removeRestoredFolder(folder);
   const read = async (visit?: EntryVisitor): Promise<TarState> => {
-    const state = await readState(path, links, context, visit);
+    const state = await readState(input, links, context, visit);
     if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
     return state;
   };
@@ -78,9 +80,9 @@ async function restore(path: string, links: readonly TarLink[], context: BackupC
     const state = await read();
     const target = join(folder, 'restored');
     const earlier = join(folder, 'earlier');
-    await unpack(path, target, folder, state, context);
+    await unpack(input, target, folder, state, context);
     for (const link of state.earlier) {
-      await unpack(link.path, earlier, folder, link.reading, context);
+      await unpack(link.input, earlier, folder, link.reading, context);
       moveMembers(earlier, target, link.supplies);
       await removeRestoredFolder(earlier);
     }
@@ -119,7 +121,7 @@ function inspect(state: TarState | FoundFault): BackupInspection {
 }
 
 async function unpack(
-  path: string,
+  input: BackupInput,
   target: string,
   folder: string,
   { specials }: TarReading,
@@ -143,7 +145,7 @@ async function unpack(
         '--ignore-zeros',
       ]
     : [];
-  const { content } = await openContent(path, context);
+  const { content } = await openContent(input, context);
   const args = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
   if (context.keepsFiles !== true) args.push('--no-same-owner');
   // On Windows, tar would decode names with the console code page.

@@ -10,6 +10,7 @@ import { openOrFail } from '../../../backups/formats/postgres-dump/open-dump.ts'
 import { withDump } from '../../../backups/formats/postgres-dump/pg-restore-fallback.ts';
 import { engineOfFormat } from '../../../databases/registry.ts';
 import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
+import { pathOfInput } from '../../../backups/core/backup-input.ts';
 
 const MAX_DATABASES = 20;
 
@@ -61,9 +62,9 @@ export async function sampleBackup(
 }
 
 /** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
-async function readNeeds({ engine, path }: OpenedContent, context: BackupContext): Promise<DumpNeeds | null> {
-  if (path === null || !['postgres-custom', 'postgres-plain', 'postgres-dumpall'].includes(engine)) return null;
-  return withDump(path, context, async (open) =>
+async function readNeeds({ engine, input }: OpenedContent, context: BackupContext): Promise<DumpNeeds | null> {
+  if (input === null || !['postgres-custom', 'postgres-plain', 'postgres-dumpall'].includes(engine)) return null;
+  return withDump(await pathOfInput(input, context), context, async (open) =>
     readDumpNeeds((await openOrFail(open)).items, engine !== 'postgres-dumpall'),
   );
 }
