@@ -21,6 +21,7 @@ export interface RunOptions extends RebuildOptions {
   answers?: string;
   jsonLines?: boolean;
   verbose?: boolean;
+  fetchOnTarget?: boolean;
   acknowledgeUnsigned?: string;
   proceedNotReady?: string;
   incident?: string;
@@ -51,6 +52,10 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     command
       .option(...TIME_OPTION)
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
+      .option(
+        '--fetch-on-target',
+        "let the target fetch files from restic or S3; it gets the repository's password and keys, or a presigned URL",
+      )
       .option('--verbose', 'show every command and its output');
   if (modes.some((mode) => mode !== 'live'))
     command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
@@ -99,6 +104,7 @@ export function readStartFields(options: RunOptions) {
     operator: options.operator,
     acknowledge_unsigned: options.acknowledgeUnsigned,
     proceed_not_ready: options.proceedNotReady,
+    fetch_on_target: options.fetchOnTarget,
     incident: options.incident,
     despite_dependencies: options.despiteDependencies,
     by: options.by,

@@ -4,6 +4,7 @@ import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 import { formatBytes } from './wording.ts';
 import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
+import { FetchAccess } from './target-fetch.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const RestorePointTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -52,6 +53,8 @@ export const CopySlot = z.object({
   covered: z.string().optional(),
   /** The periods in which the backups and snapshots of its system are suspect. */
   suspicions: z.array(Suspicion).optional(),
+  /** Set if the target could fetch this backup itself. */
+  fetch_access: FetchAccess.optional(),
   /** The id of the check for this backup. */
   check: z.string().nullable(),
   /** Latest first. */

@@ -37,6 +37,8 @@ export const IncidentRequest = z.strictObject({
   params: z.record(z.string(), Values).optional(),
   /** An open incident that already lists the runbooks. Without it, a live recovery joins or opens one by itself. */
   incident: z.string().optional(),
+  /** The targets may fetch the backups themselves, which gives them access to the backups. */
+  fetch_on_target: z.boolean().optional(),
 });
 export type IncidentRequest = z.infer<typeof IncidentRequest>;
 

@@ -104,6 +104,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     faults: z.array(ObservedFault.extend({ check: Id })).optional(),
     /** Set on a throwaway host that several runs share. It lists the system's dependencies that were running. */
     rehearsed_with: z.array(z.string()).optional(),
+    /** The operator has allowed the targets to fetch the backups themselves. */
+    fetch_on_target: z.literal(true).optional(),
     run_dir: z.string(),
     /** The operator's description of the incident. */
     what: z.string().optional(),

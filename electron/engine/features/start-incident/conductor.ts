@@ -321,6 +321,7 @@ function toStartRequest({ id, mode, what, operator }: IncidentRecord, plan: Plan
     incident: id,
     what: plan.what ?? what,
     by: plan.by,
+    fetch_on_target: plan.fetch_on_target,
     // The operator of a rehearsal need not be enrolled, and is then only known by name.
     operator: mode === 'live' ? operator?.id : operator?.name,
     acknowledge_unsigned,

@@ -245,7 +245,7 @@ function listNewMembers(
 
 function toSystemPlan(
   { runs, dataDir }: DataFolder,
-  { mode, what }: IncidentStart,
+  { mode, what, fetch_on_target }: IncidentStart,
   plan: IncidentPlan & { isJointRehearsal: boolean },
   planned: ValidSystem,
 ): Omit<SystemPlan, 'restore_point'> {
@@ -276,6 +276,7 @@ function toSystemPlan(
     shared_data: sharedData.length === 0 ? undefined : sharedData,
     before_cutover_of: early.length === 0 ? undefined : early,
     is_joint_rehearsal: isJointRehearsal ? true : undefined,
+    fetch_on_target,
     ...reasons,
   };
 }

@@ -41,6 +41,7 @@ export const SystemPlan = z.object({
   reviewed: z.string().optional(),
   /** The description that was given with this start. The incident keeps the first one. */
   what: z.string().optional(),
+  fetch_on_target: z.boolean().optional(),
   acknowledge_unsigned: z.string().optional(),
   proceed_not_ready: z.string().optional(),
   despite_dependencies: z.string().optional(),

@@ -15,7 +15,7 @@ export interface CopyValue {
   /** May contain templates. If null, the restore points are the files that match the parameter's glob. */
   backup: NamedBackup | null;
   /** Set for a `restore` step, which records the restored backup itself. */
-  step: (Pick<StageRequest, 'time' | 'before' | 'needs_alive'> & { when: string | undefined }) | null;
+  step: (Pick<StageRequest, 'time' | 'before' | 'needs_alive' | 'into'> & { when: string | undefined }) | null;
 }
 
 /** Returns the variable name if the text consists of a single `{{name}}` placeholder. */
@@ -36,8 +36,8 @@ function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupC
     const backup = system?.definition.backups?.[order?.name ?? ''];
     if (order === undefined || name === undefined || backup === undefined) return [];
     const check = checks.find(({ id }) => id === checkIdOfBackup(order.name, backup));
-    const { time, before, needs_alive } = order;
-    const step = { time, before, needs_alive, when: block.when };
+    const { time, before, needs_alive, into } = order;
+    const step = { time, before, needs_alive, into, when: block.when };
     return [{ name, title: order.name, check, backup: order.backup, step }];
   });
 }

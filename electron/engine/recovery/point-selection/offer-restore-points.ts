@@ -26,6 +26,7 @@ import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contr
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';
+import { qualifyForFetch } from '../../../contract/target-fetch.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -73,6 +74,7 @@ interface Listing {
   others?: DatedRestorePoint[] | undefined;
   at: string;
   engine?: RecognisedBackup['engine'];
+  layers?: RecognisedBackup['layers'];
   wal?: string | undefined;
   coverage?: RecognisedBackup['coverage'];
 }
@@ -122,7 +124,13 @@ async function offer(
     return { ...about, ...NO_BACKUP, problem: listing, obstacle: LATEST.includes(chooser.value) ? null : 'open' };
   const { coverage } = listing;
   const judging = { use, value: chooser.value, limit, marks: known.marks, suspicions, now: sources.now };
-  return { ...about, coverage, covered: coverage && describeCoverage(coverage), ...judge(listing, judging) };
+  const covered = coverage && describeCoverage(coverage);
+  return { ...about, coverage, covered, ...fetchAccessOf(listing, all), ...judge(listing, judging) };
+}
+
+function fetchAccessOf(listing: Listing, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
+  const found = uses.map(({ step }) => qualifyForFetch(listing, step?.into ?? '')).find((one) => 'access' in one);
+  return found === undefined ? {} : { fetch_access: found.access };
 }
 
 /** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */

@@ -258,6 +258,10 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
     add(`Started with ${enrolled} of ${wanted} required people in the ${role} role`, data.proceeded_not_ready ?? '');
   if (data.proceeded_not_ready !== null && data.readiness?.startsWith('READY') !== true)
     add(`Started without passing the readiness checks (${state})`, data.proceeded_not_ready);
+  if (data.fetch_on_target === true) {
+    const what = 'Allowed the target to access the backup store and fetch the files itself';
+    facts.deviations.push({ at: wall, step: '', what, who: data.operator?.name ?? 'The operator' });
+  }
 }
 
 /** A takeover does not replace the details recorded at the original start of the run. */

@@ -13,6 +13,7 @@ import { SYSTEMS } from '../home/texts.ts';
 import { useAnswerFocus } from './answer-focus.ts';
 import { Confirmations } from './Confirmations.tsx';
 import { Estimate } from './Estimate.tsx';
+import { FetchOnTarget } from './FetchOnTarget.tsx';
 import { judgePoint, measureLoss, overridesPoint } from './headline.ts';
 import { IncidentFields } from './IncidentFields.tsx';
 import { type OperatorChoice, takeOperator, useOperatorChoice } from './OperatorFields.tsx';
@@ -121,6 +122,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
       <section className="card start-section" aria-label={START.who}>
         <h2>{START.who}</h2>
         <div className="acks">
+          <FetchOnTarget {...form} />
           {mode === 'live' && <Confirmations {...form} />}
           <StartWarnings draft={draft} onChange={onChange} systems={runs} />
           <OperatorPicker
@@ -177,12 +179,13 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     const [only] = outlook.systems;
     if (isLoneRehearsal(plan) && only !== undefined) {
       const { runbook: id, params } = only;
-      const { outage_at } = request;
+      const { outage_at, fetch_on_target } = request;
       const { run } = await client.call('run.start', {
         id,
         mode: 'rehearsal',
         params,
         outage_at,
+        fetch_on_target,
         ...takeOperator(operator),
       });
       values.forget(id);

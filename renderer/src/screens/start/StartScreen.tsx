@@ -120,7 +120,7 @@ function Start(props: LoadedProps) {
     setMode(OTHER_MODE[mode]);
     // An exercise covers as much as it can.
     setSelected(selected.map((id) => findRecoveryPair(rows, id)?.new ?? id));
-    change({ confirmed: false, outage: draft.outage ?? '' });
+    change({ confirmed: false, fetchOnTarget: false, outage: draft.outage ?? '' });
   };
   return (
     <RecoveryForm

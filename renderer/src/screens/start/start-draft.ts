@@ -24,6 +24,7 @@ export interface StartDraft {
   /** Whether the user has confirmed the current parameter values. */
   confirmed: boolean;
   withoutIsolation: boolean;
+  fetchOnTarget: boolean;
   /** The targets for which the user has accepted a failed pre-flight check. */
   despitePreflight: string | null;
   /** Whether a rehearsal joins the open incident that includes its runbooks. */
@@ -48,6 +49,7 @@ export const EMPTY_START_DRAFT: StartDraft = {
   reviewed: {},
   confirmed: false,
   withoutIsolation: false,
+  fetchOnTarget: false,
   despitePreflight: null,
   joins: true,
   unsigned: '',

@@ -174,6 +174,16 @@ export const CONFIRM = {
   oldSiteReason: (site: string) => `Reason for continuing, only if you leave ${site} running`,
 };
 
+export const FETCH = {
+  label: 'Let the target fetch the files directly from the backup store.',
+  access: {
+    repository:
+      'The target receives the restic password and any S3 keys. It can then read the whole repository, and do whatever those keys allow.',
+    object: 'For a tar archive in S3, the target receives a presigned URL that reads only that archive.',
+  },
+  rest: 'Databases and other backups still pass through this laptop.',
+};
+
 export const SNAPSHOT = {
   finding: 'Listing the snapshots…',
   field: 'Snapshot to rebuild from',

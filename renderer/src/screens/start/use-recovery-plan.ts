@@ -79,6 +79,11 @@ function inheritFromIncident(
   };
 }
 
+function listFetchAccess(outlook: IncidentOutlook | null) {
+  const slots = outlook?.systems.flatMap(({ run }) => run?.copies ?? []) ?? [];
+  return [...new Set(slots.flatMap(({ fetch_access }) => fetch_access ?? []))];
+}
+
 export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {
   const { mode } = selection;
   const values = useTypedParams(mode);
@@ -104,6 +109,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     ...describeTargets(systems, draft, paramsOf),
     outage_at: incident === undefined ? filled(outage) : undefined,
     incident: incident?.id,
+    fetch_on_target: draft.fetchOnTarget || undefined,
   });
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
@@ -132,6 +138,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     point,
     restore,
     outlook,
+    fetchAccess: listFetchAccess(outlook),
     offered,
     incident,
     outage,

@@ -106,6 +106,9 @@ const clockWarningOf = (report: ReadinessReport | undefined): { wrong_clock?: st
 const companyOf = ({ placement }: StartRequest): { rehearsed_with?: string[] } =>
   placement?.host === undefined ? {} : { rehearsed_with: placement.host.rehearsedWith };
 
+export const fetchChoiceOf = (start: Pick<StartRequest, 'fetch_on_target'>): { fetch_on_target?: true } =>
+  start.fetch_on_target === true ? { fetch_on_target: true } : {};
+
 /** Returns the ID of the new run. */
 export async function createRun(
   deps: RunManagerDeps,
@@ -172,6 +175,7 @@ export async function createRun(
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
       ...(request.isContinuous === true ? { continuous: true } : {}),
       ...companyOf(request),
+      ...fetchChoiceOf(request),
       ...(faults.length === 0 ? {} : { faults }),
       ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
       ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),

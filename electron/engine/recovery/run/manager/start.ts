@@ -50,6 +50,7 @@ export interface StartRequest {
   passphrase?: string | undefined;
   acknowledge_unsigned?: string | undefined;
   proceed_not_ready?: string | undefined;
+  fetch_on_target?: boolean | undefined;
   /** Services that an exercise simulates as down. A live run uses the service status instead. */
   dead?: readonly string[] | undefined;
   /** The incident to join, and the reason for starting before its dependencies are recovered. */

@@ -23,6 +23,7 @@ import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
 import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
+import { fetchChoiceOf } from './create-run.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {
@@ -301,6 +302,7 @@ function createdEvent(
       acknowledged_unsigned:
         signature.state === 'signed' ? null : (created.acknowledged_unsigned ?? text(request.use_bundle_runbook)),
       proceeded_not_ready: created.proceeded_not_ready,
+      ...fetchChoiceOf(created),
       ...(created.dead === undefined ? {} : { dead: created.dead }),
       ...(created.what === undefined ? {} : { what: created.what }),
       ...(incident === null ? {} : { incident }),
