@@ -35,6 +35,8 @@ export const StageRequest = z.strictObject({
   was_occupied: z.string().optional(),
   /** In a rebuild, the ids that the accounts and groups of the old host have on the new one. */
   new_ids: z.strictObject({ users: z.string(), groups: z.string() }).optional(),
+  /** Runs the script `{{row.script}}` on the target's host. It is missing in runs that an earlier version started. */
+  shell: z.array(z.string()).optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });

@@ -13,6 +13,7 @@ import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
 import type { ContentOrigin } from './content-origin.ts';
+import type { DataReceiver } from './data-receiver.ts';
 import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { HostStay } from '../names/host-stays.ts';
@@ -90,6 +91,8 @@ export interface BackupContext {
   hosts?: (() => readonly HostStay[]) | undefined;
   /** Set if other tests may need the same repository. */
   reads?: SharedReads | undefined;
+  /** In a restore, takes the data while it is being read. */
+  receiver?: DataReceiver | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Used if this laptop has no server that matches the backup. */

@@ -66,6 +66,9 @@ class ToolRun {
   readonly #killed: Promise<number[]>;
   #kill: () => void = () => {};
   #fault: { thrown: unknown } | null = null;
+  #isRunning = false;
+  readonly #attended = Promise.withResolvers<void>();
+  readonly #over = Promise.withResolvers<void>();
 
   readonly #spawner: (() => Spawner | null) | null;
 
@@ -89,7 +92,20 @@ class ToolRun {
       return await this.#attend(tool);
     } catch (error) {
       if (!(error instanceof StartFailure)) throw error;
-      return this.#notStarted(error);
+      return await this.#notStarted(error);
+    } finally {
+      this.#over.resolve();
+    }
+  }
+
+  /** Holds the pipe open until the tool is dead, because at EOF it might commit partial data. */
+  async *#guardInput(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    try {
+      yield* stream;
+    } catch (thrown) {
+      await Promise.race([this.#attended.promise, this.#over.promise]);
+      if (this.#isRunning && this.#stop === null) this.#fail(thrown);
+      await this.#over.promise;
     }
   }
 
@@ -99,10 +115,11 @@ class ToolRun {
     if (!(statSync(request.cwd, { throwIfNoEntry: false })?.isDirectory() ?? false))
       throw new StartFailure(`The working directory ${request.cwd} does not exist.`, []);
     const stages = request.stages.map((argv) => this.#locate(argv));
+    const { stdin } = request;
     const options: StartOptions = {
       cwd: request.cwd,
       env: { ...request.env, [MARKER_NAME]: request.marker },
-      stdin: request.stdin,
+      stdin: stdin !== undefined && 'stream' in stdin ? { stream: this.#guardInput(stdin.stream) } : stdin,
       mayOutlive: request.letGo !== undefined,
       ...(this.#spawner === null ? {} : { spawner: this.#spawner }),
     };
@@ -122,6 +139,8 @@ class ToolRun {
 
   async #attend(tool: StartedTool): Promise<ToolOutcome> {
     this.#stages = tool.stages;
+    this.#isRunning = true;
+    this.#attended.resolve();
     const limit =
       this.#request.timeoutMs === undefined
         ? null
@@ -130,9 +149,10 @@ class ToolRun {
     this.#request.signal?.addEventListener('abort', abort, { once: true });
     if (this.#request.signal?.aborted === true) abort(); // The abort happened during startup.
     this.#announce();
-    const stdout = this.#pump(tool.stdout, this.#kept.stdout, this.#request.onStdout);
+    const stdout = this.#pumpStdout(tool.stdout);
     const stderr = this.#pump(tool.stderr, this.#kept.stderr);
     const outcomes = await Promise.race([this.#ended(), this.#letGo(tool)]);
+    this.#isRunning = false;
     if (limit !== null) clearTimeout(limit);
     this.#request.signal?.removeEventListener('abort', abort);
     const survivors = this.#stop === null ? [] : await this.#killed;
@@ -214,6 +234,18 @@ class ToolRun {
         },
         { once: true },
       );
+    });
+  }
+
+  #pumpStdout(stream: Readable): StreamPump {
+    const { onStdout, takeStdout } = this.#request;
+    if (takeStdout === undefined) return this.#pump(stream, this.#kept.stdout, onStdout);
+    return pumpStream(stream, { push: (bytes) => bytes, end: () => Buffer.of() }, async (bytes) => {
+      try {
+        if (bytes.length > 0 && this.#fault === null) takeStdout(bytes);
+      } catch (thrown) {
+        this.#fail(thrown);
+      }
     });
   }
 

@@ -21,7 +21,7 @@ export interface OutputSink {
 }
 
 /**
- * If a stream throws, the tool's input ends early, so only use one for a format in which a truncation is an error. A
+ * If a stream throws, the tool is killed before it sees the end of its input, and the run rejects with that error. A
  * stream may reuse its buffer, because each chunk is written before the next one is read.
  */
 export type ToolInput =
@@ -67,6 +67,8 @@ export interface ToolRequest {
   onOutput?: (bytes: Uint8Array) => void;
   /** Like `onOutput`, but without the error output. */
   onStdout?: ((bytes: Uint8Array) => void) | undefined;
+  /** Receives stdout unmasked, which is then neither captured nor stored. The buffer is reused. */
+  takeStdout?: ((bytes: Uint8Array) => void) | undefined;
   signal?: AbortSignal;
   /** Abort this signal to detach the tool. It keeps running, and its further output is discarded. */
   letGo?: AbortSignal;

@@ -21,7 +21,7 @@ export function rowName(row: Row): string {
 }
 
 /** Replaces `{{row.COLUMN}}` with the raw cell. Templates in the cell are expanded later, exactly once. */
-function replaceColumns(text: string, cell: (column: string) => string | undefined): string {
+export function replaceColumns(text: string, cell: (column: string) => string | undefined): string {
   return text.replace(/\{\{\{\{|\{\{row\.(\w+)([|a-z]*)\}\}/gu, (whole, column: string | undefined, marks: string) => {
     const written = column === undefined ? undefined : cell(column);
     return written === undefined ? whole : quoteTemplate(written, marks);

@@ -14,7 +14,7 @@ import { kindOf } from './targets/behaviour-of.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { withClaimPod } from './platforms/kubernetes/claim-actions.ts';
 import { GROUP_MAP, USER_MAP } from './platforms/systemd/systemd-target.ts';
-import { ResolvedTargets } from './resolved-targets.ts';
+import { machineOf, ResolvedTargets } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
@@ -77,6 +77,7 @@ export function compileRestore(
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
+    shell: hasShell(place, database) ? loadTarget.onMachine(['sh', '-c', '{{row.script}}'], true) : undefined,
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -93,6 +94,11 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
     `Target ${name} does not support restores.`,
     `Specify a ${RestoreKind.options.join(', ')} or volume target.`,
   );
+}
+
+/** A server whose client runs on this laptop can be anywhere. */
+function hasShell(place: ResolvedTarget, database: BoundDatabase | undefined): boolean {
+  return database === undefined || database.by === 'path' || (machineOf(place)?.definition ?? 'laptop') !== 'laptop';
 }
 
 function isInFolder(database: BoundDatabase | undefined, { system }: ResolvedTargets): boolean {

@@ -7,7 +7,7 @@ import { toEnvelope } from '../../../../contract/errors.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { isPartOfRebuild } from '../../../../contract/step.ts';
-import type { OutputSink, ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
+import type { OutputSink, ToolInput, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { findProgram } from '../../../base/tool/find-program.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
 import { findSurvivors } from '../../../base/tool/find-survivors.ts';
@@ -48,7 +48,7 @@ const EARLIER_ATTEMPT_MS = 10 * 60_000;
 const TTY = { columns: 120, rows: 32 };
 
 /** @throws EngineError if the step's templates cannot be rendered. Nothing has run at that point. */
-export function prepareProgram(context: RunContext, { step }: StepExecution): PreparedProgram {
+export function prepareProgram(context: RunContext, { step }: StepExecution, stdin?: ToolInput): PreparedProgram {
   const { block } = step.plan;
   if (block.kind !== 'run' && block.kind !== 'secret') throw new Error(`${step.plan.path} has no command`);
   const written = selectPrograms(context.runState, step);
@@ -64,7 +64,7 @@ export function prepareProgram(context: RunContext, { step }: StepExecution): Pr
       shown,
       env,
       cwd,
-      stdin: fillStdin(block, names, context.runDir, context.secrets),
+      stdin: stdin ?? fillStdin(block, names, context.runDir, context.secrets),
       alternate: written.alternate,
       files,
     };
@@ -188,14 +188,15 @@ export async function executeProgramStep(context: RunContext, execution: StepExe
 
 export interface ProgramOptions {
   sink?: OutputSink;
-  /** Number of bytes that the step printed before this command. */
-  offset?: number;
   timeoutMs?: number;
   signal?: AbortSignal;
   letGo?: AbortSignal;
   redactor?: Redactor;
   /** If true, the output is not streamed to watchers. */
   isUnpublished?: boolean;
+  /** The command gets a marker of its own, because stopping a tool kills every process with the same marker. */
+  isBesideReader?: boolean;
+  takeStdout?: ToolRequest['takeStdout'];
 }
 
 export async function runPreparedProgram(
@@ -212,7 +213,7 @@ export async function runPreparedProgram(
     context.fault(thrown);
     unrecorded.abort(thrown);
   };
-  let offset = choices.offset ?? 0;
+  let offset = 0;
   const timeout =
     choices.timeoutMs ?? (block.timeout === undefined ? undefined : durationSeconds(block.timeout) * 1000);
   try {
@@ -220,7 +221,8 @@ export async function runPreparedProgram(
       stages: prepared.stages,
       cwd: prepared.cwd,
       env: prepared.env,
-      marker: processMarker(context.id, path, attempt),
+      marker: `${processMarker(context.id, path, attempt)}${choices.isBesideReader === true ? '.target' : ''}`,
+      takeStdout: choices.takeStdout,
       exclusive: exclusiveName(context, step),
       ...(isPartOfRebuild(block) ? { startWithinMs: EARLIER_ATTEMPT_MS } : {}),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],

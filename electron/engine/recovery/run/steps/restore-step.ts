@@ -11,14 +11,15 @@ import { engineOf, engineOfKind } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
-import { PREVIOUS, STAGE_FACTS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
+import { PREVIOUS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
 import { isRebuild, type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
-import { fail } from '../../../backups/core/outcome.ts';
+import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
+import { fail, type Verdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -26,9 +27,8 @@ import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../snapshots/checks/data/verify-restored.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { leadingRestore } from '../../../rebuild/select-snapshot.ts';
-import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
-import { faultOf, probeContextOf } from './check-step.ts';
+import { probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
@@ -60,14 +60,16 @@ interface Staging {
   attempt: number;
   folder: string;
   print(text: string): void;
+  receiverFor(ofStep: StageFacts): DataReceiver;
 }
 
-export async function executeStageAction(
+/** Returns the facts of the verified backup, or the reason why it cannot be restored. */
+export async function readBackup(
   context: RunContext,
   { step, signal }: StepExecution,
   written: StageRequest,
-  { attempt, folder, print }: Staging,
-): Promise<ResultData> {
+  { attempt, folder, print, receiverFor }: Staging,
+): Promise<StageFacts | Verdict> {
   const order = fillOrder(context, step, written);
   let last = '';
   const progress = (doing: string): void => {
@@ -85,40 +87,32 @@ export async function executeStageAction(
     await observer?.see(content);
   };
   const productionImages = imagesOfStep(context, step);
+  const ofStep = {
+    writer: production?.writer ?? '',
+    file_access: production?.fileAccess ?? '',
+    ...namesOfAttempt(context, step, order),
+    staged: folder,
+  };
   const staged = await stageForStep(order, isFirstDown, {
     ...probing,
+    receiver: receiverFor(ofStep),
     onOpened,
     productionImages,
     productionOwners: () => production?.owners() ?? null,
     namespaces: findNamespaces(context, step),
     digestsFile: observer?.digestsFile,
   });
-  const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
-  const result = emptyResult(step, attempt, 'work');
-  if ('outcome' in input) {
-    const found = { ...input, summary: context.redactor().text(input.summary).slice(0, 1800) };
-    const reason = `${found.summary} No changes were made.`;
-    print(`${reason}\n`);
-    return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
-  }
+  if ('outcome' in staged) return staged;
+  if (mismatches.length > 0) return fail(mismatches.join(' '));
   observer?.save();
-  const facts = {
-    ...input.facts,
-    writer: production?.writer ?? '',
-    file_access: production?.fileAccess ?? '',
-    ...namesOfAttempt(context, step, order),
-    staged: folder,
-  };
+  const facts = { ...staged.facts, ...ofStep };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [
     `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
     `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
   ];
-  print(`${[...lines, ...input.notes].join('\n')}\n`);
-  const captures = STAGE_FACTS.map(
-    (fact) => [`${order.prefix}_${fact}`, context.redactor().text(facts[fact] ?? '')] as const,
-  );
-  return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
+  print(`${[...lines, ...staged.notes].join('\n')}\n`);
+  return facts;
 }
 
 /** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */
@@ -172,7 +166,7 @@ export async function findRestorePointOfRun(
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
 }
 
-function fillOrder(context: RunContext, { plan }: StepState, written: StageRequest): StageRequest {
+function fillOrder(context: RunContext, { plan }: StepState, { shell: _shell, ...written }: StageRequest): StageRequest {
   const names = context.templateVariables(plan.scope);
   const filled = StageRequest.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
   if (filled.success) return filled.data;
@@ -189,7 +183,7 @@ function namesOfAttempt(
   context: RunContext,
   { plan }: StepState,
   { into, target }: StageRequest,
-): Partial<Record<StageFact, string>> {
+): StageFacts {
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
   const isNamed = ADDRESSING[into].by !== 'path' && !['', EVERY_DATABASE].includes(target);
@@ -211,7 +205,7 @@ export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction
  * Returns the events that record the restored backup and the data loss after a successful restore. Returns none for
  * other kinds of steps.
  */
-export function restoreEvents({ runState }: RunContext, { plan }: StepState): RunEventBody[] {
+export function restoreEvents({ runState }: RunContext, { plan }: StepState, sent: { bytes: number; ms: number; until: number }): RunEventBody[] {
   const order = stageRequestOf(plan.block);
   if (order === undefined) return [];
   const { captures } = requireStep(runState, plan.path);
@@ -231,6 +225,7 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState): Ru
       sha256: fact('sha256') === '' ? null : fact('sha256'),
       amount: fact('amount'),
       kept: ['nothing', ''].includes(fact(PREVIOUS)) ? null : fact(PREVIOUS),
+      ...(sent.bytes === 0 ? {} : { sent_bytes: sent.bytes, sent_ms: sent.ms, sent_until: new Date(sent.until).toISOString() }),
     },
   };
   if (namesOwnRpo(runState, plan.scope)) return [restored];

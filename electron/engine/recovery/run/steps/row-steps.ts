@@ -1,4 +1,5 @@
 /** Expands a step with `for_each` or multiple actions into one step for each row. */
+import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../state/state.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
@@ -21,6 +22,22 @@ export function rowStepsOf(step: StepState, names: TemplateVariables): RowStep[]
     isDone: step.rowsDone.includes(name),
     step: { ...step, plan: { ...step.plan, block } },
   }));
+}
+
+export function underRowName(name: string, results: readonly AssertionResult[]): AssertionResult[] {
+  return results.map((result) => ({
+    ...result,
+    title: result.title === undefined ? name : `${name}: ${result.title}`,
+  }));
+}
+
+/** Returns a row for a command that is not one of the step's actions. It has the step's environment and timeout. */
+export function commandRow(step: StepState, name: string, run: string[]): RowStep {
+  const { plan } = step;
+  if (plan.block.kind !== 'run') throw new Error(`${plan.path} has no command`);
+  const none = { pipe: undefined, stdin: undefined, verify: undefined, capture: undefined, wait_until: undefined };
+  const block = { ...plan.block, ...none, actions: undefined, run };
+  return { key: name, name, isDone: false, step: { ...step, plan: { ...plan, block } }, action: undefined };
 }
 
 /** A row is not skipped while its condition variable is unset. */

@@ -1,0 +1,185 @@
+/** Runs and journals the rows of one attempt of a step, and collects their output and assertions. */
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { BlobReference } from '../../../../contract/run/events.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import type { SentStream } from '../../../base/tool/sent-stream.ts';
+import type { OutputSink, ToolRequest } from '../../../base/tool/tool.ts';
+import { emptyResult, type ResultData } from '../rules/common-events.ts';
+import { fillForDisplay } from '../rules/template-variables.ts';
+import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
+import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
+import { withoutRows } from './restore-step.ts';
+import { commandRow, isLeftOut, type RowStep, underRowName } from './row-steps.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
+import { discardOutput, storeOutput } from './run-helper.ts';
+import { describeFailures } from './step-result.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+
+const CLEAN_UP = 'Remove the incomplete data';
+const CLEAN_UP_MS = 60_000;
+
+type Judged = Awaited<ReturnType<typeof judgeProgram>>;
+
+/** Connects a row's command to the backup reader. */
+interface RowStreams {
+  stdin: { stream: SentStream; isSelfChecking?: boolean } | undefined;
+  takeStdout?: ToolRequest['takeStdout'];
+}
+
+export const withOutcome = (data: ResultData, outcome: string | null): ResultData =>
+  outcome === null ? data : { ...data, reason: `${toSentence(data.reason ?? '')} ${outcome}` };
+
+const onlyVerifies = (action?: StepAction): boolean =>
+  action !== undefined && (action.run ?? action.pipe ?? action.wait_until) === undefined;
+
+export class RowRunner {
+  readonly context: RunContext;
+  readonly execution: StepExecution;
+  readonly attempt: number;
+  readonly results: AssertionResult[] = [];
+  /** The concatenated output of all rows. */
+  readonly output: OutputSink;
+  /** The streams that the rows have read, and how long that took. */
+  readonly sent = { bytes: 0, ms: 0, until: 0 };
+  #size = 0;
+
+  constructor(context: RunContext, execution: StepExecution, attempt: number) {
+    this.context = context;
+    this.execution = execution;
+    this.attempt = attempt;
+    this.output = storeOutput(context, execution.step.plan.path);
+  }
+
+  readonly print = (text: string): void => this.#write(Buffer.from(this.context.redactor().text(text)));
+
+  isLeftOut(row: RowStep): boolean {
+    return isLeftOut(row, this.context.templateVariables(row.step.plan.scope));
+  }
+
+  /** Stops at the first row that fails, and cleans up after it. */
+  async runAll(rows: readonly RowStep[], run = (row: RowStep) => this.run(row)): Promise<ResultData> {
+    let data = emptyResult(this.execution.step, this.attempt, 'work');
+    for (const row of rows) {
+      if (this.isLeftOut(row)) continue;
+      data = await run(row);
+      if (!data.ok) return withOutcome(data, await this.cleanUp(row));
+    }
+    return data;
+  }
+
+  run(row: RowStep, streams?: RowStreams): Promise<ResultData> {
+    return this.#run(row, this.execution.signal, streams);
+  }
+
+  /** Journals a row that has no command. */
+  perform(row: RowStep, work: () => Promise<ResultData>): Promise<ResultData> {
+    return this.#journal(row, [], this.execution.signal, async () => ({ data: await work(), results: [] }));
+  }
+
+  recordCaptures(row: string, captures: Record<string, string>, results: AssertionResult[] = []): Promise<void> {
+    const found = Object.keys(captures).length === 0 ? {} : { captures };
+    return this.context.record(() => [
+      { type: 'step.row-done', data: { ...this.#about(row), assertions: this.#store(results), ...found } },
+    ]);
+  }
+
+  /**
+   * Cleanup also runs after the step was stopped, so it has its own timeout.
+   * @returns A sentence that describes what was removed or left behind.
+   */
+  async cleanUp({ step, action }: RowStep): Promise<string | null> {
+    const { run, left } = action?.on_failure ?? {};
+    if (left === undefined) return null;
+    const advice = this.describe(left);
+    if (run === undefined) return advice;
+    const removal = this.#run(commandRow(step, CLEAN_UP, run), AbortSignal.timeout(CLEAN_UP_MS));
+    const result = await removal.catch(() => null);
+    return result?.ok === true ? 'The incomplete data was removed.' : advice;
+  }
+
+  /** Fills in the templates of a message. */
+  describe(text: string): string {
+    const names = this.context.templateVariables(this.execution.step.plan.scope);
+    return this.context.redactor().text(fillForDisplay(text, names));
+  }
+
+  async #run(row: RowStep, signal: AbortSignal, streams?: RowStreams): Promise<ResultData> {
+    if (signal.aborted) {
+      const reason = `The step was stopped before ${row.name}.`;
+      return { ...emptyResult(row.step, this.attempt, 'work'), ok: false, how: 'killed', reason };
+    }
+    const execution = { step: row.step, signal };
+    const prepared = prepareProgram(this.context, execution, streams?.stdin);
+    const attempt = { number: this.attempt, prepared };
+    try {
+      return await this.#journal(row, prepared.shown, signal, () => this.#judge(row, execution, attempt, streams));
+    } finally {
+      prepared.files.remove();
+    }
+  }
+
+  async #journal(row: RowStep, shown: string[][], signal: AbortSignal, work: () => Promise<Judged>): Promise<ResultData> {
+    await this.context.record(
+      () => [{ type: 'step.row-intent', data: { ...this.#about(row.key), commands: this.#store(shown) } }],
+      signal,
+    );
+    this.print(`${this.#size === 0 ? '' : '\n'}── ${row.name}\n`);
+    const { data, results } = await work();
+    this.results.push(...underRowName(row.name, results));
+    if (!data.ok) return { ...data, reason: `${row.name}: ${data.reason ?? 'The command failed.'}` };
+    await this.recordCaptures(row.key, data.captures, results);
+    return data;
+  }
+
+  async #judge({ action }: RowStep, execution: StepExecution, attempt: Attempt, streams?: RowStreams): Promise<Judged> {
+    const { context, print } = this;
+    if (action?.task !== undefined)
+      return { data: await executeTaskAction(context, execution, action.task, { attempt, print }), results: [] };
+    if (onlyVerifies(action)) return this.#verify(execution);
+    const hides = action?.hides_rows;
+    const options: ProgramOptions = {
+      sink: hides === undefined ? this.#rowSink() : discardOutput(),
+      isUnpublished: true,
+      isBesideReader: streams !== undefined,
+      takeStdout: streams?.takeStdout,
+    };
+    const printed = await runPreparedProgram(context, execution, attempt, options);
+    if (streams?.stdin !== undefined && printed.ok) {
+      this.sent.bytes += streams.stdin.stream.bytes;
+      this.sent.ms += printed.durationMs;
+      this.sent.until = context.clock.now();
+    }
+    const outcome = hides === undefined ? printed : withoutRows(printed, hides);
+    if (hides !== undefined && !outcome.ok) print(outcome.stderr.text);
+    return execution.step.plan.block.at?.verb === 'health-check'
+      ? judgeHealthCommand(context, execution, outcome, { attempt, print })
+      : judgeProgram(context, execution, attempt, outcome);
+  }
+
+  async #verify({ step, signal }: StepExecution): Promise<Judged> {
+    const { context, attempt } = this;
+    const results = await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal });
+    const reason = describeFailures(results);
+    return { results, data: { ...emptyResult(step, attempt, 'work'), ok: reason === null, reason } };
+  }
+
+  /** Keeps the step's output open when a row ends. */
+  #rowSink(): OutputSink {
+    return { ...discardOutput(), ready: () => this.output.ready(), write: (bytes) => this.#write(bytes) };
+  }
+
+  #write(bytes: Uint8Array): void {
+    this.context.publishOutput(this.execution.step.plan.path, this.#size, bytes);
+    this.#size += bytes.length;
+    this.output.write(bytes);
+  }
+
+  #about(row: string): { step: string; attempt: number; row: string } {
+    return { step: this.execution.step.plan.path, attempt: this.attempt, row };
+  }
+
+  #store(value: unknown): BlobReference {
+    return this.context.journal.blobs.put(Buffer.from(JSON.stringify(value)));
+  }
+}

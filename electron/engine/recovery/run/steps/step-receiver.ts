@@ -1,0 +1,153 @@
+/** Runs the actions of a `restore` step that take the data, while its first action is still reading the backup. */
+import { shellText } from '../../../../contract/quoting.ts';
+import { STAGE_FACTS, type StageRequest } from '../../../../contract/stage-request.ts';
+import {
+  type DataReceiver,
+  type ReceiverCommand,
+  ReceiverFailed,
+  type SentData,
+  type StageFacts,
+} from '../../../backups/core/data-receiver.ts';
+import { SentStream } from '../../../base/tool/sent-stream.ts';
+import { STAGED } from '../../../databases/core/load-target.ts';
+import { replaceColumns } from '../../../runbooks/format/table-rows.ts';
+import type { ResultData } from '../rules/common-events.ts';
+import { requireStep } from '../state/state.ts';
+import type { RowRunner } from './row-runner.ts';
+import { commandRow, type RowStep } from './row-steps.ts';
+import type { RunContext } from './run-context.ts';
+
+const OPENED = 'Open the backup';
+
+type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
+
+export function readsData({ action }: RowStep, { prefix }: StageRequest): boolean {
+  const stdin = action?.stdin;
+  return stdin !== undefined && 'file' in stdin && stdin.file === `{{${prefix}_staged}}/${STAGED.data}`;
+}
+
+/** A fact that is not known is empty, so none remains from another backup. */
+export function captureFacts(context: RunContext, { prefix }: StageRequest, facts: StageFacts): Record<string, string> {
+  const redactor = context.redactor();
+  return Object.fromEntries(STAGE_FACTS.map((fact) => [`${prefix}_${fact}`, redactor.text(facts[fact] ?? '')]));
+}
+
+export class StepReceiver {
+  /** The backup reader turns exceptions into verdicts, so the target's failure is kept here. */
+  failure: Failure | null = null;
+  /** Set once the target is ready for the data. `row` is the action that reads it. */
+  opened: { row: RowStep; facts: StageFacts } | null = null;
+  readonly #runner: RowRunner;
+  readonly #request: StageRequest;
+  readonly #rows: readonly RowStep[];
+  readonly #failed = new AbortController();
+
+  /** @param rows The actions that follow the one with the request. */
+  constructor(runner: RowRunner, request: StageRequest, rows: readonly RowStep[]) {
+    this.#runner = runner;
+    this.#request = request;
+    this.#rows = rows;
+  }
+
+  /** Aborts when the target has failed, so that the reader stops and tries no other backup. */
+  get signal(): AbortSignal {
+    return this.#failed.signal;
+  }
+
+  /** The actions that wait for the verdict on the backup. */
+  get remainingRows(): readonly RowStep[] {
+    if (this.opened === null) return this.#rows;
+    const { row } = this.opened;
+    const condition = row.action?.only_if?.name;
+    // The final facts may select another variant of the action that has already read the data.
+    const isVariant = (one: RowStep): boolean =>
+      condition !== undefined && one.action?.only_if?.name === condition && readsData(one, this.#request);
+    return this.#rows.slice(this.#rows.indexOf(row) + 1).filter((one) => !isVariant(one));
+  }
+
+  /** @param ofStep The facts that do not depend on the backup. */
+  forReader(ofStep: StageFacts): DataReceiver {
+    const { shell } = this.#request;
+    return {
+      open: (facts) => this.#guard(() => this.#open({ ...facts, ...ofStep })),
+      send: (data) => this.#send(data),
+      ...(shell === undefined ? {} : { run: (command) => this.#run(shell, command) }),
+    };
+  }
+
+  /** Removes what another backup has left on the target. */
+  async reset(): Promise<void> {
+    if (this.opened !== null) await this.#runner.cleanUp(this.opened.row);
+    this.opened = null;
+  }
+
+  async #open(facts: StageFacts): Promise<Record<string, string>> {
+    const runner = this.#runner;
+    await this.reset();
+    await runner.recordCaptures(OPENED, captureFacts(runner.context, this.#request, facts));
+    for (const row of this.#rows) {
+      if (runner.isLeftOut(row)) continue;
+      if (readsData(row, this.#request)) {
+        this.opened = { row, facts };
+        return this.#captured();
+      }
+      // Without this check, facts that select no such action would let the swap run on an unverified backup.
+      const ahead = this.#rows.slice(this.#rows.indexOf(row));
+      if (!ahead.some((one) => readsData(one, this.#request))) break;
+      this.#require(row, await runner.run(row));
+    }
+    throw new Error('the facts select no action that reads the data');
+  }
+
+  #captured(): Record<string, string> {
+    const { context, execution } = this.#runner;
+    const { captures } = requireStep(context.runState, execution.step.plan.path);
+    const start = `${this.#request.prefix}_`;
+    const own = Object.entries(captures).filter(([name]) => name.startsWith(start));
+    return Object.fromEntries(own.map(([name, value]) => [name.slice(start.length), value]));
+  }
+
+  #send(input: SentData): Promise<void> {
+    if (this.opened === null) throw new Error('the receiver is not open');
+    return this.#execute(this.opened.row, { input });
+  }
+
+  #run(shell: readonly string[], command: ReceiverCommand): Promise<void> {
+    const script = `set -- ${command.args.map(shellText).join(' ')}\n${command.script}`.replaceAll('{{', '{{{{');
+    const argv = shell.map((word) => replaceColumns(word, () => script));
+    return this.#execute(commandRow(this.#runner.execution.step, command.title, argv), command);
+  }
+
+  async #execute(row: RowStep, { input, onOutput }: Pick<ReceiverCommand, 'input' | 'onOutput'>): Promise<void> {
+    const stdin = input && { ...input, stream: new SentStream(input.stream) };
+    const execute = async (): Promise<void> => {
+      const data = await this.#runner.run(row, { stdin, takeStdout: onOutput });
+      this.#require(this.opened?.row ?? row, data);
+    };
+    try {
+      await this.#guard(execute, stdin?.stream);
+      await stdin?.stream.drain();
+    } finally {
+      stdin?.stream.close();
+    }
+  }
+
+  #require(row: RowStep, data: ResultData): void {
+    if (data.ok) return;
+    this.failure ??= { row, data };
+    throw new ReceiverFailed(data.reason ?? '');
+  }
+
+  async #guard<T>(work: () => Promise<T>, stream?: SentStream): Promise<T> {
+    this.signal.throwIfAborted();
+    try {
+      return await work();
+    } catch (thrown) {
+      if (stream?.failure != null && stream.failure.thrown === thrown) throw thrown;
+      this.failure ??= { thrown };
+      const failed = new ReceiverFailed('The target did not take the data.', { cause: thrown });
+      this.#failed.abort(failed);
+      throw failed;
+    }
+  }
+}
