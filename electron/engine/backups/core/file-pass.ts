@@ -1,7 +1,7 @@
 /** A sequential pass over the files in a backup, in storage order. Every streamable format implements it. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupContext } from './context.ts';
-import type { FileOwner, Outline } from './restored-files.ts';
+import type { FileOwner, Outline, RestoredFile } from './restored-files.ts';
 
 export interface PassedEntry {
   name: string;
@@ -48,6 +48,12 @@ export interface FilePass<Result = void> {
   listing?: () => Iterable<Pick<PassedEntry, 'name' | 'type' | 'owner'>>;
   /** True if the backup may have extended attributes or ACLs that the pass does not yield. */
   hasUnreadAttributes?: boolean;
+  /** Set if single files can be read and verified without the others. That pass may yield further entries. */
+  select?: (names: readonly string[]) => FilePass;
+  /** Large dumps and archives that only `select` yields, so that they are read once, when they are opened. */
+  deferred?: readonly string[];
+  /** The files of the backup that the pass leaves out. */
+  omitted?: readonly RestoredFile[] | undefined;
 }
 
 /**

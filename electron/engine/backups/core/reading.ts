@@ -47,6 +47,8 @@ export interface ReadTask {
   wantedFiles?: ReadonlySet<string | null> | undefined;
   /** A path pattern. If set, a repository may leave out everything else, and verifies only what it extracts. */
   only?: string | undefined;
+  /** A restore streams files wherever it can, and keeps few of them on this laptop. */
+  isRestore?: boolean;
   /** Set by a restore of files. They are then streamed if the format has a pass, and never extracted instead. */
   tap?: FileTap | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */

@@ -9,7 +9,7 @@ import { mysqldump } from './mysqldump/mysqldump.ts';
 import { pgbackrest } from './pgbackrest/pgbackrest-format.ts';
 import { postgresCustom, postgresDumpall, postgresPlain } from './postgres-dump/postgres-dump.ts';
 import { postgresFiles } from './postgres-files/postgres-files.ts';
-import { restic } from './restic.ts';
+import { restic } from './restic/restic.ts';
 import { etcd } from './etcd/etcd.ts';
 import { litestream } from './litestream/litestream.ts';
 import { redis } from './redis/redis.ts';

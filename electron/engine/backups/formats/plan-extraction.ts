@@ -1,22 +1,19 @@
 /** Decides which paths a restore step extracts from a repository that may hold a whole server. No side effects. */
 import { posix } from 'node:path';
+import type { PassedEntry } from '../core/file-pass.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { leadsInto, pathPattern } from '../names/selection.ts';
 import { LEVEL_WORD, seriesPattern } from '../names/series.ts';
 
-/** The roots become arguments of a program. */
+/** Each root may need its own run of a program. */
 const MAX_ROOTS = 200;
-/** The tools interpret these characters, or the listing did not preserve them. */
-const NOT_LITERAL = /[*?[\]\\\p{Cc}\uFFFD‹]/u;
+/** A listing may have these characters in place of the real ones. */
+export const NOT_LITERAL = /[?\p{Cc}\uFFFD‹]/u;
 
 const LEVEL = new RegExp(LEVEL_WORD, 'iu');
 
-export interface ListedEntry {
-  name: string;
-  /** Null unless it is a regular file. */
-  size: number | null;
-}
+export type ListedEntry = Pick<PassedEntry, 'name' | 'type' | 'size' | 'owner'>;
 
 export interface Extraction {
   /** Each is extracted with everything below it. */
@@ -34,8 +31,8 @@ export function planExtraction(entries: readonly ListedEntry[], only: string): E
   const roots = new Set([...matches, ...findCompanions(entries, matches)]);
   if (roots.size > MAX_ROOTS || [...roots].some((root) => NOT_LITERAL.test(root))) return null;
   const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: [] };
-  for (const { name, size } of entries) {
-    if (size === null) continue;
+  for (const { name, type, size } of entries) {
+    if (type !== 'file') continue;
     if (pathsTo(name).some((path) => roots.has(path))) extraction.bytes += size;
     else extraction.omitted.push({ name, size, mtimeMs: 0 });
   }
@@ -43,25 +40,25 @@ export function planExtraction(entries: readonly ListedEntry[], only: string): E
 }
 
 /** Returns the folders above a path, outermost first, and then the path. */
-const pathsTo = (name: string): string[] => [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
+export const pathsTo = (name: string): string[] => [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
 
 function findMatches(entries: readonly ListedEntry[], only: string): Set<string> {
   const pattern = pathPattern(only);
   const selected = entries.filter(({ name }) => pattern.test(name));
   if (selected.length > 0)
     return new Set(selected.flatMap(({ name }) => pathsTo(name).find((path) => pattern.test(path)) ?? []));
-  return new Set(entries.flatMap(({ name, size }) => (size !== null && leadsInto(only, name) ? name : [])));
+  return new Set(entries.flatMap(({ name, type }) => (type === 'file' && leadsInto(only, name) ? name : [])));
 }
 
 /** A dump needs its checksums, journal and other pieces, and the earlier links of its chain. */
 function findCompanions(entries: readonly ListedEntry[], matches: ReadonlySet<string>): string[] {
   const folders = new Set([...matches].map((name) => posix.dirname(name)));
   const siblings = entries.filter(({ name }) => folders.has(posix.dirname(name)));
-  const files = siblings.filter(({ name, size }) => size !== null && matches.has(name));
+  const files = siblings.filter(({ name, type }) => type === 'file' && matches.has(name));
   const stems = files.map(({ name }) => name.replace(/(?<=[^/])\.[^./]*$/u, ''));
   const series = new Set([...matches].map(seriesPattern));
   const belongsToFile = (name: string): boolean => stems.some((stem) => name.startsWith(stem) || isChecksumList(name));
   return siblings
-    .filter(({ name, size }) => series.has(seriesPattern(name)) || (size !== null && belongsToFile(name)))
+    .filter(({ name, type }) => series.has(seriesPattern(name)) || (type === 'file' && belongsToFile(name)))
     .map(({ name }) => name);
 }

@@ -11,7 +11,7 @@ import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
 import { levelVerified, PROOF_LEVELS } from '../core/ladder.ts';
-import { shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
+import { isStreamedRestore, shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { isRoot, ownersOnDisk } from '../streamed/file-owners.ts';
@@ -19,8 +19,8 @@ import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 import type { FileOwners } from '../core/restored-files.ts';
-import { type ListedEntry, planExtraction } from './plan-extraction.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
+import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
 export interface SnapshotReader {
@@ -46,10 +46,9 @@ export interface OpenedSnapshot {
   pass?: FilePass;
   /** Without it, the owners are only known if root has restored the files. */
   owners?(context: BackupContext): Promise<FileOwners>;
-  /** Set if the tool can extract single paths, and verifies what it extracts. */
-  entries?(): ListedEntry[];
-  /** @param roots Empty to extract everything. */
-  restore(target: string, context: BackupContext, roots: readonly string[]): Promise<void>;
+  /** Set if the tool can stream selected files, and authenticates what it outputs. */
+  selectable?(needsAttributes: boolean): Promise<SelectableSnapshot>;
+  restore(target: string, context: BackupContext): Promise<void>;
 }
 
 /**
@@ -145,9 +144,9 @@ async function readLatest(
   reading.set('listed', levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
   if (!reading.wants('intact')) return;
   const intact = levelVerified(reader.program, reader.intact);
-  const extraction = task.only === undefined ? null : planExtraction(opened.entries?.() ?? [], task.only);
-  const { roots = [], omitted, bytes = size } = extraction ?? {};
-  if (reader.check !== undefined && extraction === null) {
+  const selectable = isStreamedRestore(task) ? await opened.selectable?.(task.tap !== undefined) : undefined;
+  if (selectable !== undefined && (await streamSelection(task, selectable, reader.program))) return;
+  if (reader.check !== undefined) {
     reading.begin('intact');
     context.progress('verifying the repository');
     if (context.reads?.intact.has(spec.at) !== true) await reader.check();
@@ -156,21 +155,20 @@ async function readLatest(
     if (!reading.wants('restored')) return;
   }
   reading.begin('restored');
-  if (opened.pass !== undefined && shouldStream(task, bytes)) {
+  if (opened.pass !== undefined && selectable === undefined && shouldStream(task, size)) {
     if (await withStreamedFiles(opened.pass, task, (files) => useStreamed(task, files, reader.program))) return;
   }
-  await withFreeSpace(context, bytes, async (guarded) => {
+  await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();
     const restored = await restoreIntoFolder(
       guarded,
-      (target) => opened.restore(target, guarded, roots),
+      (target) => opened.restore(target, guarded),
       async (target) => opened.owners?.(guarded) ?? (isRoot() ? ownersOnDisk(target) : new Map()),
     );
     try {
-      reading.noteRestoreRate(start, bytes);
+      reading.noteRestoreRate(start, size);
       reading.set('restored', levelVerified(reader.program, restored.detail));
-      if (!reading.holds('intact') && extraction === null) reading.set('intact', intact);
-      if (restored.files !== undefined) restored.files = { ...restored.files, omitted };
+      if (!reading.holds('intact')) reading.set('intact', intact);
       await task.use({ input: null, restored });
     } finally {
       await restored.stop();

@@ -35,6 +35,7 @@ export async function openForRestore(
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
   const node = await readCopy({
     ...request,
+    isRestore: true,
     async use(copy, reading) {
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;

@@ -14,7 +14,7 @@ import { formatStockCommand, type PrintedInput } from '../commands/stock-command
 import type { Level } from '../plan/opened-path.ts';
 import { printOpening } from '../plan/plan.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
-import { resticRestore } from '../formats/restic-commands.ts';
+import { resticRestore } from '../formats/restic/restic-commands.ts';
 
 export type KeyKind = NewKeyKind | 'openpgp';
 

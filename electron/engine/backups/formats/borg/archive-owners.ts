@@ -1,10 +1,9 @@
 /** Parses the output of `borg debug dump-archive`. In Borg 1, no other command prints attributes and ACLs. */
-import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { z } from 'zod';
 import { ACL, escapeName, selectAttributes, XATTR } from '../../core/file-attributes.ts';
 import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
+import { splitOutput } from '../split-output.ts';
 
 /** Bytes that are not UTF-8 are written as DEL and hexadecimal digits. */
 const Bytes = z
@@ -21,12 +20,12 @@ const Item = z.object({
   acl_default: Bytes.optional(),
 });
 
-/** The file can exceed the size of a string, so the items are told apart by their indentation. */
-export async function readArchiveOwners(file: string): Promise<FileOwners> {
+/** The output can exceed the size of a string, so the items are told apart by their indentation. */
+export async function readArchiveOwners(output: AsyncIterable<Buffer>): Promise<FileOwners> {
   const owners = new Map<string, FileOwner>();
   let lines: string[] | null = null;
   let isInItems = false;
-  for await (const line of createInterface({ input: createReadStream(file) })) {
+  await splitOutput(output, '\n', (line) => {
     if (!isInItems) isInItems = line === '    "_items": [';
     else if (line === '    {') lines = [];
     else if (!line.startsWith('    }')) lines?.push(line);
@@ -36,7 +35,7 @@ export async function readArchiveOwners(file: string): Promise<FileOwners> {
       if (path !== null) owners.set(path, ownerOf(item));
       lines = null;
     }
-  }
+  });
   if (owners.size === 0) throw new Error('Borg printed no items');
   return owners;
 }

@@ -24,14 +24,16 @@ import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts'
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
-import { ownersInPass } from '../../streamed/file-owners.ts';
-import { readArchiveOwners } from './archive-owners.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
+import type { ListedEntry } from '../plan-extraction.ts';
+import { openSelectable } from './selected-pass.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
 const LAST_SEGMENTS = 3;
 const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
+const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
 const Archives = z.object({
   archives: z.array(z.object({ name: z.string(), start: z.string(), hostname: z.string().optional() })),
 });
@@ -157,22 +159,15 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   return {
     size,
     pass: run.passOver(archive),
-    entries: () =>
-      Array.from(listed.matchAll(ITEM), ([, type, bytes, , name = '']) => ({
-        name,
-        size: type === '-' || type === 'h' ? Number(bytes) : null,
-      })),
-    async owners(context) {
-      const items = join(home, 'items.json');
-      try {
-        await run(['debug', 'dump-archive', archive, items], context);
-        return await readArchiveOwners(items);
-      } catch {
-        // Borg does not promise that its debug commands are stable.
-        return Object.assign(await ownersInPass(run.passOver(archive), context), { hasUnreadAttributes: true });
-      }
+    selectable(needsAttributes) {
+      const entries = Array.from(listed.matchAll(ITEM), ([, type = '', bytes, , name = '']) => ({
+        name: plainPath(name) ?? name,
+        type: TYPES[type] ?? 'special',
+        size: TYPES[type] === 'file' ? Number(bytes) : 0,
+      }));
+      return openSelectable({ run, archive, home, entries }, needsAttributes);
     },
-    async restore(target, context, roots) {
+    async restore(target, context) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.join(''));
       await run(
@@ -184,7 +179,6 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
           '--exclude-from',
           leftOut,
           archive,
-          ...roots.map((root) => `pp:${root}`),
         ],
         context,
         target,

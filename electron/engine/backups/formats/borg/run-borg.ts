@@ -8,7 +8,7 @@ import { runProgram } from '../../core/run-program.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import type { FilePass } from '../../core/file-pass.ts';
-import { streamTarOutput } from '../tar/printed-tar.ts';
+import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -21,7 +21,8 @@ const DAMAGE =
 export interface BorgRunner {
   /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
   (args: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
-  passOver(archive: string): FilePass;
+  print(args: readonly string[]): AsyncIterable<Buffer>;
+  passOver(archive: string, options?: readonly string[]): FilePass;
   /**
    * Imports the secret if it is a Borg paper key. It overrides any key in the repository, so the test uses the printed
    * key.
@@ -63,6 +64,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     TZ: 'UTC',
     LC_ALL: 'C.UTF-8',
   };
+  const key = { name, hasPassphrase: passphrase !== undefined, isKey };
   const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await runProgram(host, {
       argv: [program, ...args],
@@ -73,10 +75,19 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     });
     if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
-    throw classifyBorgError(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, args[0] ?? '');
+    throw classifyBorgError(stderr.text, key, args[0] ?? '');
   };
-  const passOver = (archive: string): FilePass =>
-    streamTarOutput({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
+  const printer = (...words: string[]) => ({
+    program,
+    words,
+    cwd: home,
+    env,
+    stdin: passphrase,
+    classify: (text: string) => classifyBorgError(text, key, words[0] ?? ''),
+  });
+  const print: BorgRunner['print'] = (args) => printedBy(printer(...args), context);
+  const passOver: BorgRunner['passOver'] = (archive, options = []) =>
+    streamTarOutput(printer('export-tar', ...options, archive, '-'));
   const importPaperKey = async (): Promise<void> => {
     if (paper === null) return;
     writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
@@ -84,7 +95,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
     if (!ok) throw classifyBorgError(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
   };
-  return Object.assign(run, { passOver, importPaperKey });
+  return Object.assign(run, { print, passOver, importPaperKey });
 }
 
 /**

@@ -1,29 +1,41 @@
 /** Streams the files of a repository whose tool verifies them and writes them to stdout as a tar archive. */
+import { basename } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { readMembers } from './tar-members.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
 
-interface TarPrinter {
+interface Printer {
   /** Absolute path of the executable. */
   program: string;
   words: readonly string[];
   cwd: string;
   env: Readonly<Record<string, string>>;
   stdin?: Uint8Array | undefined;
+  /** Returns the error to throw if the program fails with this output. */
+  classify(stderr: string): Error;
 }
 
-export function streamTarOutput({ program, words, cwd, env, stdin }: TarPrinter): FilePass {
+export async function* printedBy(printer: Printer, context: BackupContext): AsyncGenerator<Buffer> {
+  const { program, words, cwd, env, stdin } = printer;
+  const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
+  const end = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
+  if (end.exitCode === null || (end.exitCode !== 0 && /out of memory|MemoryError/u.test(end.words)))
+    throw new InconclusiveError(
+      'unsupported',
+      `The program ${basename(program)} was stopped on this laptop. Free up memory and try again.`,
+    );
+  if (end.exitCode !== 0) throw printer.classify(context.redactor.text(end.words));
+}
+
+export function streamTarOutput(printer: Printer): FilePass {
   return async (visit, context) => {
-    async function* printed(): AsyncGenerator<Buffer> {
-      const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
-      const { exitCode } = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
-      if (exitCode !== 0) throw new NotStreamable('The backup tool did not output all files.');
-    }
     context.progress('reading all files');
-    const source = new ByteSource(printed());
+    const source = new ByteSource(printedBy(printer, context));
     try {
       if (!(await readMembers(source, visit)).ended)
         throw new NotStreamable('The tar stream has no end-of-archive marker.');

@@ -1,6 +1,6 @@
 /** Builds the restic command for a manual restore. */
-import { rcloneTarget } from '../commands/fetch-commands.ts';
-import type { StockCommandInputs } from '../commands/stock-command.ts';
+import { rcloneTarget } from '../../commands/fetch-commands.ts';
+import type { StockCommandInputs } from '../../commands/stock-command.ts';
 
 type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
 

@@ -1,0 +1,53 @@
+/** Streams selected files of a Borg archive. `export-tar` has no attributes or ACLs, so they come from the metadata. */
+import { randomUUID } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { EntryVisitor } from '../../core/file-pass.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
+import { type ListedEntry, NOT_LITERAL } from '../plan-extraction.ts';
+import type { SelectableSnapshot } from '../stream-selection.ts';
+import { readArchiveOwners } from './archive-owners.ts';
+import type { BorgRunner } from './run-borg.ts';
+
+interface ListedArchive {
+  run: BorgRunner;
+  archive: string;
+  home: string;
+  entries: readonly ListedEntry[];
+}
+
+/** Borg trims the lines of a pattern file. */
+const isExcludable = ({ name, type }: ListedEntry): boolean =>
+  type !== 'folder' && !NOT_LITERAL.test(name) && name === name.trim();
+
+export async function openSelectable(
+  { run, archive, home, entries }: ListedArchive,
+  needsAttributes: boolean,
+): Promise<SelectableSnapshot> {
+  // Borg does not promise that its debug commands are stable.
+  const owners = needsAttributes
+    ? await readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-'])).catch(() => null)
+    : null;
+  const withOwner = <Entry extends ListedEntry>(entry: Entry): Entry => {
+    const owner = owners?.get(plainPath(entry.name) ?? '');
+    return owner === undefined ? entry : { ...entry, owner: { ...owner, ...entry.owner } };
+  };
+  return {
+    entries: entries.map(withOwner),
+    hasUnreadAttributes: owners === null,
+    pass: (isWanted) => async (visit, context, isRepeated) => {
+      // A name that the listing did not preserve could not be included by a pattern, so the others are excluded.
+      const unwanted = entries.filter((entry) => isExcludable(entry) && !isWanted(entry.name));
+      const patterns = join(home, randomUUID());
+      writeFileSync(patterns, unwanted.map(({ name }) => `pf:${name}\n`).join(''));
+      const selecting: EntryVisitor = (entry) =>
+        isWanted(plainPath(entry.name) ?? entry.name) ? visit(withOwner(entry)) : null;
+      selecting.ready = visit.ready;
+      try {
+        await run.passOver(archive, ['--exclude-from', patterns])(selecting, context, isRepeated);
+      } finally {
+        rmSync(patterns, { force: true });
+      }
+    },
+  };
+}

@@ -1,0 +1,64 @@
+/** Lists a restic snapshot, which reads no file contents. */
+import { z } from 'zod';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import type { FileOwner } from '../../core/restored-files.ts';
+import type { ListedEntry } from '../plan-extraction.ts';
+import { splitOutput } from '../split-output.ts';
+import type { Repository } from './repository.ts';
+
+const Node = z.object({
+  path: z.string().startsWith('/'),
+  type: z.string(),
+  size: z.number().default(0),
+  uid: z.number().default(0),
+  gid: z.number().default(0),
+  mode: z.number().default(0),
+  mtime: z.string().default(''),
+  ctime: z.string().default(''),
+  // Older versions, such as 0.14, do not print it.
+  inode: z.number().default(0),
+});
+
+const TYPES: Record<string, ListedEntry['type']> = { file: 'file', dir: 'folder', symlink: 'symlink' };
+
+export interface ResticNode extends ListedEntry {
+  owner: FileOwner;
+  mtimeMs: number;
+  /** All names of one file have the same value. Different files may have it too. */
+  identity: string;
+}
+
+/** Go keeps setuid, setgid and the sticky bit in bits 23, 22 and 20. */
+const posixMode = (mode: number): number => (mode & 0o777) | ((mode >>> 12) & 0o6000) | ((mode >>> 11) & 0o1000);
+
+export const notUnderstood = (): InconclusiveError =>
+  new InconclusiveError(
+    'not-understood',
+    "Blackstart cannot parse the output of this restic version. Add a different restic version to the kit's toolbox.",
+  );
+
+/** Returns the nodes in storage order, each folder before its content. */
+export async function listNodes({ print, context }: Repository, snapshot: string): Promise<ResticNode[]> {
+  const nodes: ResticNode[] = [];
+  let otherLines = 0;
+  await splitOutput(print(context, 'ls', '--json', snapshot), '\n', (line) => {
+    const node = Node.safeParse(parseJson(line)).data;
+    if (node === undefined) otherLines += 1;
+    else nodes.push(describe(node));
+  });
+  // The first line describes the snapshot.
+  if (otherLines !== 1) throw notUnderstood();
+  return nodes;
+}
+
+function describe({ path, type, size, uid, gid, mode, mtime, ctime, inode }: z.infer<typeof Node>): ResticNode {
+  return {
+    name: path.slice(1),
+    type: TYPES[type] ?? 'special',
+    size: type === 'file' ? size : 0,
+    owner: { uid, gid, mode: posixMode(mode) },
+    mtimeMs: Date.parse(mtime),
+    identity: [inode, size, uid, gid, mode, mtime, ctime].join(),
+  };
+}

@@ -1,0 +1,186 @@
+/** Locates and unlocks a restic repository, and runs restic on it. */
+import { rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type BackupContext, requireSecret } from '../../core/context.ts';
+import { runProgram, requireProgram } from '../../core/run-program.ts';
+import { isRemoteAddress, readRemoteAddress } from '../../sources/remote/remote-address.ts';
+import { isS3Address, readS3Address } from '../../sources/s3/s3-address.ts';
+import type { S3Store } from '../../sources/s3/s3-store.ts';
+import { withS3 } from '../../sources/s3/with-s3.ts';
+import { createPrivateTemporaryFolder, removeRestoredFolder, createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
+import { backupFailed } from '../../core/fault.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import type { ReadTask } from '../../core/reading.ts';
+import { errorOfOutput } from './restic-errors.ts';
+
+const ASK_EVERY_MS = 60_000;
+
+export interface Repository {
+  spec: BackupSpec;
+  context: BackupContext;
+  /** Facts about the repository location. */
+  facts: BackupFacts;
+  call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
+  location: ResticLocation;
+  /** Yields restic's output unmasked. Throws FaultError or InconclusiveError if restic fails. */
+  print(host: BackupContext, ...args: string[]): AsyncIterable<Buffer>;
+  /** Yields what restic writes into a tar archive, which leaves out the folder itself. */
+  passOver(snapshot: string, folder?: string): FilePass;
+  scratch: string;
+}
+
+export type RepositoryTask = Repository & ReadTask;
+type Work<T> = (repository: Repository) => Promise<T>;
+
+/**
+ * `cipher.secret` is the password. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
+ * selects a single snapshot.
+ */
+export async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
+  if (spec.sums !== undefined || spec.sha256 !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
+    );
+  if (isRemoteAddress(spec.at)) {
+    const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
+    return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);
+  }
+  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work);
+  const address = readS3Address(spec.at);
+  const facts = emptyBackupFacts(spec);
+  return withS3<T>(spec, address, context, facts, async (store) => {
+    const prefix = address.key.replace(/\/+$/u, '');
+    const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
+    if ((await askConfig()) === null)
+      return backupFailed('missing', `No restic repository was found at ${spec.at}.`, facts);
+    const place = {
+      repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
+      env: storeEnv(store),
+      options: storeOptions(store, spec, context),
+      facts: { endpoint: store.endpoint, credentials: store.source },
+    };
+    return withStoreHeartbeat(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
+  });
+}
+
+/**
+ * Older restic versions hang forever on an unresponsive store, so this polls the store every minute while restic runs.
+ */
+async function withStoreHeartbeat<T>(
+  ask: () => Promise<unknown>,
+  context: BackupContext,
+  work: (context: BackupContext) => Promise<T>,
+): Promise<T> {
+  const silent = new AbortController();
+  const done = new AbortController();
+  const watch = async (): Promise<void> => {
+    for (;;) {
+      await context.clock.sleep(ASK_EVERY_MS, done.signal);
+      if (done.signal.aborted) return;
+      await ask();
+    }
+  };
+  watch().catch((thrown: unknown) => silent.abort(thrown));
+  try {
+    return await work({ ...context, signal: AbortSignal.any([context.signal, silent.signal]) });
+  } finally {
+    done.abort();
+  }
+}
+
+async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
+  const path = context.resolve(spec.at);
+  const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
+  if (config === undefined)
+    return backupFailed('missing', `No restic repository was found at ${path}.`, emptyBackupFacts(spec, path));
+  if (config.size === 0)
+    return backupFailed(
+      'damaged',
+      `The restic repository at ${path} is corrupt: the config file is empty.`,
+      emptyBackupFacts(spec, path),
+    );
+  return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
+}
+
+export interface ResticLocation {
+  repository: string;
+  env: Readonly<Record<string, string>>;
+  options: readonly string[];
+  facts?: BackupFacts;
+}
+
+function storeEnv({ access, region }: S3Store): Record<string, string> {
+  const keys = access.credentials;
+  return {
+    AWS_DEFAULT_REGION: region,
+    ...(keys === null
+      ? {}
+      : {
+          AWS_ACCESS_KEY_ID: keys.accessKeyId,
+          AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+          ...(keys.sessionToken === undefined ? {} : { AWS_SESSION_TOKEN: keys.sessionToken }),
+        }),
+  };
+}
+
+function storeOptions({ endpoint }: S3Store, { ca = '' }: BackupSpec, context: BackupContext): string[] {
+  const authority = ca === '' ? (context.credentialsEnv ?? context.env)['AWS_CA_BUNDLE'] : context.resolve(ca);
+  return [
+    ...(endpoint === null ? [] : ['-o', 's3.bucket-lookup=path']),
+    ...(authority === undefined || authority === '' ? [] : ['--cacert', authority]),
+  ];
+}
+
+/** Writes the password to a 0600 file, on a memory-backed file system if possible, and removes it afterwards. */
+async function withUnlocked<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  place: ResticLocation,
+  work: Work<T>,
+): Promise<T> {
+  const program = requireProgram('restic', context);
+  if (spec.cipher === undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository requires a password. Set `cipher: {secret: NAME}` in the check.',
+    );
+  const missing = { path: spec.at, key_missing: spec.cipher.secret };
+  const secret = requireSecret(context, spec.cipher.secret, 'the repository cannot be opened', missing);
+  const hidden = createPrivateTemporaryFolder(context.scratchDir, secret.bytes().length);
+  const scratch = createTemporaryFolder(context.scratchDir);
+  try {
+    const password = join(hidden, 'password');
+    writeFileSync(password, secret.bytes(), { mode: 0o600 });
+    const always = ['--repo', place.repository, '--password-file', password, '--no-lock', '--no-cache'];
+    const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
+    const call: Repository['call'] = (host, ...args) =>
+      runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
+    const printer = (...args: string[]) => ({
+      program,
+      words: [...always, ...place.options, ...args],
+      cwd: scratch,
+      env,
+      classify: (output: string) => errorOfOutput(spec, output),
+    });
+    return await work({
+      spec,
+      context,
+      facts: { path: spec.at, ...place.facts },
+      location: place,
+      scratch,
+      call,
+      print: (host, ...args) => printedBy(printer(...args), host),
+      passOver: (id, folder = '') => streamTarOutput(printer('dump', '--archive', 'tar', id, `/${folder}`)),
+    });
+  } finally {
+    rmSync(hidden, { recursive: true, force: true });
+    await removeRestoredFolder(scratch);
+  }
+}
+

@@ -1,0 +1,60 @@
+/** Tells a fault of a restic repository from a problem of this laptop or the network. */
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import { findErrorLine } from '../../core/run-program.ts';
+import { isRemoteAddress } from '../../sources/remote/remote-address.ts';
+import { isS3Address } from '../../sources/s3/s3-address.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { levelFailed, type FailedLevel } from '../../core/ladder.ts';
+import { FaultError, faultCorrupt } from '../../core/fault.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
+
+export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
+  `${stderr.text}\n${stdout.text}`.trim() || (reason ?? '');
+
+const errorLine = (text: string): string => findErrorLine(text) ?? 'no error message';
+
+/** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
+export function classifyResticError({ at, cipher }: BackupSpec, text: string, by = 'restic'): FailedLevel {
+  if (/wrong password|no key found/iu.test(text))
+    return levelFailed(by, { fault: 'wrong-key', detail: `the password in secret ${cipher?.secret ?? ''} is incorrect` });
+  if (saysDiskFull(text)) throw diskFull();
+  // A truncated pack also produces an EOF error.
+  const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
+  if (
+    mayBeNetwork &&
+    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
+      text,
+    )
+  )
+    throw new InconclusiveError('unreachable', `The repository is unreachable: ${errorLine(text)}.`);
+  if (/unsupported repository version/iu.test(text))
+    throw new InconclusiveError(
+      'unsupported',
+      "The installed restic version is too old for this repository. Add the version that writes the repository to the kit's toolbox.",
+    );
+  if (/\bopen \S+: permission denied/iu.test(text))
+    throw new InconclusiveError(
+      'no-permission',
+      'Permission denied: some files in the repository belong to another account. Grant read access (chmod -R a+rX), or run as root.',
+    );
+  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
+    throw new InconclusiveError('denied', `Access to the repository was denied: ${errorLine(text)}.`);
+  return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(text)}`));
+}
+
+export function faultLine(text: string): string {
+  const telling = text
+    .split('\n')
+    .find((line) => /does not match|ciphertext|invalid|not found|does not exist|unexpected|wrong/iu.test(line));
+  return (telling ?? errorLine(text)).trim().slice(0, 200);
+}
+
+export function errorOfOutput(spec: BackupSpec, text: string): Error {
+  // A tar header cannot hold every attribute name.
+  if (/archive\/tar: (?:cannot encode|invalid PAX|header field)/u.test(text))
+    return new NotStreamable('restic cannot write these files as a tar archive.');
+  const { detail, fault } = classifyResticError(spec, text);
+  return new FaultError(detail, fault);
+}

@@ -1,0 +1,169 @@
+/** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
+import { basename } from 'node:path';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { levelVerified, type LevelResult } from '../../core/ladder.ts';
+import { isStreamedRestore, useStreamed, shouldStream, withStreamedFiles } from '../../streamed/read-streamed.ts';
+import { notListable } from '../read-snapshots.ts';
+import { withFreeSpace } from '../../core/with-free-space.ts';
+import { FaultError, faultEmpty } from '../../core/fault.ts';
+import type { RepositoryFormat, RepositoryListing } from '../format.ts';
+import { FILES } from '../../contents/content.ts';
+import { isFile, isFolder } from '../../../base/files/file-access.ts';
+import type { RestoredFiles } from '../../core/restored-files.ts';
+import { resticRestore } from './restic-commands.ts';
+import type { Verdict } from '../../core/outcome.ts';
+import { type ReadTask, exactTiming } from '../../core/reading.ts';
+import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
+import { classifyResticError, outputOf } from './restic-errors.ts';
+import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot } from './snapshots.ts';
+import { extractSnapshot } from './extract-snapshot.ts';
+import { streamSelection } from '../stream-selection.ts';
+import { listNodes } from './list-nodes.ts';
+import { openSelectable } from './selected-pass.ts';
+
+export const restic: RepositoryFormat = {
+  title: () => 'restic snapshot',
+  marks: {
+    folder: /\/keys\/[0-9a-f]{64}$/u,
+    likeness(names) {
+      if (names.some((name) => /^(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u.test(name))) return 'sure';
+      return names.includes('config') ? 'doubtful' : 'chance';
+    },
+  },
+  content: FILES,
+  stockCommands: ({ input, keyFile, ...places }) => [
+    { run: resticRestore({ ...places, at: input.file, keyFile: keyFile ?? 'PASSPHRASE_FILE' }) },
+  ],
+  repository: {
+    title: 'restic repository',
+    isAlwaysEncrypted: true,
+    readsRemotes: true,
+    marksIn: (path) =>
+      isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
+    copies: (spec, context) => withRestic(spec, context, listRepository),
+    read: (task) => withRestic(task.spec, task.context, (repository) => readRepository({ ...task, ...repository })),
+  },
+};
+
+async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
+  const listed = await fetchSnapshots(repository);
+  if ('ok' in listed) return notListable(repository.spec, listed);
+  const [latest] = listed.copies;
+  // Before restic 0.17, snapshots do not record their size.
+  if (latest?.size === 0) {
+    const stats = await askStats(repository, latest);
+    if (!('ok' in stats)) latest.size = stats.total_size;
+  }
+  return listed;
+}
+
+async function readRepository(task: RepositoryTask): Promise<null> {
+  const { spec, reading } = task;
+  reading.label = `The restic repository ${basename(spec.at)}`;
+  reading.note(task.facts);
+  reading.set('seen', levelVerified('config', 'repository found'));
+  reading.begin('listed');
+  const listed = await fetchSnapshots(task);
+  const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
+  if ('ok' in listed) reading.set('listed', listed);
+  else if (listed.copies[0] === undefined)
+    reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshots${series}`));
+  else if (isStreamedRestore(task)) await readForRestore(task, listed.copies[0], listed.copies);
+  else {
+    const unlisted = await readSnapshot(task, listed.copies[0], listed.copies);
+    if (unlisted !== null) reading.set('listed', unlisted);
+  }
+  return null;
+}
+
+function noteSnapshot({ context, reading }: ReadTask, newest: Snapshot, snapshots: readonly Snapshot[], size: number): void {
+    reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
+    reading.timing = exactTiming(
+      Date.parse(newest.time),
+      snapshots.map(({ time }) => Date.parse(time)),
+    );
+    reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
+    const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
+    if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
+    else reading.set('listed', levelVerified('restic snapshots', detail));
+}
+
+/** restic authenticates what it outputs, so a restore does not check the repository. */
+async function readForRestore(task: RepositoryTask, newest: Snapshot, snapshots: readonly Snapshot[]): Promise<void> {
+  const { context, reading } = task;
+  try {
+    const nodes = await listNodes(task, newest.id);
+    const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
+    noteSnapshot(task, newest, snapshots, bytes);
+    if (reading.isBroken) return;
+    if (await streamSelection(task, openSelectable(task, newest, nodes), 'restic dump')) return;
+    await withFreeSpace(context, bytes, (guarded) => extractSnapshot({ ...task, context: guarded }, newest, bytes));
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    reading.fail(reading.holds('listed') ? 'restored' : 'listed', 'restic', thrown);
+  }
+}
+
+/**
+ * A streamed test checks the packs while it reads the files, and derives the size from them. Returns the failure if the
+ * snapshot cannot be listed.
+ */
+async function readSnapshot(
+  repository: RepositoryTask,
+  newest: Snapshot,
+  snapshots: readonly Snapshot[],
+): Promise<LevelResult | null> {
+  const { context, reading } = repository;
+  let checking: Promise<LevelResult> | null = null;
+  const isIntact = async (size: number): Promise<boolean> => {
+    noteSnapshot(repository, newest, snapshots, size);
+    return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
+  };
+  try {
+    if (context.streamsFiles === true && shouldStream(repository)) {
+      checking = check(repository);
+      checking.catch(() => {}); // Awaited below.
+      const sizeOf = ({ list }: RestoredFiles): number => list.reduce((sum, { size }) => sum + size, 0);
+      if (await stream(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
+    }
+    const stats = await askStats(repository, newest);
+    if ('ok' in stats) return stats;
+    if (!(await isIntact(stats.total_size)) || !reading.wants('restored')) return null;
+    const bytes = stats.total_size;
+    const isStreamed = checking === null && shouldStream(repository, bytes);
+    if (isStreamed && (await stream(repository, newest, async () => true))) return null;
+    await withFreeSpace(context, bytes, (guarded) =>
+      extractSnapshot({ ...repository, context: guarded }, newest, bytes),
+    );
+    return null;
+  } finally {
+    await Promise.allSettled([checking]);
+  }
+}
+
+/** Returns false if streaming is not possible and the snapshot must be restored to disk. */
+function stream(
+  repository: RepositoryTask,
+  newest: Snapshot,
+  shouldContinue: (files: RestoredFiles) => Promise<boolean>,
+): Promise<boolean> {
+  repository.reading.begin('restored');
+  return withStreamedFiles(repository.passOver(newest.id), repository, async (files) => {
+    if (await shouldContinue(files)) await useStreamed(repository, files, 'restic dump');
+  });
+}
+
+/** Reads and authenticates every byte of every pack. */
+async function check({ call, spec, context, reading }: RepositoryTask): Promise<LevelResult> {
+  reading.begin('intact');
+  const address = `${spec.endpoint ?? ''} ${spec.at}`;
+  if (context.reads?.intact.has(address) !== true) {
+    context.progress('verifying all packs in the repository');
+    const outcome = await call(context, 'check', '--read-data');
+    if (!outcome.ok)
+      return classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
+    context.reads?.intact.add(address);
+  }
+  return levelVerified('restic check --read-data', 'all packs were read and match their checksums');
+}
+

@@ -1,0 +1,83 @@
+/** Streams selected files of a restic snapshot, and adds what `restic dump` leaves out from the metadata. */
+import type { BackupContext } from '../../core/context.ts';
+import type { EntryVisitor, FilePass, PassedEntry } from '../../core/file-pass.ts';
+import type { PathFilter } from '../../core/restore-scope.ts';
+import { NotStreamable, plainPath } from '../../streamed/entry-tree.ts';
+import type { SelectableSnapshot } from '../stream-selection.ts';
+import { findLinkCandidates, withHardLinks } from './hard-links.ts';
+import type { ResticNode } from './list-nodes.ts';
+import { planDumps } from './plan-dumps.ts';
+import type { Repository } from './repository.ts';
+import { SnapshotTree } from './snapshot-tree.ts';
+import type { Snapshot } from './snapshots.ts';
+
+interface OpenSnapshot {
+  repository: Repository;
+  id: string;
+  tree: SnapshotTree;
+  nodes: readonly ResticNode[];
+}
+
+const notAsListed = (): Error => new NotStreamable('restic did not output the files that it has listed.');
+
+export function openSelectable(
+  repository: Repository,
+  snapshot: Snapshot,
+  nodes: readonly ResticNode[],
+): SelectableSnapshot {
+  const open = { repository, id: snapshot.id, nodes, tree: new SnapshotTree(repository, snapshot, nodes) };
+  return {
+    entries: nodes,
+    pass: (isWanted, isComplete) => async (visit, context, isRepeated) => {
+      const linkable = isComplete ? nodes.filter(({ name }) => isWanted(name)) : [];
+      const candidates = await findLinkCandidates(repository, snapshot.id, linkable);
+      const pass = withHardLinks((filter) => passOf(open, filter, isComplete), isWanted, candidates);
+      await pass(visit, context, isRepeated);
+    },
+  };
+}
+
+function passOf(open: OpenSnapshot, isWanted: PathFilter, needsAttributes: boolean): FilePass {
+  const { repository, id, tree, nodes } = open;
+  // restic outputs some devices and pipes as empty files.
+  const specials = new Set(nodes.filter(({ type }) => type === 'special').map(({ name }) => name));
+  return async (visit, context, isRepeated) => {
+    let filesLeft = nodes.filter(({ name, type }) => type === 'file' && isWanted(name)).length;
+    const selecting: EntryVisitor = (entry) => {
+      const name = plainPath(entry.name) ?? entry.name;
+      if (!isWanted(name) || specials.has(name)) return null;
+      if (entry.type === 'file') filesLeft -= 1;
+      return visit(entry);
+    };
+    selecting.ready = visit.ready;
+    for (const step of planDumps(tree, isWanted).steps) {
+      if ('folder' in step) await repository.passOver(id, step.folder)(selecting, context, isRepeated);
+      else {
+        const { node, isAbove } = step;
+        const needsDetails = node.type === 'symlink' || (needsAttributes && !isAbove);
+        const details = needsDetails ? await tree.detailsOf(node.name) : { target: '' };
+        await passEntry(open, { ...node, ...details, stored: node.size }, selecting, context);
+      }
+    }
+    if (filesLeft !== 0) throw notAsListed();
+  };
+}
+
+async function passEntry(
+  { repository, id }: OpenSnapshot,
+  entry: PassedEntry,
+  visit: EntryVisitor,
+  context: BackupContext,
+): Promise<void> {
+  const sink = visit(entry);
+  await visit.ready?.();
+  if (entry.size === 0) return;
+  let at = 0;
+  for await (const chunk of repository.print(context, 'dump', id, `/${entry.name}`)) {
+    if (at + chunk.length > entry.size) throw notAsListed();
+    sink?.(chunk, at);
+    at += chunk.length;
+    await visit.ready?.();
+  }
+  if (at < entry.size) throw notAsListed();
+}

@@ -1,0 +1,93 @@
+/** Lists the snapshots of a restic repository, and groups them into series. */
+import { z } from 'zod';
+import { isDated, seriesPattern } from '../../names/series.ts';
+import { timeFacts } from '../../core/age.ts';
+import type { LevelResult, FailedLevel } from '../../core/ladder.ts';
+import type { RepositoryRestorePoint } from '../format.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import { type SelectedSeries, selectSeries } from '../select-series.ts';
+import type { Repository } from './repository.ts';
+import { classifyResticError, outputOf } from './restic-errors.ts';
+
+const Snapshots = z
+  .array(
+    z.object({
+      time: z.iso.datetime({ offset: true }),
+      id: z.string(),
+      tree: z.string(),
+      paths: z.array(z.string()),
+      hostname: z.string().default(''),
+      tags: z.array(z.string()).nullish(),
+      summary: z.object({ total_bytes_processed: z.int().optional() }).nullish(),
+    }),
+  )
+  .nullable();
+export type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
+const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
+
+/** Groups snapshots by host and paths, as restic does. */
+function seriesOf({ hostname, paths }: Snapshot): string[] {
+  return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
+}
+
+/** Snapshots of /db-DATE.sql belong to one backup series, just like files with such names. */
+function undatedSeriesOf(snapshot: Snapshot): string[] {
+  return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
+}
+
+function toRestorePoint(snapshot: Snapshot): Snapshot & RepositoryRestorePoint {
+  const { id, time, summary, hostname, tags } = snapshot;
+  return {
+    ...snapshot,
+    name: id.slice(0, 8),
+    size: summary?.total_bytes_processed ?? 0,
+    madeMs: Date.parse(time),
+    series: undatedSeriesOf(snapshot),
+    aliases: [...seriesOf(snapshot), ...(tags ?? [])],
+    host: hostname,
+  };
+}
+
+export function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): BackupFacts {
+  return {
+    snapshot: newest.id,
+    host: newest.hostname,
+    paths: newest.paths,
+    tags: newest.tags ?? [],
+    size,
+    snapshots: snapshots.length,
+    ...timeFacts(Date.parse(newest.time), now),
+  };
+}
+
+/** Returns the snapshots that match the check's series and snapshot ID, latest first. */
+export async function fetchSnapshots({
+  call,
+  spec,
+  context,
+}: Repository): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
+  context.progress('opening the repository');
+  const outcome = await call(context, 'snapshots', '--json');
+  if (!outcome.ok)
+    return classifyResticError(spec, outputOf(outcome));
+  const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
+  if (!read.success)
+    throw new InconclusiveError(
+      'not-understood',
+      "Blackstart cannot parse the snapshot list from this restic version. Add a different restic version to the kit's toolbox.",
+    );
+  const { copies, hostNote } = selectSeries((read.data ?? []).map(toRestorePoint), spec, context);
+  const wanted = copies.filter(({ id }) => id.startsWith(spec.restore?.set ?? ''));
+  return { copies: wanted.toSorted((a, b) => b.madeMs - a.madeMs), hostNote };
+}
+
+export async function askStats(
+  { call, spec, context }: Repository,
+  { id }: Snapshot,
+): Promise<z.infer<typeof Stats> | LevelResult> {
+  const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
+  if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
+  return Stats.parse(JSON.parse(outcome.stdout.text));
+}
+
