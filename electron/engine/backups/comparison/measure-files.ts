@@ -2,7 +2,7 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { type RestoredFile, type RestoredFiles, commonFolder, isAvailable } from '../core/restored-files.ts';
 import { findSettingsFiles } from '../core/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
 import { isInTransientFolder, isTransientFile } from '../names/transient-data.ts';
@@ -19,7 +19,7 @@ const MAX_LEVELS = 4;
 export async function measureFiles(files: RestoredFiles, parts: readonly string[], key: Buffer): Promise<FileCounts> {
   const common = commonFolder(files.list);
   const isInPart = insideOneOf(parts);
-  const settings = findSettingsFiles(files.list).filter(({ name }) => !isInPart(name));
+  const settings = findSettingsFiles(files.list).filter(({ name }) => !isInPart(name) && isAvailable(files, name));
   const folder = await files.onDisk(settings.map(({ name }) => name));
   const isOwn = ({ name }: { name: string }): boolean => !isTransientFile(name) && !isInPart(name);
   const folderOf = ({ name }: { name: string }): string => name.slice(common.length, name.lastIndexOf('/') + 1);

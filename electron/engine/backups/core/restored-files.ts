@@ -6,6 +6,8 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { FileSample, type SampledFile } from './file-sample.ts';
 import type { FileScan } from './file-scan.ts';
 import type { FileAttributes } from './file-attributes.ts';
+import type { StoredBytes } from './backup-input.ts';
+import type { FoundFault } from './fault.ts';
 
 export const HEAD_BYTES = 1024;
 
@@ -36,7 +38,32 @@ export interface Outline {
   links: readonly string[];
 }
 
+export interface LargePart {
+  /** Path of a file with its first bytes. */
+  beginning: string;
+  stored: StoredBytes;
+}
+
+/** What a streamed backup offers without another pass. */
+export interface StreamedAccess {
+  isRestore: boolean;
+  isOnDisk(name: string): boolean;
+  /** Returns a dump or archive that was too large to keep. */
+  largePart(name: string): LargePart | undefined;
+  /** The results for the compressed files that were checked on the way. */
+  decompressed: ReadonlyMap<string, FileScan | FoundFault>;
+  diskBytes(): number;
+  /** Removes the files that no check has opened or is expected to. */
+  trim(): void;
+}
+
+/** A restore does not read the backup again for an optional check. */
+export const isAvailable = ({ streamed }: RestoredFiles, name: string): boolean =>
+  streamed?.isRestore !== true || streamed.isOnDisk(name);
+
 export interface RestoredFiles {
+  /** Absent if the files were extracted by the format's program. */
+  readonly streamed?: StreamedAccess;
   /** Returns the owners recorded in the backup, regardless of who ran the restore. May read the backup again. */
   owners?(): Promise<FileOwners>;
   /** Regular files, sorted by name. Links, devices and pipes are excluded. */

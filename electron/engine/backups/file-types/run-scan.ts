@@ -8,6 +8,7 @@ import { type CompressionFacts, readCompressed, readOrDescribeFault } from '../l
 import { scanFile } from './file-types.ts';
 import type { ByteRange, RangeReader } from './structure.ts';
 import { withoutWrapping } from '../names/endings.ts';
+import type { BackupInput } from '../core/backup-input.ts';
 
 export class StreamScan {
   readonly #reader: RangeReader<FileScan>;
@@ -70,13 +71,13 @@ export function scanOnDisk(path: string, name: string, size: number): FileScan {
 
 /** Decompresses the whole file and checks the content against the type implied by its name without `.gz`. */
 export function scanCompressed(
-  path: string,
+  input: BackupInput,
   name: string,
   context: BackupContext,
 ): Promise<(FileScan & CompressionFacts) | FoundFault> {
   const scan = new StreamScan(withoutWrapping(name), null);
   const read = async (): Promise<FileScan & CompressionFacts> => {
-    const facts = await readCompressed(path, { take: (chunk) => scan.take(chunk), keepsArchive: true }, context);
+    const facts = await readCompressed(input, { take: (chunk) => scan.take(chunk), keepsArchive: true }, context);
     return { ...facts, ...scan.finish() };
   };
   return readOrDescribeFault(read, context.signal, 'file');

@@ -5,7 +5,7 @@ import { checkUnopened } from '../restore-points/check-unopened.ts';
 import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../restore-points/identify-copy.ts';
 import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
 import type { BackupContext } from '../core/context.ts';
-import { faultCorrupt } from '../core/fault.ts';
+import { backupFailed, describeFault, faultCorrupt } from '../core/fault.ts';
 import { verdictFromError } from '../core/finding-of.ts';
 import { firstFailed } from '../core/ladder.ts';
 import { unknown, type Verdict } from '../core/outcome.ts';
@@ -19,6 +19,7 @@ import { pluralize } from '../../../contract/wording.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { MAX_SHARE } from '../parts/role-of-part.ts';
+import { type StreamedPart, supplyParts } from './supply-parts.ts';
 
 /** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
@@ -33,6 +34,11 @@ export interface PartOpener {
   /** Number of parts opened so far. */
   opened: { count: number };
   open(spec: BackupSpec, part: FoundPart): Promise<BackupNode>;
+}
+
+interface PartLimits extends Pick<PartOpener, 'depth' | 'opened'> {
+  /** Returns the parts for which a streamed backup is read again. Defaults to all, and null selects none. */
+  selectNeeded?: ((parts: readonly FoundPart[]) => FoundPart[]) | null;
 }
 
 /** A part with a known format that can be opened. */
@@ -66,22 +72,37 @@ export async function openParts(
 export async function* identifyParts(
   files: RestoredFiles,
   layouts: readonly FoundLayout[],
-  limits: Pick<PartOpener, 'depth' | 'opened'>,
+  limits: PartLimits,
   context: BackupContext,
 ): AsyncGenerator<IdentifiedPart | PartNode> {
   const masked = <Part extends { name: string }>(part: Part): Part => ({
     ...part,
     name: context.redactor.text(part.name),
   });
-  const all = await findParts(files, layouts);
-  for (const found of all.filter(({ role }) => role !== 'listed')) {
-    const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
+  const all = await findParts(files, layouts, limits.selectNeeded !== null);
+  const tested = all.filter(({ role }) => role !== 'listed');
+  const needed = limits.selectNeeded === null ? [] : (limits.selectNeeded?.(tested) ?? tested);
+  const { streams, absent } = await supplyParts(files, tested, needed, context);
+  for (const found of tested) {
+    if (absent.has(found)) {
+      yield masked(absentPart(found, files));
+      continue;
+    }
+    const parts = await identifyPart(found, limits, context, streams.get(found)).catch((thrown: unknown) => [
       closedPart(found, verdictFromError(thrown, context.signal)),
     ]);
     yield* parts.map((part) => masked(part));
     context.signal.throwIfAborted();
   }
   yield* listOnly(all.filter(({ role }) => role === 'listed')).map((part) => masked(part));
+}
+
+function absentPart(found: FoundPart, { streamed }: RestoredFiles): PartNode {
+  const scan = streamed?.decompressed.get(found.name);
+  if (scan !== undefined && 'fault' in scan)
+    return closedPart(found, backupFailed(scan.fault, describeFault(null, scan.detail), {}));
+  const why = 'The file was not kept on this laptop, so it was not opened. A restore test checks its content.';
+  return closedPart(found, unknown('incidental', why));
 }
 
 function listOnly(all: readonly FoundPart[]): PartNode[] {
@@ -112,6 +133,7 @@ async function identifyPart(
   found: FoundPart,
   opener: Pick<PartOpener, 'depth' | 'opened'>,
   context: BackupContext,
+  stream: StreamedPart | undefined,
 ): Promise<(IdentifiedPart | PartNode)[]> {
   if (found.layout?.isLocked === true) {
     const { name } = found.layout.application;
@@ -120,7 +142,7 @@ async function identifyPart(
   }
   // The backup's key is also tried on its parts.
   const secret = context.passwordSecret ?? BACKUP_SECRET;
-  const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
+  const kind = stream?.kind ?? (await identifyCopy(found, THIS_LAPTOP, context, secret));
   const { engine, title, layers, cipher } = kind;
   if (!isReported(found, kind)) return [];
   if (opener.depth >= DEEPEST)
@@ -136,7 +158,7 @@ async function identifyPart(
   const specs: BackupSpec[] | Verdict =
     'repository' in format
       ? await specsOfRepository({ source, engine, format, marks: found.folder?.marks ?? [] }, context, secret)
-      : [{ ...specFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher } }];
+      : [{ ...specFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher }, stored: stream?.stored }];
   const looksLikeDatabase = format.content.isFiles !== true;
   if (!Array.isArray(specs)) return [closedPart(found, specs, title, looksLikeDatabase)];
   return specs.map((spec) => {

@@ -5,7 +5,7 @@ import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
-import { commonFolder, listWholeBackup, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
+import { commonFolder, isAvailable, listWholeBackup, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
@@ -41,25 +41,35 @@ const SOURCE_FILE = endsIn('source');
 type UndatedPart = Omit<FoundPart, keyof PartDates>;
 type Item = JoinedItem & Pick<FoundPart, 'name' | 'sniffed' | 'named'>;
 
-/** Writes all parts except the `listed` ones to disk, and returns the parts, latest and largest first. */
-export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[]): Promise<FoundPart[]> {
+/**
+ * Returns the parts, latest and largest first.
+ * @param mayReadAgain If false, a split file is ignored unless its pieces are on disk.
+ */
+export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[], mayReadAgain = true): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
   // Pieces of a split file can only be distinguished from numbered backups by their content.
-  const root = toSlashes(await files.onDisk(possiblePieces(names)));
-  const found = chooseParts(files, root, layouts);
+  const pieces = possiblePieces(names);
+  const readsPieces = mayReadAgain || pieces.every((name) => isAvailable(files, name));
+  const root = toSlashes(await files.onDisk(readsPieces ? pieces : []));
+  const omittedPieces = possiblePieces(files.omitted?.map(({ name }) => name) ?? []);
+  const found = chooseParts(files, root, layouts, new Set(omittedPieces.concat(readsPieces ? [] : pieces)));
   const isExtracted = (part: UndatedPart): boolean => names.some((name) => `${name}/`.startsWith(`${part.name}/`));
   const parts = files.omitted === undefined ? found : found.filter(isExtracted);
-  const chosen = new Set(parts.flatMap(({ name, role }) => (role === 'listed' ? [] : name)));
-  const folders = new Set([...chosen].map((name) => posix.dirname(name)));
-  const isListBeside = (name: string): boolean => isChecksumList(name) && folders.has(posix.dirname(name));
-  if (chosen.size > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name) || isListBeside(name)));
   // Only a limited number of parts is opened, and the latest of each series must be among them.
   return dateParts(parts, files).toSorted((a, b) => a.rank - b.rank);
 }
 
-function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): UndatedPart[] {
+/** Returns those of `names` that are read when the parts are opened. */
+export function filesOfParts(parts: readonly FoundPart[], names: readonly string[]): string[] {
+  if (parts.length === 0) return [];
+  const chosen = new Set(parts.map(({ name }) => name));
+  const folders = new Set(parts.map(({ name }) => posix.dirname(name)));
+  const belongs = (name: string): boolean => possibleOwners(name).some((owner) => chosen.has(owner));
+  return names.filter((name) => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name))));
+}
+
+function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[], unreadable: ReadonlySet<string>): UndatedPart[] {
   // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
-  const unreadable = new Set(possiblePieces(restored.omitted?.map(({ name }) => name) ?? []));
   const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);
   const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
@@ -166,10 +176,6 @@ function isInSourceTree(name: string, { projects, withCode }: SourceTrees): bool
 }
 
 /** A part includes its own file, its content if it is a folder, and companion files such as `-wal` and `.sha256`. */
-function belongsTo(parts: ReadonlySet<string>, name: string): boolean {
-  return (
-    parts.has('.') ||
-    parts.has(name) ||
-    [...name.matchAll(/[/._-]/gu)].some(({ index }) => parts.has(name.slice(0, index)))
-  );
+export function possibleOwners(name: string): string[] {
+  return ['.', name, ...[...name.matchAll(/[/._-]/gu)].map(({ index }) => name.slice(0, index))];
 }

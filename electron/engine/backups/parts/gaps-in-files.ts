@@ -3,7 +3,7 @@ import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
-import { type RestoredFiles, commonFolder, listWholeBackup } from '../core/restored-files.ts';
+import { type RestoredFiles, commonFolder, isAvailable, listWholeBackup } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -60,7 +60,7 @@ async function verifyChecksumLists(
   { signal }: BackupContext,
   isJudged: PathFilter,
 ): Promise<string[]> {
-  const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
+  const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name) && isAvailable(files, name));
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));
   const byName = new Map(files.list.map((file) => [file.name, file]));
@@ -72,7 +72,7 @@ async function verifyChecksumLists(
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;
-    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name));
+    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name) && isAvailable(files, file.name));
     const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;

@@ -14,6 +14,7 @@ import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.
 import { anyEnding, withoutWrapping } from '../names/endings.ts';
 import { NOT_OWN_DATA } from '../names/folders.ts';
 import { EVERY_PATH } from '../core/restore-scope.ts';
+import { MAX_DECOMPRESSED } from '../streamed/pass-decompression.ts';
 
 export interface FileFinding extends FoundFault {
   /** `purpose`: these files are the reason for the backup. `large`: they make up much of it, or may be its purpose. */
@@ -30,7 +31,6 @@ const MIN_IN_GROUP = 3;
 const MIN_IDENTICAL = 5;
 /** In a backup with more files than this, a single small file is not the main content. */
 const MAX_IN_SMALL_BACKUP = 50;
-const MAX_DECOMPRESSED = 200;
 const LARGE_SHARE = 0.1;
 const SMALLEST_NOTED_BYTES = 1024 * 1024;
 const EXPORT = /realm|export|backup|dump|snapshot/iu;

@@ -5,7 +5,7 @@ import type { BackupContext } from '../core/context.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { FileScan } from '../core/file-scan.ts';
 import { InconclusiveError } from '../core/outcome.ts';
-import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
+import { isAvailable, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
 import { type ClaimedType, claimedType } from '../file-types/file-types.ts';
 import { scanCompressed, scanOnDisk } from '../file-types/run-scan.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
@@ -49,10 +49,13 @@ export async function scanBelowCompression(
     throw thrown;
   };
   const compressed = chosen.filter(({ head }) => detectCompression(head) !== null);
-  const folder = await files.onDisk(compressed.map(({ name }) => name)).catch(skip);
-  if (folder === null) return;
+  const known = files.streamed?.decompressed;
+  const unread = compressed.map(({ name }) => name).filter((name) => known?.has(name) !== true && isAvailable(files, name));
+  const folder = await files.onDisk(unread).catch(skip);
+  const scanKept = async (name: string) =>
+    folder !== null && unread.includes(name) ? scanCompressed(join(folder, name), name, context).catch(skip) : null;
   for (const file of compressed) {
-    const scan = await scanCompressed(join(folder, file.name), file.name, context).catch(skip);
+    const scan = known?.get(file.name) ?? (await scanKept(file.name));
     if (scan === null) continue;
     const type = claimedType(withoutWrapping(file.name));
     Object.assign(file, 'fault' in scan ? { compression: scan } : { ...scan, type, compression: null });

@@ -6,13 +6,13 @@ import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 import type { BackupContext } from '../core/context.ts';
 import { unknown } from '../core/outcome.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
+import { isAvailable, type RestoredFiles } from '../core/restored-files.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { matchesPath, tableAskedOf } from '../names/selection.ts';
+import { matchesPath, pathPattern, tableAskedOf } from '../names/selection.ts';
 import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
 import { closedNode, type PartNode } from '../tree/node.ts';
-import { isEssential } from '../parts/find-parts.ts';
-import type { Level } from '../plan/opened-path.ts';
+import { type FoundPart, isEssential } from '../parts/find-parts.ts';
+import { type Level, partOf } from '../plan/opened-path.ts';
 import { type BackupRestoreRequest, takes } from './staged.ts';
 import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
 
@@ -26,12 +26,17 @@ const REPOSITORY =
 export async function listParts(
   files: RestoredFiles,
   way: readonly Level[],
+  request: BackupRestoreRequest,
   context: BackupContext,
 ): Promise<InnerBackup[]> {
   const parts: InnerBackup[] = [];
-  const layouts = await findLayouts(files, way.at(-1)?.name ?? '', context.signal);
+  const above = way.length > 1 ? `${partOf(way)}/` : '';
+  const isSent = restoresFiles(files, above, request);
+  const readsLayouts = !isSent || files.list.every(({ name }) => isAvailable(files, name));
+  const layouts = readsLayouts ? await findLayouts(files, way.at(-1)?.name ?? '', context.signal) : [];
+  const selectNeeded = isSent ? null : (found: readonly FoundPart[]) => selectCandidates(found, above, request);
   // Only a few of the parts will be opened, so the part limit does not apply.
-  const limits = { depth: way.length, opened: { count: -Infinity } };
+  const limits = { depth: way.length, opened: { count: -Infinity }, selectNeeded };
   for await (const part of identifyParts(files, layouts, limits, context)) {
     const { found, name, title, looksLikeDatabase } = part;
     if ('spec' in part && !('repository' in FORMATS[part.spec.engine])) parts.push(part);
@@ -41,6 +46,20 @@ export async function listParts(
     }
   }
   return parts;
+}
+
+/** Parts are only searched if no file or folder matches. */
+function restoresFiles(files: RestoredFiles, above: string, { target, only }: BackupRestoreRequest): boolean {
+  if (target.kind !== 'folder') return false;
+  if (only === null) return true;
+  const pattern = pathPattern(only);
+  return [...files.folders(), ...files.list.map(({ name }) => name)].some((name) => pattern.test(above + name));
+}
+
+/** Returns the parts that `chooseParts` can select. */
+function selectCandidates(all: readonly FoundPart[], above: string, { only }: BackupRestoreRequest): FoundPart[] {
+  const parts = all.map((found) => ({ found, name: found.name }));
+  return (selectNamed(parts, above, only) ?? parts).map(({ found }) => found);
 }
 
 export const contentOf = (part: InnerBackup) => ('spec' in part ? FORMATS[part.spec.engine].content : null);

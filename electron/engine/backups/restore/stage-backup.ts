@@ -162,7 +162,7 @@ async function stageFiles(
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
   work.isPartial ||= files.omitted !== undefined;
-  const parts = await listParts(files, way, context);
+  const parts = await listParts(files, way, order, context);
   order.step?.wanted.see(listWholeBackup(files), above);
   work.archivesLeft += parts.filter((part) => (contentOf(part) ?? FILES) === FILES).length;
   work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;

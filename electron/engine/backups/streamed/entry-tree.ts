@@ -12,6 +12,8 @@ const MAX_NAME_BYTES = 255;
 export interface StreamedFile extends RestoredFile {
   /** Index, within the pass, of the entry that holds the content. */
   place: number;
+  /** Name of that entry. It differs from `name` for a hard link. */
+  storedAs: string;
   stored: number;
 }
 
@@ -42,7 +44,7 @@ export class EntryTree {
     this.files.delete(name);
     this.symlinks.delete(name);
     this.folders.delete(name);
-    if (type === 'file') this.files.set(name, { name, size, mtimeMs, place, stored });
+    if (type === 'file') this.files.set(name, { name, size, mtimeMs, place, storedAs: name, stored });
     else if (type === 'folder') this.folders.set(name, mtimeMs);
     else if (type === 'symlink') this.symlinks.set(name, target);
     else if (file !== undefined) this.files.set(name, { ...file, name });

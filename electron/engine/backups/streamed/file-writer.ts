@@ -1,5 +1,5 @@
 /** Writes selected files from a pass to a private folder, one at a time. */
-import { closeSync, ftruncateSync, futimesSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, futimesSync, linkSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { requireStorableName } from '../core/system-limits.ts';
 import type { ContentSink, PassedEntry } from '../core/file-pass.ts';
@@ -34,6 +34,13 @@ export class FileWriter {
       for (const { handle } of this.#open)
         for (let done = 0; done < chunk.length;) done += writeSync(handle, chunk, done, chunk.length - done, at + done);
     };
+  }
+
+  link(name: string, target: string): void {
+    const path = join(this.#folder, requireStorableName(name));
+    mkdirSync(dirname(path), { recursive: true });
+    linkSync(join(this.#folder, target), path);
+    this.written.add(name);
   }
 
   /** Call this once all content of the current entry has been received. */

@@ -9,13 +9,14 @@ export class PassDigests {
   #running: { name: string; digest: ContentDigest } | null = null;
 
   /** Returns the digest to feed the content to, or null if the entry is not selected. */
-  begin(name: string, { type, size, target }: PassedEntry, { digestsFile }: BackupContext): ContentDigest | null {
+  begin(name: string, { type, size, target }: PassedEntry, { digestsFile, reads }: BackupContext): ContentDigest | null {
     if (digestsFile === undefined) return null;
     this.finish();
     const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
     if (linked === undefined) this.results.delete(name);
     else this.results.set(name, linked);
-    if (type !== 'file' || !digestsFile(name, size)) return null;
+    // The other tests of a shared read have their own samples.
+    if (type !== 'file' || (reads === undefined && !digestsFile(name, size))) return null;
     this.#running = { name, digest: new ContentDigest(size) };
     return this.#running.digest;
   }

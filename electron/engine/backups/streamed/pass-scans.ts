@@ -1,20 +1,9 @@
 /** Runs the checks in `file-types/` while a backup is streamed, to avoid a second pass. */
 import type { PassedEntry } from '../core/file-pass.ts';
 import type { FileScan } from '../core/file-scan.ts';
-import { claimedType } from '../file-types/file-types.ts';
 import { StreamScan } from '../file-types/run-scan.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import { plainPath } from './entry-tree.ts';
-import { withoutWrapping } from '../names/endings.ts';
-import { NOT_OWN_DATA } from '../names/folders.ts';
-
-const SMALLEST_FORESEEN_BYTES = 1024 * 1024;
-
-/** Compressed files can only be verified on disk, so candidates are written during the first pass. */
-export function mayBeMainCompressed(name: string, size: number): boolean {
-  if (claimedType(name)?.family !== 'compressed' || NOT_OWN_DATA.test(name)) return false;
-  return size >= SMALLEST_FORESEEN_BYTES || claimedType(withoutWrapping(name)) !== undefined;
-}
 
 export class PassScans {
   readonly results = new Map<string, FileScan>();

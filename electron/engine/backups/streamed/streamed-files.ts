@@ -1,34 +1,22 @@
 /** Files that were streamed and counted but not restored. They are only written to disk on demand. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { freeBytes } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { isStorableName } from '../../base/platform/paths.ts';
-import { diskFull } from '../core/laptop-faults.ts';
-import type { BackupContext } from '../core/context.ts';
-import { type Outline, readHead, type RestoredFiles } from '../core/restored-files.ts';
-import { fileSystemLimit } from '../core/system-limits.ts';
-import { mayBeSettings } from '../core/settings-files.ts';
-import { RESERVE, withFreeSpace } from '../core/with-free-space.ts';
+import { type Outline, readHead, type RestoredFiles, type StreamedAccess } from '../core/restored-files.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
 import { EntryTree, foldersAround, parentOf, type StreamedFile } from './entry-tree.ts';
-import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';
-import { FileWriter } from './file-writer.ts';
-import { mayBeMainCompressed, PassScans } from './pass-scans.ts';
+import type { ContentSink, EntryVisitor, FilePass, PassedEntry } from '../core/file-pass.ts';
+import type { FileWriter } from './file-writer.ts';
+import { PassScans } from './pass-scans.ts';
 import { PassDigests } from './pass-digests.ts';
 import { KeptHeads } from './kept-heads.ts';
-import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { predictPart } from '../names/part-names.ts';
 import type { SampledFile } from '../core/file-sample.ts';
-
-/** Maximum number of files per category that the first pass writes speculatively. Any others need another pass. */
-const MAX_FORESEEN = 500;
-const MAX_FORESEEN_COMPRESSED = 20;
-const MANIFEST = /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml)$/u;
-const MAX_MANIFEST_BYTES = 16 * 1024 * 1024;
-
-/** Thrown to end a later pass early, once all requested files have been written. */
-class AllFetched extends Error {}
+import { KeptFiles } from './kept-files.ts';
+import { beginningBytesOf, LargeParts } from './large-parts.ts';
+import { PassDecompression } from './pass-decompression.ts';
+import { EnoughRead, type FileReader, readAgain } from './read-again.ts';
 
 export class StreamedFiles implements RestoredFiles {
   list: readonly StreamedFile[] = [];
@@ -36,50 +24,67 @@ export class StreamedFiles implements RestoredFiles {
   readonly scanned = this.#scans.results;
   readonly #digests = new PassDigests();
   readonly digests = this.#digests.results;
+  readonly omitted: RestoredFiles['omitted'];
+  readonly streamed: StreamedAccess;
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
-  readonly #context: BackupContext;
-  readonly #wanted: ReadTask['wantedFiles'];
+  readonly #task: ReadTask;
   readonly #tree = new EntryTree();
-  readonly #kept = new KeptHeads();
+  readonly #keptHeads = new KeptHeads();
+  readonly #kept: KeptFiles;
   readonly #writer: FileWriter;
+  readonly #large: LargeParts;
+  readonly #decompression: PassDecompression;
+  #places = 0;
   #heads = new Map<number, Buffer>();
-  /** Remaining budget for speculative writes in the first pass. */
-  readonly #left = { bytes: 0, small: MAX_FORESEEN, parts: MAX_FORESEEN, compressed: MAX_FORESEEN_COMPRESSED };
   /** Symlinks and empty folders, keyed by the nearest ancestor folder that contains a file. */
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
 
-  private constructor(pass: FilePass<unknown>, folder: string, { context, wantedFiles }: ReadTask) {
+  /** @param scratch an empty, private folder */
+  constructor(pass: FilePass<unknown>, scratch: string, task: ReadTask) {
     this.#pass = pass;
-    this.#folder = folder;
-    this.#context = context;
-    this.#wanted = wantedFiles;
-    this.#writer = new FileWriter(folder);
+    this.#folder = join(scratch, 'restored');
+    mkdirSync(this.#folder, { mode: 0o700 });
+    this.#task = task;
+    this.#kept = new KeptFiles(this.#folder, task);
+    this.#writer = this.#kept.writer;
+    this.#large = new LargeParts(pass, scratch, this.#kept.policy);
+    this.#decompression = new PassDecompression(task);
+    this.omitted = pass.omitted;
+    const isOnDisk = (name: string): boolean => this.#writer.written.has(name);
+    this.streamed = {
+      isRestore: task.isRestore === true,
+      isOnDisk,
+      largePart: (name) => (isOnDisk(name) ? undefined : this.#large.find(this.#tree.files.get(name))),
+      decompressed: this.#decompression.results,
+      diskBytes: () => this.#kept.policy.bytes,
+      trim: () => this.#kept.trim(),
+    };
   }
 
-  /**
-   * Runs the first pass. Call `requirePlain` before fetching any file.
-   * @param folder an empty, private folder
-   */
-  static async read<Result>(
-    pass: FilePass<Result>,
-    folder: string,
-    task: ReadTask,
-  ): Promise<{ files: StreamedFiles; result: Result }> {
-    const files = new StreamedFiles(pass, folder, task);
-    files.#left.bytes = (freeBytes(folder) - RESERVE) / 2;
-    let place = 0;
+  /** Runs the first pass. Call `requirePlain` before fetching any file. */
+  async read<Result>(first: FilePass<Result>): Promise<Result> {
+    const visit: EntryVisitor = (entry) => this.#visit(entry);
+    visit.ready = () => this.#decompression.ready();
     try {
-      const result = await pass((entry) => files.#visit(entry, place++), task.context, false);
-      files.#writer.finish();
-      files.#scans.finish();
-      files.#digests.finish();
-      files.#settle();
-      return { files, result };
+      const result = await first(visit, this.#task.context, false);
+      this.#writer.finish();
+      this.#scans.finish();
+      this.#digests.finish();
+      for (const name of this.#pass.deferred ?? []) await this.#readBeginning(name);
+      this.#settle();
+      return result;
     } finally {
-      files.#writer.abandon();
+      this.#writer.abandon();
+      await this.#decompression.finish();
     }
+  }
+
+  /** Returns the disk space to the other restores. The caller removes the folder. */
+  close(): void {
+    const { policy } = this.#kept;
+    policy.count(-policy.bytes);
   }
 
   requirePlain(): void {
@@ -104,11 +109,12 @@ export class StreamedFiles implements RestoredFiles {
   }
 
   sample(): SampledFile[] {
-    return this.#kept.sample();
+    return this.#keptHeads.sample();
   }
 
   onDisk(names: readonly string[]): Promise<string> {
     const fetched = this.#fetching.then(async () => {
+      this.#kept.pin(names);
       const missing = [...new Set(names)].filter((name) => !this.#writer.written.has(name));
       await this.#fetch(missing.flatMap((name) => this.#tree.files.get(name) ?? []));
       this.#makeFileless(names);
@@ -118,41 +124,58 @@ export class StreamedFiles implements RestoredFiles {
     return fetched;
   }
 
-  #visit(entry: PassedEntry, place: number): ContentSink | null {
-    this.#context.signal.throwIfAborted();
+  #visit(entry: PassedEntry): ContentSink | null {
+    const { context, wantedFiles, isRestore, tap } = this.#task;
+    context.signal.throwIfAborted();
     this.#writer.finish();
+    const place = this.#places++;
     const name = this.#tree.add(entry, place);
     if (name === null) return null;
-    this.#writer.remove(name);
+    this.#decompression.results.delete(name);
     const scan = this.#scans.begin(name, entry);
-    const digest = this.#digests.begin(name, entry, this.#context);
+    const digest = this.#digests.begin(name, entry, context);
+    const foreseen = wantedFiles?.has(name) === true ? 'content' : predictPart(name);
+    const write = this.#kept.offer(name, entry, foreseen === 'content');
     if (entry.type !== 'file') return null;
-    const foreseen = this.#wanted?.has(name) === true ? 'content' : predictPart(name);
-    const head = this.#kept.offer(place, name, entry.size, foreseen !== null);
-    const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
-    if (head === null && scan === null && digest === null) return write;
+    const head = this.#keptHeads.offer(place, name, entry.size, foreseen !== null);
+    const mayBeOpened = foreseen === 'content' || (foreseen === 'head' && isRestore === true);
+    const store = write ?? (mayBeOpened ? this.#large.begin(place, entry) : null);
+    // A part is checked when it is opened, but a restore does not open those that it sends as files.
+    const needsCheck = tap !== undefined || (isRestore !== true && foreseen !== 'content');
+    const decompress = write === null && scan !== null && needsCheck ? this.#decompression.begin(name, entry) : null;
+    if (head === null && scan === null && digest === null) return store;
     return (chunk, at) => {
       if (head !== null && at < head.length) chunk.copy(head, at);
       scan?.take(chunk, at);
       digest?.take(chunk, at);
-      write?.(chunk, at);
+      store?.(chunk, at);
+      decompress?.(chunk, at);
     };
   }
 
-  #writesAtOnce(name: string, { size, stored }: PassedEntry, isWanted: boolean): boolean {
-    const sort = isWanted ? 'parts' : mayBeMainCompressed(name, size) ? 'compressed' : 'small';
-    if (this.#left[sort] === 0 || stored > this.#left.bytes) return false;
-    if (sort === 'small' && !mayBeSettings({ name, size }) && !(size <= MAX_MANIFEST_BYTES && MANIFEST.test(name)))
-      return false;
-    this.#left[sort] -= 1;
-    this.#left.bytes -= stored;
-    return isStorableName(name);
+  async #readBeginning(name: string): Promise<void> {
+    const visit: EntryVisitor = (entry) => {
+      const place = this.#places++;
+      this.#tree.add(entry, place);
+      const head = this.#keptHeads.offer(place, name, entry.size, true);
+      const store = this.#large.begin(place, entry);
+      return (chunk, at) => {
+        if (head !== null && at < head.length) chunk.copy(head, at);
+        store?.(chunk, at);
+        if (at + chunk.length >= beginningBytesOf(name)) throw new EnoughRead();
+      };
+    };
+    try {
+      await this.#pass.select?.([name])(visit, this.#task.context, true);
+    } catch (thrown) {
+      if (!(thrown instanceof EnoughRead)) throw thrown;
+    }
   }
 
   #settle(): void {
     const { files, folders, symlinks } = this.#tree;
     this.list = [...files.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    this.#heads = this.#kept.byPlace();
+    this.#heads = this.#keptHeads.byPlace();
     const filled = foldersAround([files.keys()]);
     const nearestFilled = (name: string): string =>
       name === '' || filled.has(name) ? name : nearestFilled(parentOf(name));
@@ -164,33 +187,18 @@ export class StreamedFiles implements RestoredFiles {
 
   async #fetch(missing: readonly StreamedFile[]): Promise<void> {
     if (missing.length === 0) return;
-    const wanted = Map.groupBy(missing, ({ place }) => place);
-    let place = 0;
-    const visit = (entry: PassedEntry): ContentSink | null => {
-      this.#context.signal.throwIfAborted();
+    const begin: FileReader['begin'] = (names, entry) => {
       this.#writer.finish();
-      if (wanted.size === 0) throw new AllFetched();
-      const files = wanted.get(place);
-      wanted.delete(place++);
-      if (files === undefined) return null;
-      if (files.some(({ size, mtimeMs }) => size !== entry.size || !Object.is(mtimeMs, entry.mtimeMs)))
-        throw notReadAgain();
-      return this.#writer.begin(
-        files.map(({ name }) => name),
-        entry,
-      );
+      return this.#writer.begin(names, entry);
     };
     const bytes = missing.reduce((sum, { stored }) => sum + stored, 0);
     try {
-      await withFreeSpace(this.#context, bytes, (guarded) => this.#pass(visit, guarded, true));
+      await withFreeSpace(this.#task.context, bytes, (guarded) => readAgain(this.#pass, missing, { begin }, guarded));
       this.#writer.finish();
-    } catch (thrown) {
-      this.#context.signal.throwIfAborted();
-      if (!(thrown instanceof AllFetched)) throw laptopFaultOf(thrown) ?? notReadAgain();
+      this.#kept.policy.count(bytes);
     } finally {
       this.#writer.abandon();
     }
-    if (wanted.size > 0) throw notReadAgain();
   }
 
   /**
@@ -211,16 +219,3 @@ export class StreamedFiles implements RestoredFiles {
     }
   }
 }
-
-function laptopFaultOf(thrown: unknown): InconclusiveError | null {
-  if (thrown instanceof InconclusiveError) return thrown;
-  const code = thrown instanceof Error && 'code' in thrown ? thrown.code : null;
-  if (code === 'ENOSPC' || code === 'EDQUOT') return diskFull();
-  return code === 'EEXIST' ? fileSystemLimit('two names differ only in case') : null;
-}
-
-const notReadAgain = (): InconclusiveError =>
-  new InconclusiveError(
-    'changed',
-    'The backup was read in full, but a second pass returned different files. It may have been modified in the meantime. Test it again.',
-  );

@@ -1,0 +1,80 @@
+/** Decides for each part of a streamed backup whether it is written to disk, opened as a stream, or left closed. */
+import { copyFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import type { StoredBytes } from '../core/backup-input.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { readListings } from '../formats/tar/read-listings.ts';
+import { filesOfParts, type FoundPart, possibleOwners } from '../parts/find-parts.ts';
+import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-copy.ts';
+import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
+
+export interface StreamedPart {
+  kind: IdentifiedCopy;
+  stored: StoredBytes;
+}
+
+export interface SuppliedParts {
+  streams: Map<FoundPart, StreamedPart>;
+  /** Neither needed nor on disk. */
+  absent: Set<FoundPart>;
+}
+
+/** @param needed The parts that are worth reading the backup again. */
+export async function supplyParts(
+  files: RestoredFiles,
+  parts: readonly FoundPart[],
+  needed: readonly FoundPart[],
+  context: BackupContext,
+): Promise<SuppliedParts> {
+  const streams = new Map<FoundPart, StreamedPart>();
+  const { streamed } = files;
+  if (streamed === undefined || parts.length === 0) return { streams, absent: new Set() };
+  const names = files.list.map(({ name }) => name);
+  const chained = await findChained(files, parts, needed, context);
+  for (const part of needed.filter((one) => !chained.includes(one))) {
+    const stream = await identifyLarge(part, files, context);
+    if (stream !== null) streams.set(part, stream);
+  }
+  const streamedNames = new Set([...streams.keys()].map(({ name }) => name));
+  await files.onDisk(filesOfParts([...needed, ...chained], names).filter((name) => !streamedNames.has(name)));
+  const others = parts.filter((part) => !needed.includes(part));
+  const missing = filesOfParts(others, names).filter((name) => !streamed.isOnDisk(name));
+  const incomplete = new Set(missing.flatMap(possibleOwners));
+  const absent = new Set(others.filter(({ name }) => incomplete.has(name)));
+  // This only adds their empty folders and symlinks.
+  await files.onDisk(filesOfParts(others, names).filter((name) => streamed.isOnDisk(name)));
+  return { streams, absent };
+}
+
+/** An incremental archive looks for the earlier ones on disk. */
+async function findChained(
+  { streamed }: RestoredFiles,
+  parts: readonly FoundPart[],
+  needed: readonly FoundPart[],
+  context: BackupContext,
+): Promise<FoundPart[]> {
+  const archives = parts.filter(({ named, sniffed }) => named === 'archive' || sniffed === 'archive');
+  if (archives.length < 2 || archives.every(({ name }) => streamed?.isOnDisk(name))) return [];
+  for (const { name, at } of archives.filter((one) => needed.includes(one))) {
+    const listings = await readListings(streamed?.largePart(name)?.beginning ?? at, context).catch(() => null);
+    if (listings === null || listings.folders.size > 0) return archives;
+  }
+  return [];
+}
+
+/** Returns null unless its start shows a format that is read sequentially. */
+async function identifyLarge(
+  found: FoundPart,
+  { streamed }: RestoredFiles,
+  context: BackupContext,
+): Promise<StreamedPart | null> {
+  const large = found.split === undefined ? streamed?.largePart(found.name) : undefined;
+  if (large === undefined) return null;
+  const { beginning, stored } = large;
+  const copyBeginning = (_at: string, _bytes: number, to: string) => copyFile(beginning, to);
+  const start = { ...found, size: statSync(beginning).size };
+  const kind = await identifyCopy(start, { ...THIS_LAPTOP, isLocal: false, copyBeginning }, context).catch(() => null);
+  return kind?.engine != null && 'isSequential' in FORMATS[kind.engine] ? { kind, stored } : null;
+}
