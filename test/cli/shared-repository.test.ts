@@ -69,7 +69,7 @@ it('reads a shared repository once for an addition and once a night, and judges 
   const add = async (name: string, ...more: string[]): Promise<string[]> => {
     const from = ['--from', `${name}/compose.yaml`, '--backup-for', 'data=nas'];
     const { stderr } = await cli.run('system', 'add', name, ...from, '--yes', '--no-rehearse', ...VAULT, ...more);
-    expect(takeReads(), stderr).toEqual(['check', 'restore']);
+    expect(takeReads(), stderr).toEqual(['check', 'dump']);
     return (
       readFileSync(join(cli.folder, `${name}.system.yaml`), 'utf8').match(/keychain: backup\/[\w-]+|\bat: \S+/gu) ?? []
     );
@@ -93,14 +93,14 @@ it('reads a shared repository once for an addition and once a night, and judges 
   };
   backUp();
   expect(await night()).toEqual(['notes newest pass', 'notes older pass', 'tasks newest pass', 'tasks older pass']);
-  expect(takeReads()).toEqual(['check', 'restore', 'restore']);
+  expect(takeReads()).toEqual(['check', 'dump', 'dump']);
 
   // Its other runbook still tests the backup, but the rest of its night is left out.
   appendFileSync(join(cli.folder, 'notes.runbook.md'), '\nAn unsigned change.\n');
   run('truncate', '-s', '9000', databaseOf('notes'));
   backUp();
   expect(await night()).toEqual([expect.stringMatching(/^notes newest (?:fail|warn)$/u), 'tasks newest pass']);
-  expect(takeReads()).toEqual(['check', 'restore']);
+  expect(takeReads()).toEqual(['check', 'dump']);
   expect(problems).toEqual([expect.stringContaining('notes.runbook.md was changed')]);
 
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);

@@ -12,6 +12,14 @@ export interface BackupStream {
   onDisk(context: BackupContext): Promise<string>;
 }
 
+/** A file as it is stored, before it is verified or decrypted. */
+export interface StoredBytes {
+  name: string;
+  size: number;
+  mtimeMs: number;
+  read(context: BackupContext): AsyncIterable<Buffer>;
+}
+
 export type BackupInput = string | BackupStream;
 
 export const pathOfInput = async (input: BackupInput, context: BackupContext): Promise<string> =>

@@ -1,5 +1,4 @@
 /** Keeps restore points open, so that the tests of several systems read their shared backup once. */
-import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 
 /** Kept files must leave this many times their size free for other work. */
@@ -8,7 +7,9 @@ const HEADROOM = 4;
 export interface KeptRead {
   /** The number of tests that are using it. */
   readonly users: number;
-  readonly facts: BackupFacts;
+  readonly diskBytes: number;
+  /** Frees the disk space that it can do without. */
+  trim(): void;
   /** Stops its programs and removes its files. Never rejects. */
   release(): Promise<void>;
 }
@@ -32,23 +33,24 @@ export class SharedReads {
     this.#kept.set(key, read);
   }
 
-  /** Returns true if this much data can be extracted and kept. */
-  hasRoomFor(bytes: number): boolean {
-    return bytes * (HEADROOM + 1) <= freeBytes(this.#dataDir);
-  }
-
-  /** Releases the reads that no test is using, if the disk is filling up. */
+  /** If the disk is filling up, trims the reads that no test is using, and then releases the largest. */
   async makeRoom(): Promise<void> {
-    const bytes = [...this.#kept.values()].reduce(
-      (sum, { facts }) => sum + Math.max(facts.size ?? 0, facts.restored_bytes ?? 0),
-      0,
-    );
-    if (bytes * HEADROOM <= freeBytes(this.#dataDir)) return;
-    for (const [key, read] of this.#kept) {
-      if (read.users > 0) continue;
+    const bySize = [...this.#kept].toSorted(([, a], [, b]) => b.diskBytes - a.diskBytes);
+    for (const [, read] of bySize) if (read.users === 0 && !this.hasRoomFor(0)) read.trim();
+    for (const [key, read] of bySize.toSorted(([, a], [, b]) => b.diskBytes - a.diskBytes)) {
+      if (read.users > 0 || this.hasRoomFor(0)) continue;
       this.#kept.delete(key);
       await read.release();
     }
+  }
+
+  /** Returns true if this much more can be kept. */
+  hasRoomFor(bytes: number): boolean {
+    return (this.#keptBytes() + bytes) * HEADROOM + bytes <= freeBytes(this.#dataDir);
+  }
+
+  #keptBytes(): number {
+    return [...this.#kept.values()].reduce((sum, { diskBytes }) => sum + diskBytes, 0);
   }
 
   async close(): Promise<void> {

@@ -2,6 +2,7 @@
 import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
 import { type BackupSource, locationOf } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { StoredBytes } from './backup-input.ts';
 
 /** The fields of a `backup` check, with the format resolved. */
 export type BackupSpec = ProbeOf<'backup'> & {
@@ -12,6 +13,8 @@ export type BackupSpec = ProbeOf<'backup'> & {
   listedAs?: string | undefined;
   /** When the restore points of that listing were created. A schedule is checked against them. */
   listedTimes?: readonly number[] | undefined;
+  /** The bytes of a nested backup that is too large to be written to `at`. */
+  stored?: StoredBytes | undefined;
   /** Makes a listing also read which times the WAL archive covers. */
   wantsCoverage?: boolean;
 };

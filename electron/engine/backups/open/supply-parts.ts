@@ -58,8 +58,10 @@ async function findChained(
   const archives = parts.filter(({ named, sniffed }) => named === 'archive' || sniffed === 'archive');
   if (archives.length < 2 || archives.every(({ name }) => streamed?.isOnDisk(name))) return [];
   for (const { name, at } of archives.filter((one) => needed.includes(one))) {
-    const listings = await readListings(streamed?.largePart(name)?.beginning ?? at, context).catch(() => null);
-    if (listings === null || listings.folders.size > 0) return archives;
+    const start = streamed?.isOnDisk(name) === true ? at : streamed?.largePart(name)?.beginning;
+    if (start === undefined) return archives;
+    const listings = await readListings(start, context).catch(() => null);
+    if (listings !== null && listings.folders.size > 0) return archives;
   }
   return [];
 }

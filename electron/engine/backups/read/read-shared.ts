@@ -6,7 +6,6 @@ import type { ReadTask } from '../core/reading.ts';
 import type { SharedReads } from '../core/shared-reads.ts';
 import { BACKUP_SECRET, isListed } from '../core/spec.ts';
 import { isFileRepository } from '../formats/formats.ts';
-import { shouldStream } from '../streamed/read-streamed.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
 import type { CopyLocation } from './taken-copy.ts';
 
@@ -57,6 +56,6 @@ export async function readSharedArchive(task: ReadTask, { copy, isPart }: CopyLo
     [spec.sha256, spec.sums && context.resolve(spec.sums), spec.cipher?.answer, digestSecrets(task)],
   ]);
   // A streamed read has no restore time, so it cannot serve a test that needs one.
-  const isStreamed = shouldStream(task) && findOpen(reads, extracted) === undefined;
+  const isStreamed = context.streamsFiles === true && findOpen(reads, extracted) === undefined;
   return serve(task, reads, isStreamed ? `${extracted} streamed` : extracted, read);
 }

@@ -1,5 +1,4 @@
 /** Keeps one read of a backup open, and passes its files to several tests. */
-import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { copySecrets } from '../../base/secrets/secret-store.ts';
@@ -7,6 +6,7 @@ import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import type { Verdict } from '../core/outcome.ts';
 import { type OpenCopy, Reading, type ReadTask } from '../core/reading.ts';
 import type { KeptRead } from '../core/shared-reads.ts';
+import type { StreamedAccess } from '../core/restored-files.ts';
 
 export type Read = (task: ReadTask) => Promise<Verdict | null>;
 
@@ -18,14 +18,20 @@ export class SuspendedRead implements KeptRead {
   readonly #released = Promise.withResolvers<null>();
   readonly #opened = Promise.withResolvers<OpenCopy>();
   readonly #ended: Promise<Verdict | null>;
+  #streamed: StreamedAccess | undefined;
 
   constructor(task: ReadTask, read: Read) {
     this.#reading = new Reading(task.spec, task.context);
     this.#ended = this.#run(task, read);
   }
 
-  get facts(): BackupFacts {
-    return this.#reading.facts;
+  get diskBytes(): number {
+    const { size = 0, restored_bytes: restored = 0 } = this.#reading.facts;
+    return this.#streamed?.diskBytes() ?? Math.max(size, restored);
+  }
+
+  trim(): void {
+    this.#streamed?.trim();
   }
 
   get isReleased(): boolean {
@@ -40,6 +46,7 @@ export class SuspendedRead implements KeptRead {
     const use = async (copy: OpenCopy): Promise<void> => {
       // The restore was not possible. The reader reports why after this returns.
       if (copy.restored === null) return;
+      this.#streamed = copy.restored.files?.streamed;
       this.#opened.resolve(copy);
       await this.#released.promise;
     };

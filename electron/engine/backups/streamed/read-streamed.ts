@@ -1,62 +1,78 @@
 /**
- * Reads a backup's files without extracting them. This is the fast path for an intact backup. If the pass fails, the
- * caller falls back to a real restore, which shows whether the backup or this laptop is at fault.
+ * Reads a backup's files without extracting them. This is the fast path for an intact backup. If the pass of a test
+ * fails, the caller falls back to a real restore, which shows whether the backup or this laptop is at fault.
  */
-import { countOf } from '../../../contract/wording.ts';
+import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { queryFolder } from '../contents/folder-query.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
 import { StreamedFiles } from './streamed-files.ts';
+import { extractsOnTheWay } from './keep-policy.ts';
+
+/** A restore without a tap into a local folder lets the format's program write the files. */
+export const isStreamedRestore = ({ tap, isRestore, context, reading }: ReadTask): boolean =>
+  tap !== undefined || (isRestore === true && context.keepsFiles !== true && reading.wants('restored'));
 
 /**
  * @param bytes size of the restored data, if known. If it does not fit on disk, the backup is streamed unless the check
  * sets `full_size`
  */
-export function shouldStream({ spec, context, reading, tap }: ReadTask, bytes?: number): boolean {
-  if (tap !== undefined) return true;
+export function shouldStream(task: ReadTask, bytes?: number): boolean {
+  const { spec, context, reading } = task;
+  if (isStreamedRestore(task)) return true;
   if (!reading.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
-  return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
+  return context.streamsFiles === true || extractsOnTheWay(task) || (bytes !== undefined && !hasRoom(context, bytes));
 }
 
 /** Returns false, without calling `work`, if the pass failed. */
 export async function withStreamedFiles<Result>(
   pass: FilePass<Result>,
   task: ReadTask,
-  work: (files: RestoredFiles, result: Result) => Promise<void>,
+  work: (files: StreamedFiles, result: Result) => Promise<void>,
 ): Promise<boolean> {
   const { context } = task;
   const folder = createTemporaryFolder(context.scratchDir);
+  const files = new StreamedFiles(pass, folder, task);
   try {
     const read = await withFreeSpace(context, 0, async () => {
       try {
-        const passed = await StreamedFiles.read(task.tap?.(pass, task.reading.facts) ?? pass, folder, task);
+        const result = await files.read(task.tap?.(pass, task.reading.facts) ?? pass);
         // A restore refuses an irregular tree itself, before it asks for any file.
-        if (task.tap === undefined) passed.files.requirePlain();
-        return passed;
+        if (task.tap === undefined) files.requirePlain();
+        return { result };
       } catch (thrown) {
         context.signal.throwIfAborted();
-        if (task.tap !== undefined) throw thrown;
+        // A repository's program has already told what is wrong.
+        if (task.tap !== undefined || pass.select !== undefined) throw thrown;
         return null;
       }
     });
-    if (read !== null) await work(read.files, read.result);
+    if (read !== null) await work(files, read.result);
     return read !== null;
   } finally {
+    files.close();
     await removeRestoredFolder(folder);
   }
 }
 
 /**
- * No restore time is recorded, because streaming does not measure it.
+ * A restore time is only recorded if every file was written.
  * @param by the method used to read the files
  */
-export async function useStreamed(task: ReadTask, files: RestoredFiles, by: string): Promise<void> {
-  const count = countOf(files.list.length, 'file', 'files');
-  task.reading.note({ streamed: true });
-  task.reading.set('restored', levelVerified(by, `${count} fully read and counted, not extracted`));
+export async function useStreamed(task: ReadTask, files: StreamedFiles, by: string): Promise<void> {
+  const { reading } = task;
+  const { list, streamed, startedAt } = files;
+  const count = countOf(list.length, 'file', 'files');
+  if (extractsOnTheWay(task) && list.every(({ name }) => streamed.isOnDisk(name))) {
+    const bytes = list.reduce((sum, { name, storedAs, stored }) => sum + (name === storedAs ? stored : 0), 0);
+    reading.noteRestoreRate(startedAt, bytes);
+    reading.set('restored', levelVerified('restore', `${count} (${formatBytes(bytes)}) into a folder`));
+  } else {
+    reading.note({ streamed: true });
+    reading.set('restored', levelVerified(by, `${count} fully read and counted, not extracted`));
+  }
   await task.use({ input: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

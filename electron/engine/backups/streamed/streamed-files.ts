@@ -24,6 +24,8 @@ export class StreamedFiles implements RestoredFiles {
   readonly scanned = this.#scans.results;
   readonly #digests = new PassDigests();
   readonly digests = this.#digests.results;
+  /** The uptime before the first pass. */
+  readonly startedAt: number;
   readonly omitted: RestoredFiles['omitted'];
   readonly streamed: StreamedAccess;
   readonly #pass: FilePass<unknown>;
@@ -51,6 +53,7 @@ export class StreamedFiles implements RestoredFiles {
     this.#writer = this.#kept.writer;
     this.#large = new LargeParts(pass, scratch, this.#kept.policy);
     this.#decompression = new PassDecompression(task);
+    this.startedAt = task.context.clock.uptime();
     this.omitted = pass.omitted;
     const isOnDisk = (name: string): boolean => this.#writer.written.has(name);
     this.streamed = {

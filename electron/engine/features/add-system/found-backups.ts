@@ -253,8 +253,8 @@ export class FoundBackups {
       passphrase,
       productionImages: this.#productionImages,
       reads: this.reads,
-      // Streamed files would need another pass over the repository whenever a check opens one of them.
-      isTimed: isFileRepository(backup.engine) && this.reads.hasRoomFor(backup.copies[0]?.size ?? 0),
+      // The checks of the saved system reuse this read, and need its restore time.
+      isTimed: true,
       isSearch: true,
       by: search.by,
       signal: search.signal,

@@ -17,7 +17,7 @@ interface Printer {
   env: Readonly<Record<string, string>>;
   stdin?: Uint8Array | undefined;
   /** Returns the error to throw if the program fails with this output. */
-  classify(stderr: string): Error;
+  classify?(stderr: string): Error;
 }
 
 export async function* printedBy(printer: Printer, context: BackupContext): AsyncGenerator<Buffer> {
@@ -29,7 +29,7 @@ export async function* printedBy(printer: Printer, context: BackupContext): Asyn
       'unsupported',
       `The program ${basename(program)} was stopped on this laptop. Free up memory and try again.`,
     );
-  if (end.exitCode !== 0) throw printer.classify(context.redactor.text(end.words));
+  if (end.exitCode !== 0) throw printer.classify?.(context.redactor.text(end.words)) ?? new NotStreamable('The program did not output all files.');
 }
 
 export function streamTarOutput(printer: Printer): FilePass {
