@@ -1,5 +1,5 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
-import { addSandboxArgs } from '../contract/setup-commands.ts';
+import { addSandboxArgs, chooseSandboxArgs } from '../contract/setup-commands.ts';
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
@@ -29,6 +29,8 @@ import { combineSinglePoints } from '../engine/features/status/single-points.ts'
 import { toSystemJson } from './system-json.ts';
 import { printUnprotected } from './print-unprotected.ts';
 import { findRequirements } from '../engine/features/status/requirements.ts';
+import { describeTransfer } from '../contract/transfer-forecast.ts';
+import { describeLaptopNeeds } from '../contract/disk-space.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -80,6 +82,7 @@ export function printRow(terminal: Terminal, row: SystemRow): void {
   terminal.line(
     `  Data loss:     ${lost === null ? unmeasured : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`,
   );
+  if (row.transfer !== undefined) terminal.line(`  Transfer:      ${describeTransfer(row.transfer)}`);
   if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
 }
 
@@ -96,6 +99,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
     add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
     'add-backup': ['system', 'add', system, '--backups', 'PATH'],
     'add-sandbox': addSandboxArgs(system),
+    'choose-sandbox': chooseSandboxArgs(system),
     'open-kit': ['kit', 'open'],
     compare: ['system', 'comparison', system],
   };
@@ -126,7 +130,7 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     path,
     error: error?.toEnvelope() ?? null,
   }));
-  const provided = findRequirements(folder.dataDir, validRunbooksOf(named));
+  const provided = findRequirements(folder.dataDir, validRunbooksOf(named), system.disk_space);
   terminal.document({
     system: toSystemJson(system),
     requirements: provided?.requirements,
@@ -137,6 +141,7 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   });
   printWrongClock(terminal, home);
   printRow(terminal, system);
+  if (system.disk_space !== undefined) terminal.line(`  Laptop disk:   ${describeLaptopNeeds(system.disk_space)}`);
   printSinglePoints(terminal, system.single_points);
   if (provided !== null) {
     terminal.line('', `A new ${provided.site} must provide:`);

@@ -16,7 +16,7 @@ import {
   selectRehearsed,
 } from '../engine/features/rehearsal/conduct-rehearsal.ts';
 import { confirmRestores } from '../engine/features/rehearsal/rehearse-systems.ts';
-import { type SelectedSystem, selectSystems } from '../engine/features/start-incident/select-systems.ts';
+import { type SelectedSystem, selectSystems, hostSpecOf } from '../engine/features/start-incident/select-systems.ts';
 import type { Answers } from '../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers } from '../engine/recovery/run/manager/pending-inputs.ts';
 import type { StartRequest } from '../engine/recovery/run/manager/start.ts';
@@ -32,6 +32,7 @@ import { askBeforeRehearsal } from './run-in-terminal/before-start.ts';
 import { readRunParams, readStartFields, type RunOptions } from './run-options.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
+import { selectSandbox } from './select-sandbox.ts';
 
 type Request = Parameters<typeof conductRehearsal>[1];
 
@@ -43,6 +44,8 @@ export async function rehearseSeveral(
   const folder = await session.signing();
   const systems = listNames(folder, names, options);
   const selected = selectSystems(folder, { systems, mode: 'rehearsal' });
+  const hosted = selected.flatMap(({ system, runbook }) => (hostSpecOf(runbook) === undefined ? [] : system));
+  await selectSandbox(session, hosted.length > 0 ? hosted : selected.map(({ system }) => system), options);
   const given = groupParams(selected, options.param ?? {});
   const params: Request['params'] = {};
   const isScripted = options.answers !== undefined || options.jsonLines === true;

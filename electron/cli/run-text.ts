@@ -9,7 +9,14 @@ import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
-import { formatRecoveryTime, isWithinRto, recoveryTimeOf } from '../contract/recovery-time.ts';
+import {
+  formatRecoveryTime,
+  isWithinRto,
+  recoveryTimeOf,
+  describeLinkCondition,
+  forecastOf,
+} from '../contract/recovery-time.ts';
+import { describeTransfer } from '../contract/transfer-forecast.ts';
 
 const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
   pending: ['○', 'dim'],
@@ -141,7 +148,12 @@ export function printResult(terminal: Terminal, run: RunView): void {
   const time = recoveryTimeOf(run);
   const isInTime = time === null ? null : isWithinRto(time);
   const met = isInTime === true && !isRecoveryVerified(run) ? null : isInTime;
-  terminal.line(`Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}`);
+  const transfer = forecastOf(time);
+  const condition = met === true && transfer?.speed === null ? describeLinkCondition(time) : '';
+  terminal.line(
+    `Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}${condition}`,
+  );
+  if (transfer !== undefined) terminal.line(`Transfer:      ${describeTransfer(transfer)}`);
   terminal.line(
     `Data loss:     ${rpo.has_no_data ? 'no data' : span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`,
   );

@@ -6,6 +6,7 @@ import type { SystemRow } from '../contract/home.ts';
 import type { ReadinessState } from '../contract/vocabulary.ts';
 import type { RequiredChecks } from '../engine/features/status/system-checks.ts';
 import { type JudgedSystem, withoutInputs } from '../engine/features/status/system-row.ts';
+import { expectedSeconds } from '../contract/recovery-time.ts';
 
 export interface ReleasedFields {
   /**
@@ -46,7 +47,7 @@ function toRecoverable({ verdict, inputs, recovery_time: time }: JudgedSystem): 
   if (required.state === 'not-checked' || backupProblem?.code === 'unverified') return 'unknown';
   if (required.state !== 'ok' || backupProblem?.state === 'warning') return 'probably';
   // Unlike in `isWithinRto`, the time of a data restore is enough.
-  const isInTime = time !== null && time.seconds <= (time.rto_s ?? Infinity);
+  const isInTime = time !== null && expectedSeconds(time) <= (time.rto_s ?? Infinity);
   return isInTime ? 'yes' : 'probably';
 }
 

@@ -248,7 +248,10 @@ export function withCover(settings: AddSettings, id: string, cover: { choice: st
 }
 
 /** `amount` is the subject of "… will be copied to this laptop". */
-export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { amount: string; what: string } {
+export function describeCopy(
+  proposal: SystemProposal,
+  { exclude }: AddSettings,
+): { amount: string; what: string; bytes: number } {
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
   const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values(), ...proposal.other_images];
   const images = pluralize(sizes.length, proposal.software, `${proposal.software}s`);
@@ -257,6 +260,7 @@ export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings)
   const certificates = pluralize(proposal.certificates.length, 'certificate', 'certificates');
   const bytes = sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
   return {
+    bytes,
     amount: sizes.includes(null) ? 'A snapshot' : `Up to ${formatBytes(bytes)}`,
     what: `${images}, ${files}, ${secrets} and ${certificates}`,
   };

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { BackupFault, type Evidence } from './readiness.ts';
 import { ProofLevel } from './vocabulary.ts';
+import { RestoreSize } from './restore-size.ts';
 
 const Text = z.string();
 const Count = z.number();
@@ -35,6 +36,8 @@ const VERDICT = {
   /** Why the outcome is `unknown`. */
   reason: Text,
   reason_of_part: Text,
+  /** The outcome that applies once a sandbox has loaded the dumps for which this laptop had no space. */
+  if_loaded: z.enum(['pass', 'warn']),
   databases_not_restored: Count,
   /** The number of unaccepted changes since the previous backup. */
   changes: Count,
@@ -110,6 +113,9 @@ const RESTORE = {
   files_bytes: Count,
   /** Disk usage of a restored PostgreSQL or SQLite database. */
   database_bytes: Count,
+  /** What a restore of this dump sends: its size without encryption and outer compression. */
+  sent_bytes: Count,
+  restore_sizes: z.array(RestoreSize),
   restore_ms: Count,
   /** Bytes per second. */
   restore_rate: Count,

@@ -5,6 +5,7 @@ import { Id } from './scalars.ts';
 import { formatBytes } from './wording.ts';
 import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
 import { FetchAccess } from './target-fetch.ts';
+import { RestoreSize } from './restore-size.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const RestorePointTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -37,6 +38,7 @@ export const OfferedRestorePoint = z.object({
   /** Disk usage of the restored files or database, if the restore test measured it. */
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
+  restore_sizes: z.array(RestoreSize).optional(),
 });
 export type OfferedRestorePoint = z.infer<typeof OfferedRestorePoint>;
 
@@ -71,6 +73,7 @@ export const ChosenRestorePoint = OfferedRestorePoint.omit({
   value: true,
   files_bytes: true,
   database_bytes: true,
+  restore_sizes: true,
 }).extend({
   slot: z.string(),
   title: z.string(),

@@ -12,6 +12,8 @@ import { SourceKind } from './system.ts';
 import { Suspicion } from './suspicion.ts';
 import { SinglePoint } from './single-points.ts';
 import { KitStatus } from './kit.ts';
+import { TransferForecast } from './transfer-forecast.ts';
+import { DiskSpace } from './disk-space.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -50,6 +52,10 @@ export const SystemRow = z.object({
   suspicion: Suspicion.optional(),
   /** The recovery time that every screen shows. */
   recovery_time: RecoveryTime.nullable(),
+  /** Absent if a recovery sends nothing to another machine. */
+  transfer: TransferForecast.optional(),
+  /** Absent if it restores nothing. */
+  disk_space: DiskSpace.optional(),
   rto_s: z.number().nullable(),
   /** Age of the latest verified recovery point. With several backups, the oldest of these is used. */
   lost_s: z.number().nullable(),

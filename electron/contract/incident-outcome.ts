@@ -37,6 +37,7 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
   return {
     result,
     is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
+    ...(run?.rto.met === false && run.coverage?.transfer?.speed != null && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
     warnings: listWarnings(system, run),
     overrides: run === undefined ? [] : describeOverrides(run),

@@ -6,6 +6,7 @@ import { IncidentMode, IncidentView, Tampering } from './incident-view.ts';
 import { RebuildCheck, Site } from './rebuild.ts';
 import { Person } from './record.ts';
 import { RunPreparation, StartOutlook } from './run-methods.ts';
+import { TransferForecast } from './transfer-forecast.ts';
 
 const Values = z.record(z.string(), z.string());
 const Reason = z.string().max(2000);
@@ -145,6 +146,8 @@ export const IncidentOutlook = z.object({
   operators: z.array(Person),
   /** What `incident.start` requires, over all systems. */
   needs: RunPreparation.shape.needs,
+  /** What all systems send in a live recovery. */
+  transfer: TransferForecast.optional(),
   /** When the last system is expected back, and whether each meets its RTO. Null if unknown. */
   finish_at: z.string().nullable(),
   is_within_rto: z.boolean().nullable(),

@@ -22,6 +22,8 @@ const Assessment = z.object({
   result: z.enum(['recovered', 'unverified', 'failed', 'down']),
   /** The downtime covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
   is_timed: z.boolean(),
+  /** A rehearsal would have missed the RTO with the upload of a live recovery. */
+  is_late_with_upload: z.literal(true).optional(),
   health: Health,
   /** One sentence for each reason why it is not a plain success. It includes `overrides`. */
   warnings: z.array(z.string()),
@@ -167,6 +169,7 @@ const isWithin = (value: number | null, target: number | null): boolean | null =
   value === null || target === null ? null : value <= target;
 
 export function metRto({ down_s, rto_s, state, assessment }: IncidentSystem): boolean | null {
+  if (assessment?.is_late_with_upload === true) return false;
   const isInTime = isWithin(down_s, rto_s);
   return isInTime === true && (state === 'partly' || assessment?.is_timed === false) ? null : isInTime;
 }

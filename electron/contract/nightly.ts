@@ -9,6 +9,7 @@ import { Prerequisites, Verdict } from './prerequisites.ts';
 import { RefreshResult } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
 import { ServerStatus } from './not-protected.ts';
+import { DiskSpace } from './disk-space.ts';
 
 export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
@@ -46,6 +47,7 @@ export const NightlySystem = z.object({
   rehearsal: z.object({ outcome: Outcome, summary: z.string() }).nullable(),
   /** Absent in the results of earlier versions. */
   comparisons: SystemComparisons.optional(),
+  disk_space: DiskSpace.optional(),
   /** Errors that prevented a check, the rehearsal or the removal of old snapshots. */
   problems: z.array(z.string()),
 });

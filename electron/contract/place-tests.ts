@@ -26,7 +26,11 @@ export const TargetDiskSpace = z.object({
    * For each step that restores to this target, the parameter that selects its restore point. Null if a restore test
    * cannot provide the required size.
    */
-  needs: z.array(z.object({ slot: z.string(), as: z.enum(['files_bytes', 'database_bytes']) }).nullable()),
+  needs: z.array(
+    z
+      .object({ slot: z.string(), as: z.enum(['files_bytes', 'database_bytes']), only: z.string().optional() })
+      .nullable(),
+  ),
 });
 export type TargetDiskSpace = z.infer<typeof TargetDiskSpace>;
 
@@ -66,7 +70,11 @@ export function listFindings(
 
 /** Returns NaN if a size is unknown. */
 export function sumNeeds(needs: TargetDiskSpace['needs'], slots: readonly CopySlot[]): number {
-  const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
+  const sizes = needs.map((need) => {
+    const chosen = slots.find(({ name }) => name === need?.slot)?.chosen;
+    if (need?.only === undefined) return need && chosen?.[need.as];
+    return chosen?.restore_sizes?.find(({ only }) => only === need.only)?.restored ?? chosen?.[need.as];
+  });
   return sizes.reduce<number>((sum, size) => sum + (size ?? Number.NaN), 0);
 }
 

@@ -63,7 +63,18 @@ export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
 /** The most useful next step for a system. `open` means that a person must look at its page, and `compare` at its comparison. */
 export const Fix = z.object({
   title: z.string(),
-  action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup', 'add-sandbox', 'open-kit', 'compare']),
+  action: z.enum([
+    'open',
+    'check',
+    'refresh',
+    'rehearse',
+    'add',
+    'add-backup',
+    'add-sandbox',
+    'choose-sandbox',
+    'open-kit',
+    'compare',
+  ]),
 });
 export type Fix = z.infer<typeof Fix>;
 

@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
 import { ComparisonSummary } from './production-comparison.ts';
+import { describeSpeed, SentData, Transfer, type TransferForecast } from './transfer-forecast.ts';
+import { formatLinkSpeed, speedToSend } from './link-speed.ts';
 
 /** How much of a real recovery a run carried out. */
 export const RunCoverage = z.object({
@@ -23,6 +25,9 @@ export const RunCoverage = z.object({
   depends_on: z.array(z.string()).exactOptional(),
   /** Set once the rebuilt system has been compared with production. */
   comparison: ComparisonSummary.exactOptional(),
+  /** Set if a live recovery must send data that the measured time may not cover. */
+  transfer: Transfer.exactOptional(),
+  sent: z.array(SentData).exactOptional(),
 });
 export type RunCoverage = z.infer<typeof RunCoverage>;
 
@@ -48,10 +53,52 @@ export function hasFailedComparison(coverage: RunCoverage | undefined): boolean 
   return coverage?.scope !== 'live' && coverage?.comparison?.has_failed === true;
 }
 
+export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
+
+/** The restores run in parallel, and the upload overlaps with the longest of them. */
+function secondsWithoutTransfer({ seconds, sent = [] }: RecoveryTime): number {
+  return Math.max(0, seconds - Math.floor(Math.max(0, ...sent.map(({ ms }) => ms)) / 1000));
+}
+
+/** Returns the recovery time including the upload, as far as the link speed is known. */
+export function expectedSeconds(time: RecoveryTime): number {
+  const { seconds: upload, speed } = time.transfer ?? {};
+  if (upload == null) return time.seconds;
+  const isIncluded = hasUsedLink(time) && speed?.source === 'measured';
+  return Math.max(time.seconds, upload + (isIncluded ? 0 : secondsWithoutTransfer(time)));
+}
+
+export function withRequiredSpeed(
+  transfer: Transfer,
+  rto_s: number | null,
+  time: RecoveryTime | null,
+): TransferForecast {
+  const left = (rto_s ?? 0) - (time === null ? 0 : secondsWithoutTransfer(time));
+  return { ...transfer, required_bits_per_s: speedToSend(transfer.bytes, left) };
+}
+
+export function forecastOf(time: RecoveryTime | null): TransferForecast | undefined {
+  return time?.transfer && withRequiredSpeed(time.transfer, time.rto_s, time);
+}
+
+/** Returns the seconds by which a run has missed its RTO, or would with the upload. Negative if it has time to spare. */
+export function secondsOverRto(run: MeasuredRun): number {
+  const time = recoveryTimeOf(run);
+  return (time === null ? (run.rto.achieved_s ?? 0) : expectedSeconds(time)) - (run.rto.target_s ?? 0);
+}
+
+/** Returns the words that follow a verdict on the RTO, to name the link speed that it rests on. */
+export function describeLinkCondition(time: RecoveryTime | null): string {
+  const { speed, required_bits_per_s: required } = forecastOf(time) ?? {};
+  if (speed != null) return ` with the upload at ${describeSpeed(speed)}`;
+  const isAssumed = time !== null && required != null && isWithinRto(time) === true;
+  return isAssumed ? ` with a link of at least ${formatLinkSpeed(required)}` : '';
+}
+
 /** An incomplete rehearsal or a failed comparison gives only a lower bound, so it can miss the RTO but never meet it. */
 export function isWithinRto(time: RecoveryTime): boolean | null {
   if (time.rto_s === null) return null;
-  if (time.seconds > time.rto_s) return false;
+  if (expectedSeconds(time) > time.rto_s) return false;
   return isComplete(time) && time.comparison?.has_failed !== true ? true : null;
 }
 
@@ -67,9 +114,22 @@ export function describeCoverage({ scope, untested_steps: untested, is_rebuild, 
   return untested === 0 ? what : `${what}; ${pluralize(untested, 'step', 'steps')} not tested`;
 }
 
+function describeUpload(time: RecoveryTime): string {
+  const expected = expectedSeconds(time);
+  return expected === time.seconds ? '' : `; ${formatMeasured(expected, time.rto_s)}${describeLinkCondition(time)}`;
+}
+
+/** For the note below a figure that is shown against its RTO. */
+export function describeBasis(time: RecoveryTime): string {
+  const condition = time.transfer?.speed === null ? describeLinkCondition(time) : '';
+  return `${describeCoverage(time)}${condition === '' ? describeUpload(time) : `; within the RTO${condition}`}`;
+}
+
 export const formatRecoveryDuration = ({ seconds, rto_s }: RecoveryTime): string => formatMeasured(seconds, rto_s);
 
 /** Returns text such as `27 s, data restore only; 4 steps not tested`. */
 export function formatRecoveryTime(time: RecoveryTime | null): string {
-  return time === null ? 'not measured' : `${formatRecoveryDuration(time)}, ${describeCoverage(time)}`;
+  return time === null
+    ? 'not measured'
+    : `${formatRecoveryDuration(time)}, ${describeCoverage(time)}${describeUpload(time)}`;
 }

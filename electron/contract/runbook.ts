@@ -285,6 +285,8 @@ const InheritedSystem = z.object({
     master_key: true,
     not_needed: true,
     depends_on: true,
+    link_speed: true,
+    rehearsal: true,
     works: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */

@@ -12,3 +12,8 @@ export const addSandboxArgs = (system: string): string[] => [
   '--sandbox-registry',
   'HOST:PORT',
 ];
+
+export const chooseSandboxArgs = (system: string): string[] => ['system', 'sandbox', system, 'ssh://USER@HOST'];
+
+export const howToChooseSandbox = (system = 'SYSTEM'): string =>
+  `To choose a sandbox server, open the system's page or run "blackstart ${chooseSandboxArgs(system).join(' ')}".`;

@@ -15,6 +15,8 @@ import {
   SnapshotImage,
 } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
+import { SandboxChoice } from './sandbox-choice.ts';
+import { HostKey } from './host-key.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightlyRunState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
@@ -84,6 +86,8 @@ export const SystemView = z.object({
   snapshot: SnapshotView.nullable(),
   comparisons: SystemComparisons,
   has_system_file: z.boolean(),
+  /** Null if it is rehearsed on this laptop. Absent if it cannot be rehearsed on a server. */
+  sandbox_server: z.string().nullish(),
   /** The reasons that the system file gives. */
   not_needed: z.partialRecord(Prerequisite, z.string()),
   no_master_key: z.string().nullable(),
@@ -111,6 +115,8 @@ const Reason = z.string().trim().max(500);
 export const SystemEdit = z.object({
   /** User input, such as "4 hours". */
   targets: z.object({ rto: Text, rpo: Text }).partial().optional(),
+  /** User input, such as "100 Mbit/s". An empty text removes it. */
+  link_speed: Text.optional(),
   /** User input, such as "3 months". */
   drill_every: Text.optional(),
   /** Keyed by parameter name or by a name from `SystemPlace.fields`. */
@@ -154,6 +160,11 @@ export const SYSTEM_METHODS = {
   },
   'system.refresh.stop': { params: z.strictObject({ system: z.string() }), result: z.object({}) },
   'system.decide-differences': { params: DifferenceDecision, result: z.object({}) },
+  /** Nothing is saved if the result has a `host_key`. Accept it with `run.accept-host-key`, and call again. */
+  'system.choose-sandbox': {
+    params: SandboxChoice,
+    result: z.object({ signed: z.boolean(), host_key: HostKey.optional() }),
+  },
   'system.edit': {
     params: z.strictObject({ system: z.string(), by: z.string(), edit: SystemEdit }),
     result: z.object({ signed: z.boolean() }),

@@ -8,6 +8,7 @@ import { Prerequisite } from './prerequisites.ts';
 import { DependsOn } from './recovery-order.ts';
 import { Id, Name } from './scalars.ts';
 import { DATABASE_TARGETS } from './databases.ts';
+import { parseLinkSpeed } from './link-speed.ts';
 
 const Text = z.string().max(1024);
 const Port = z.union([z.int().min(1).max(65_535), Text]);
@@ -233,6 +234,11 @@ export const SystemFile = z.strictObject({
   ...SharedFront.shape,
   /** The systems that must be running before this one is recovered. */
   depends_on: DependsOn.optional(),
+  /** The upload speed from this laptop to the target, such as 100 Mbit/s. */
+  link_speed: z
+    .string()
+    .refine((text) => parseLinkSpeed(text) !== null, 'expected a speed such as 100 Mbit/s')
+    .optional(),
   values: z.record(Name, z.union([Scalar, Param])).optional(),
   backups: z.record(Id, Backup).optional(),
   places: z.record(Id, Target).optional(),

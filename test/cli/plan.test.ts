@@ -12,7 +12,7 @@ import { DAY_MS } from '../../electron/contract/wording.ts';
 import { readPlanStatus } from '../../electron/engine/features/recovery-plan/plan-status.ts';
 import { signRecoveryPlan } from '../../electron/engine/features/tasks/recovery-plan.ts';
 import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
-import { recordNightlyRehearsal } from '../../electron/engine/features/status/rehearsals.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { addCompany, linkSystem, PLANTED, runWell, SHOP_TITLE } from '../support/planned-company.ts';
 import { tarOf } from '../support/snapshots.ts';

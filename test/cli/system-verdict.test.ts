@@ -17,7 +17,7 @@ import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.t
 import { readSystems } from '../../electron/engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../../electron/engine/features/status/collect-home.ts';
 import { viewSystem } from '../../electron/engine/features/status/system-view.ts';
-import { recordNightlyRehearsal } from '../../electron/engine/features/status/rehearsals.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';

@@ -2,7 +2,7 @@
 import type { ComparisonSummary, ProductionComparison } from '../../electron/contract/production-comparison.ts';
 import { HOUR_MS, iso } from '../../electron/contract/wording.ts';
 import { type Cells, different, expected, matching, notCompared } from '../../electron/engine/baselines/rows.ts';
-import { recordNightlyRehearsal } from '../../electron/engine/features/status/rehearsals.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
 import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 import type { CommandFolder } from './command-folder.ts';
 import { REBUILT } from './system-row.ts';

@@ -1,16 +1,12 @@
 /** Scans production, and asks for the host key and the project where that is needed. */
 import { type ScanRequest, SOURCE_LABELS } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { ServerAddition } from '../../engine/features/add-system/server-addition.ts';
-import { acceptHostKey } from '../../engine/audit-log/journal/host-keys.ts';
 import type { Candidate } from '../../engine/snapshots/sources/candidate.ts';
-import { HostKeyError } from '../../engine/snapshots/sources/host-access.ts';
-import { readNamedKeys } from '../accept-host-keys.ts';
 import type { Dialog } from '../prove/dialog.ts';
-import { QuestionCancelled } from '../question-cancelled.ts';
 import type { AddContext } from './context.ts';
+import { withHostKeys } from './ask-host-keys.ts';
 
 export async function scanSource(context: AddContext, name: string): Promise<ServerAddition> {
   const { session, options, dialog, withProgress } = context;
@@ -26,33 +22,12 @@ export async function scanSource(context: AddContext, name: string): Promise<Ser
     identity: identity && session.path(identity),
     kubeconfig: kubeconfig && session.path(kubeconfig),
   };
-  const trusted = readNamedKeys(options.acceptHostKey, options.by, {}).map(({ fingerprint }) => fingerprint);
+  const scan = () => withProgress((work) => ServerAddition.scan(session.writer(), request, work));
   for (;;) {
-    try {
-      const found = await withProgress((work) => ServerAddition.scan(session.writer(), request, work));
-      if (!Array.isArray(found)) return found;
-      request.select = await askCandidates(dialog, found);
-    } catch (thrown) {
-      if (!(thrown instanceof HostKeyError)) throw thrown;
-      // Each fingerprint is used once, so a host that keeps rejecting it ends the loop.
-      const at = trusted.indexOf(thrown.key.fingerprint);
-      if (at === -1) await askHostKey(dialog, thrown.key);
-      else trusted.splice(at, 1);
-      acceptHostKey(session.writer().journal, thrown.key, { by: options.by, unattended: false });
-    }
+    const found = await withHostKeys(context, scan);
+    if (!Array.isArray(found)) return found;
+    request.select = await askCandidates(dialog, found);
   }
-}
-
-async function askHostKey(dialog: Dialog | null, key: HostKey): Promise<void> {
-  if (dialog === null)
-    throw new EngineError('waiting', describeHostKey(key), {
-      reason: 'host-key',
-      hint: `If it is correct, add --accept-host-key ${key.fingerprint}. ${hostKeyAdvice(key)}`,
-    });
-  dialog.say(describeHostKey(key));
-  dialog.say(hostKeyAdvice(key));
-  await dialog.discardTypedLines();
-  if (!(await dialog.agrees('Trust this host key?', false))) throw new QuestionCancelled('declined');
 }
 
 async function askCandidates(dialog: Dialog | null, candidates: readonly Candidate[]): Promise<string[]> {

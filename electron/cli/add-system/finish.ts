@@ -18,6 +18,8 @@ import type { FinishContext } from './context.ts';
 import type { ServerDraft } from './draft.ts';
 import { hasStopped, printNextSteps } from './next-steps.ts';
 import { scheduleNightly } from '../../engine/features/add-system/nightly-offer.ts';
+import { offerSandbox } from './ask-sandbox.ts';
+import { sandboxServerOf } from './options.ts';
 
 /** The confirmation of a whole server says that it signs. The three files of one system are shown first. */
 async function sign({ session, options, dialog }: FinishContext, systems: readonly AddedSystem[]): Promise<boolean> {
@@ -35,6 +37,26 @@ async function sign({ session, options, dialog }: FinishContext, systems: readon
   } catch (thrown) {
     if (options.sign === true || !(thrown instanceof EngineError)) throw thrown;
     dialog?.say(describeError(thrown));
+    return false;
+  }
+}
+
+/** The systems are saved by now, so an unsuitable server only prevents their rehearsal. Returns false in that case. */
+async function selectSandbox(context: FinishContext, { systems }: AddedServer): Promise<boolean> {
+  const { session, options } = context;
+  const given = sandboxServerOf(options);
+  const isAsked = options.yes !== true && options.rehearse === true;
+  if (systems.length === 0 || (given === undefined && !isAsked)) return true;
+  try {
+    await offerSandbox(
+      context,
+      systems.map(({ system }) => system),
+      given,
+    );
+    return true;
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    session.terminal.progress(describeError(thrown));
     return false;
   }
 }
@@ -95,7 +117,9 @@ export async function finishAdding(
   const { terminal } = session;
   terminal.line('', describeSaved(saved));
   const signed = !signal.aborted && (await sign(context, saved.systems));
-  const mayRehearse = draft !== undefined && options.rehearse === true && !signal.aborted && saved.systems.length > 0;
+  const isPlaced = draft === undefined || signal.aborted || (await selectSandbox(context, saved));
+  const mayRehearse =
+    draft !== undefined && isPlaced && options.rehearse === true && !signal.aborted && saved.systems.length > 0;
   const rehearsed = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
   const added = wantsNightly && !signal.aborted ? { ...rehearsed, nightly: await schedule(context) } : rehearsed;
   const home = await loadHome(session.reader(), Date.now());
@@ -112,6 +136,6 @@ export async function finishAdding(
   printUnprotected(session, servers);
   printNextSteps(context, draft?.selected ?? [], added, signed);
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
-  const status: ExitStatus = isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
+  const status: ExitStatus = isBad || !isPlaced || added.failed.length > 0 ? EXIT.bad : EXIT.good;
   return { json: { ...added, ...results, signed, servers }, status };
 }

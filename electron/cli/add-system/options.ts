@@ -7,6 +7,7 @@ import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
 import { SOURCE_FLAGS } from '../prove/keep-proving.ts';
+import { parseHostAddress } from '../../contract/host-address.ts';
 
 export interface AddOptions extends SourceOptions {
   all?: boolean;
@@ -108,7 +109,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--rto <duration>', 'recovery time objective (default: 4h)')
     .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
     .repeatableOption('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
-    .option('--sandbox <cluster>', 'kubernetes://CONTEXT of a cluster for rehearsals; never production')
+    .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] of a registry that the sandbox pulls from')
     .option('--into <folder>', 'folder for the system file and runbooks (default: the current folder)')
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
@@ -150,8 +151,11 @@ export function requireValidOptions(name: string | undefined, options: AddOption
     });
   for (const field of [...PAIR_OPTIONS, 'ignore'] as const)
     for (const pair of options[field] ?? []) splitPair(flagOf(field), pair);
-  if (options.sandbox !== undefined) readSandbox(options.sandbox);
+  if (options.sandbox !== undefined && sandboxServerOf(options) === undefined) readSandbox(options.sandbox);
 }
+
+export const sandboxServerOf = ({ sandbox = '' }: Pick<AddOptions, 'sandbox'>): string | undefined =>
+  sandbox.startsWith('ssh://') && parseHostAddress(sandbox) !== null ? sandbox : undefined;
 
 /** @throws EngineError `usage` for an option that would be ignored, because production is not read. */
 export function refuseSourceOptions(given: readonly string[]): void {
@@ -212,8 +216,8 @@ export function readServices({ services }: SystemProposal, list: string): string
 export function readSandbox(address: string): string {
   const context = /^kubernetes:\/\/(.*?[^/])\/?$/su.exec(address)?.[1];
   if (context !== undefined) return context;
-  throw new EngineError('usage', 'The value of --sandbox is not the address of a cluster.', {
-    hint: 'Use kubernetes://CONTEXT. Each rehearsal creates a namespace of its own there.',
+  throw new EngineError('usage', 'The value of --sandbox is not the address of a server or a cluster.', {
+    hint: 'Use ssh://USER@HOST for a server, or kubernetes://CONTEXT for a cluster.',
   });
 }
 
@@ -274,7 +278,10 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     ...readCheck(proposal, proposed, options),
     rto,
     rpo,
-    sandbox: options.sandbox === undefined ? proposed.sandbox : readSandbox(options.sandbox),
+    sandbox:
+      options.sandbox === undefined || sandboxServerOf(options) !== undefined
+        ? proposed.sandbox
+        : readSandbox(options.sandbox),
     sandbox_registry: options.sandboxRegistry ?? proposed.sandbox_registry,
     accepts_unverified_text: options.acceptUnverifiedText === true,
   };

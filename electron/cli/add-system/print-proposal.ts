@@ -18,6 +18,7 @@ import {
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Terminal } from '../terminal.ts';
 import { describeCheck, isSameCheck } from '../../contract/check-settings.ts';
+import { describeFreeSpace } from '../../contract/disk-space.ts';
 
 const SETTING_LABELS = [
   'Services',
@@ -123,10 +124,10 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   const problems = describeUnusable(proposal.backups);
   for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps, ...proposal.notes])
     terminal.line('', terminal.paint('amber', problem));
-  const { amount, what } = describeCopy(proposal, settings);
+  const { amount, what, bytes } = describeCopy(proposal, settings);
   terminal.line(
     '',
-    `${amount} will be copied to this laptop (${formatBytes(proposal.free_bytes)} free): ${what}.`,
+    `${amount} will be copied to this laptop (${describeFreeSpace(proposal.free_bytes, bytes)}): ${what}.`,
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...[describeSavedCredentials(proposal, settings) ?? []].flat(),
   );

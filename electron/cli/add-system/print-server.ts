@@ -13,6 +13,7 @@ import { formatColumns } from '../format-columns.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Draft, NightlyOffer, ServerDraft } from './draft.ts';
 import { describeUnusable, printProposal } from './print-proposal.ts';
+import { describeFreeSpace } from '../../contract/disk-space.ts';
 
 const MARKS: Readonly<Record<ProposedRow['state'], string>> = {
   selected: '[x]',
@@ -72,7 +73,7 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   terminal.line(
     '',
     `Recovery time and recovery point objectives: ${describeObjectives(proposal)}.`,
-    `${amount} images and config will be copied to this laptop (${formatBytes(free)} free).`,
+    `${amount} images and config will be copied to this laptop (${describeFreeSpace(free, bytes)}).`,
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...new Set(selected.flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? [])),
     `The system files and runbooks will be saved in ${[...folders].join(', ')}.`,

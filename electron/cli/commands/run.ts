@@ -20,8 +20,10 @@ import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { rehearseSeveral, rehearseWithDependencies } from '../rehearse-together.ts';
 import { startsDependencies } from '../../engine/features/start-incident/select-systems.ts';
+import { type RehearsalOptions, selectSandbox } from '../select-sandbox.ts';
+import { isRebuild } from '../../contract/step.ts';
 
-type ExerciseOptions = RecoverOptions & { keep?: boolean };
+type ExerciseOptions = RecoverOptions & RehearsalOptions & { keep?: boolean };
 
 const ALL_MODES: readonly Mode[] = ['live', 'rehearsal', 'tabletop'];
 
@@ -42,6 +44,8 @@ export function rehearseCommand(): CliCommand {
     .argument('[system...]', 'system names, runbook IDs or runbook paths; their dependencies are started too')
     .option('--all', 'rehearse all your systems together, in dependency order')
     .option('--keep', 'then open the rebuilt site, and keep it running until you close it')
+    .option('--sandbox <server>', 'rehearse on ssh://USER@HOST instead of this laptop, from now on')
+    .repeatableOption('--accept-host-key <fingerprint>', 'trust this host key of the sandbox server')
     .example('blackstart rehearse shop')
     .example('blackstart rehearse --all')
     .handle((session, names: string[], options: ExerciseOptions) => rehearse(session, names, options));
@@ -91,6 +95,9 @@ export async function startExercise(
   if (options.keep === true) session.shareFolder();
   const folder = await session.signing();
   const id = await chooseRunbook(session, folder.library, name);
+  const read = folder.library.find(id).runbook;
+  if (mode === 'rehearsal' && (isRebuild(read) || options.sandbox !== undefined))
+    await selectSandbox(session, [read.front.system], options);
   const { runbook } = folder.library.find(id);
   const exercise = (): Promise<ExitStatus> => runExercise(session, folder, { id, runbook, mode }, options);
   if (options.keep !== true) return exercise();

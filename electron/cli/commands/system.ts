@@ -13,6 +13,8 @@ import { systemAddCommand } from './system-add.ts';
 import { toSystemJson } from '../system-json.ts';
 import { systemAcceptCommand, systemComparisonCommand } from './system-comparison.ts';
 import { ignoreCommand, inventoryCommand } from './system-inventory.ts';
+import { systemObjectivesCommand } from './system-objectives.ts';
+import { systemSandboxCommand } from './system-sandbox.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
@@ -27,6 +29,8 @@ export function systemCommand(): CliCommand {
     .addCommand(ignoreCommand())
     .addCommand(accessCommand())
     .addCommand(snapshotsCommand())
+    .addCommand(systemObjectivesCommand())
+    .addCommand(systemSandboxCommand())
     .addCommand(systemDependsOnCommand())
     .addCommand(systemNotNeededCommand());
 }

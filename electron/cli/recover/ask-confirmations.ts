@@ -17,6 +17,7 @@ import { runUnchecked } from './run-unchecked.ts';
 import type { StartDraft } from './start-draft.ts';
 import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
+import { describeTransfer } from '../../contract/transfer-forecast.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
@@ -121,7 +122,7 @@ export async function askReviews({ questions, request }: StartDraft, { systems }
   }
 }
 
-type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto'>;
+type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto' | 'transfer'>;
 
 export async function askToBegin({ questions }: Pick<StartDraft, 'questions'>, outlook: Order, check: IncidentCheck) {
   for (const line of ['', ...describeOrder(outlook)]) questions.say(line);
@@ -132,7 +133,7 @@ export async function askToBegin({ questions }: Pick<StartDraft, 'questions'>, o
   if (!(await askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes'))) throw new QuestionCancelled('declined');
 }
 
-export function describeOrder({ systems, finish_at, is_within_rto }: Order): string[] {
+export function describeOrder({ systems, finish_at, is_within_rto, transfer }: Order): string[] {
   const names = (list: readonly string[]): string => list.map(systemName).join(', ');
   const rows = systems.map(({ system, is_rebuild, target, after, assumed_up }, index) => {
     const facts = [
@@ -146,6 +147,7 @@ export function describeOrder({ systems, finish_at, is_within_rto }: Order): str
   return [
     'Recovery order:',
     ...rows,
+    ...(transfer === undefined ? [] : [`Transfer: ${describeTransfer(transfer)}`]),
     ...(finish_at === null ? [] : [`Estimated finish: ${formatUtcDateTime(finish_at)}${rto}.`]),
   ];
 }

@@ -19,6 +19,7 @@ import { AD_HOC_EVENTS } from './unplanned.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
+import { Transfer } from '../transfer-forecast.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -104,6 +105,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     faults: z.array(ObservedFault.extend({ check: Id })).optional(),
     /** Set on a throwaway host that several runs share. It lists the system's dependencies that were running. */
     rehearsed_with: z.array(z.string()).optional(),
+    /** What a live recovery would send to a remote target, as it was known at the start. */
+    transfer: Transfer.optional(),
     /** The operator has allowed the targets to fetch the backups themselves. */
     fetch_on_target: z.literal(true).optional(),
     run_dir: z.string(),

@@ -3,7 +3,14 @@ import { describeLateBackup } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
-import { formatRecoveryTime, hasFailedComparison, recoveryTimeOf, type RunCoverage } from '../recovery-time.ts';
+import {
+  formatRecoveryTime,
+  hasFailedComparison,
+  recoveryTimeOf,
+  type RunCoverage,
+  describeLinkCondition,
+  secondsOverRto,
+} from '../recovery-time.ts';
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 
 const DEVIATION_LABELS = {
@@ -89,12 +96,15 @@ export function servicesStillDown(view: RunView): string[] {
   return isServiceRecovered(view) ? view.dead.filter((name) => view.lost?.includes(name) !== true) : view.dead;
 }
 
-function objectiveWarnings({ rto, rpo, wrong_clock: wrongClock }: RunView): string[] {
+function objectiveWarnings(view: RunView): string[] {
+  const { rto, rpo, wrong_clock: wrongClock } = view;
+  const link = describeLinkCondition(recoveryTimeOf(view));
   const excess = ({ achieved_s, target_s }: RunView['rto']): string =>
     formatDuration(Math.ceil((achieved_s ?? 0) - (target_s ?? 0)));
   return [
     wrongClock !== undefined && wrongClock,
-    rto.met === false && `The recovery time exceeded the RTO by ${excess(rto)}.`,
+    rto.met === false &&
+      `The recovery time exceeded the RTO by ${formatDuration(Math.ceil(secondsOverRto(view)))}${link}.`,
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
       ? describeLateBackup(rpo.has_future_copy).warning

@@ -9,8 +9,12 @@ import type { CheckRequest } from '../rebuild/platform.ts';
 import { platformOf } from './registry.ts';
 import { changesSinceAccepted } from '../rebuild/select-snapshot.ts';
 import { checkSnapshotAge } from '../rebuild/snapshot-age.ts';
+import { findLaptopShortage, withRestoredSizes } from '../rebuild/restored-sizes.ts';
+import { freeBytes } from '../base/files/file-access.ts';
 
-export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck> {
+export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
+  const request =
+    given.sizes === undefined ? given : { ...given, snapshot: withRestoredSizes(given.snapshot, given.sizes) };
   const { store, snapshot, wasEmpty } = request;
   const key = checkKey(request);
   const platform = platformOf(snapshot);
@@ -53,6 +57,7 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     findings: [
       ...ofKey,
       ...images,
+      ...checkLaptopSpace(request),
       ...gaps,
       ...checkSnapshotAge(store, snapshot, request.restorePoint),
       ...(await checkCertificates(snapshot, request.now)),
@@ -62,6 +67,11 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     // What was not inspected must not be overwritten without a confirmation.
     is_occupied: content === null || occupied.length > 0,
   };
+}
+
+function checkLaptopSpace({ store, sizes }: CheckRequest): RebuildFinding[] {
+  const shortage = sizes === undefined ? null : findLaptopShortage(sizes, freeBytes(store.dataDir));
+  return shortage === null ? [] : [failed('disk', shortage, 'Free up space on this laptop.')];
 }
 
 async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {

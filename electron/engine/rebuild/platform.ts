@@ -7,6 +7,7 @@ import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { HostFacts } from './host-facts.ts';
 import type { CommandResult, RebuildTask, SiteMove, TaskContext } from './task.ts';
+import type { RecoverySizes } from './restored-sizes.ts';
 
 /** `run` runs `sh -s` on a host. `args` are those of the task `check-target`. */
 export interface CheckRequest extends Pick<
@@ -14,6 +15,8 @@ export interface CheckRequest extends Pick<
   'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
 > {
   snapshot: Snapshot;
+  /** If omitted, the sizes in the snapshot are used, and this laptop is not checked. */
+  sizes?: RecoverySizes | undefined;
   /** Null if the snapshot key is not available. */
   open: (() => Promise<OpenedSnapshot>) | null;
   now: number;

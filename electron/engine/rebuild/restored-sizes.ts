@@ -1,25 +1,155 @@
-/** Estimates the size of a rebuild's data from its restore points. A snapshot's own sizes can be months old, or missing. */
+/**
+ * Estimates what a recovery stores and sends, from the restore tests. A snapshot's own sizes can be months old, or
+ * missing. No side effects.
+ */
+import { type BackupFacts, factsOf } from '../../contract/backup-facts.ts';
 import type { CopySlot } from '../../contract/copies.ts';
+import { describeLaptopShortage, RESERVE } from '../../contract/disk-space.ts';
+import type { CheckResult } from '../../contract/readiness.ts';
 import type { Runbook } from '../../contract/runbook.ts';
-import type { Snapshot } from '../../contract/snapshot.ts';
+import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
+import type { StageRequest } from '../../contract/stage-request.ts';
 import { stageRequestOf } from '../../contract/step.ts';
+import type { SystemFile } from '../../contract/system.ts';
+import { checkIdOfBackup } from '../runbooks/system-file/backups.ts';
+import { defaultsOf, fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { dataItemOfTarget } from '../runbooks/system-file/rebuild/data-of-target.ts';
+import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
 
-/** Without a restore test, only the size of the backup itself is known, which may be compressed. */
-export function withRestoredSizes(
-  snapshot: Snapshot,
-  { steps, system }: Runbook,
-  slots: readonly CopySlot[],
-): Snapshot {
-  const sizes = new Map(
-    steps.flatMap(({ block }) => {
-      const order = stageRequestOf(block);
-      const chosen = slots.find(({ name }) => order?.copy === `{{${name}}}`)?.chosen;
-      const item = dataItemOfTarget(system?.definition ?? {}, block.at?.name ?? '', snapshot);
-      if (chosen == null || item === null) return [];
-      const measured = item.kind === 'database' ? chosen.database_bytes : chosen.files_bytes;
-      return [[item.id, measured ?? Math.max(chosen.size, item.size ?? 0)] as const];
-    }),
-  );
-  return { ...snapshot, data: snapshot.data.map((item) => ({ ...item, size: sizes.get(item.id) ?? item.size })) };
+/** A streamed restore keeps only small files and caches on the laptop. */
+const WORKING_BYTES = 64 * 1024 * 1024;
+
+export interface SizeFacts {
+  runbook: Runbook;
+  /** The latest results of its checks. They stand in for a restore point that has not been tested. */
+  checks: readonly Pick<CheckResult, 'id' | 'evidence'>[];
+  /** The selected restore points of a live run. */
+  slots?: readonly CopySlot[];
+  /** Null for a restore in place. */
+  snapshot: Snapshot | null;
+}
+
+export interface StepSize {
+  /** The name of its target. */
+  place: string;
+  item: DataItem | null;
+  sent: number;
+  restored: number;
+  staged: number;
+  isMeasured: boolean;
+  isFetchable: boolean;
+}
+
+/** In bytes. */
+export interface RecoverySizes {
+  steps: StepSize[];
+  /** The free space that this laptop needs for a recovery, and for a rehearsal on it. */
+  laptop: number;
+  rehearsal: number;
+  /** The restored data alone, and with the software and configuration. */
+  data: number;
+  target: number;
+  /** What crosses the link to remote targets. */
+  sent: number;
+  /** The part of it that the targets could fetch themselves. It is only known with `slots`. */
+  fetchable: number;
+  isLowerBound: boolean;
+}
+
+const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
+
+/** @param layerBytes The stored size of the snapshot's images, counting shared layers once. */
+export function estimateSizes(facts: SizeFacts, layerBytes: number): RecoverySizes {
+  const { runbook, snapshot } = facts;
+  const steps = listStepSizes(facts);
+  const remote = steps.filter(({ place }) => snapshot !== null || isRemote(runbook.system?.definition, place));
+  const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
+  const data = sum(steps.map(({ restored }) => restored));
+  const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, layerBytes));
+  // Independent steps run in parallel, so their staged data adds up.
+  const staged = sum(steps.map((step) => step.staged));
+  const laptop = steps.length === 0 ? 0 : RESERVE + staged + Math.min(WORKING_BYTES, data);
+  return {
+    steps,
+    laptop,
+    rehearsal: Math.max(RESERVE, laptop) + target,
+    data,
+    target,
+    sent: layerBytes + config + sum(remote.map(({ sent }) => sent)),
+    fetchable: sum(remote.map(({ sent, isFetchable }) => (isFetchable ? sent : 0))),
+    isLowerBound: steps.some(({ isMeasured }) => !isMeasured),
+  };
+}
+
+/** A container engine unpacks the archive next to its store before it imports the layers. */
+export function spaceForImages({ images }: Snapshot, layerBytes: number): number {
+  const sizes = images.map(({ size }) => size);
+  return images.some(({ kind }) => kind === 'image') ? layerBytes + Math.max(layerBytes, ...sizes) : sum(sizes);
+}
+
+export function findLaptopShortage({ laptop }: Pick<RecoverySizes, 'laptop'>, free: number): string | null {
+  return free < laptop ? describeLaptopShortage('a recovery', laptop, free) : null;
+}
+
+export function withRestoredSizes(snapshot: Snapshot, { steps }: RecoverySizes): Snapshot {
+  const data = snapshot.data.map((item) => {
+    const own = steps.filter((step) => step.item?.id === item.id && (step.isMeasured || step.restored > 0));
+    return own.length === 0 ? item : { ...item, size: sum(own.map(({ restored }) => restored)) };
+  });
+  return { ...snapshot, data };
+}
+
+function listStepSizes(facts: SizeFacts): StepSize[] {
+  const { runbook, snapshot } = facts;
+  const steps = runbook.steps.flatMap(({ block }) => {
+    const request = stageRequestOf(block);
+    if (request === undefined) return [];
+    const place = block.at?.name ?? '';
+    const item = snapshot && dataItemOfTarget(runbook.system?.definition ?? {}, place, snapshot);
+    const key = JSON.stringify([place, request.name, request.backup.only]);
+    const isFetchable = request.into === 'folder' && slotOf(facts, request)?.fetch_access !== undefined;
+    return [[key, { place, item, isFetchable, ...sizeOfStep(facts, request, item?.size ?? 0) }] as const];
+  });
+  // The same restore may be written in several branches of a decision.
+  return [...new Map(steps).values()];
+}
+
+const slotOf = ({ slots }: SizeFacts, { copy }: StageRequest): CopySlot | undefined =>
+  slots?.find(({ name }) => copy === `{{${name}}}`);
+
+function sizeOfStep(
+  facts: SizeFacts,
+  request: StageRequest,
+  inProduction: number,
+): Omit<StepSize, 'place' | 'item' | 'isFetchable'> {
+  const { runbook, checks } = facts;
+  const { name, into, backup } = request;
+  const definition = runbook.system?.definition.backups?.[name];
+  const check = definition && checks.find(({ id }) => id === checkIdOfBackup(name, definition));
+  const latest: BackupFacts = factsOf(check?.evidence ?? {});
+  const chosen = slotOf(facts, request)?.chosen;
+  const only = fillValues(backup.only ?? '', defaultsOf(runbook.front));
+  const measured = [chosen, latest]
+    .flatMap((tested) => tested?.restore_sizes ?? [])
+    .find((one) => one.into === into && one.only === only);
+  // The size of a whole backup says little about a part of it, and a compressed size is only a lower bound.
+  const whole = ['', '.'].includes(only) ? (chosen ?? latest) : undefined;
+  const unpacked = into === 'folder' ? whole?.files_bytes : whole?.database_bytes;
+  if (measured === undefined) {
+    const restored = unpacked ?? Math.max(whole?.size ?? 0, inProduction);
+    const sent = into === 'folder' ? restored : (whole?.size ?? 0);
+    return { sent, restored, staged: 0, isMeasured: into === 'folder' && unpacked !== undefined };
+  }
+  const { sent, staged } = measured;
+  const restored = measured.restored ?? Math.max(sent, inProduction);
+  const ofUntested = chosen == null || chosen.restore_sizes !== undefined ? 0 : (unpacked ?? whole?.size ?? 0);
+  return { sent, staged, restored: Math.max(restored, ofUntested), isMeasured: true };
+}
+
+function isRemote(system: SystemFile | undefined, name: string | undefined): boolean {
+  const place = system?.places?.[name ?? ''];
+  if (typeof place !== 'object') return false;
+  if ('ssh' in place || 'kubernetes' in place) return true;
+  const host = 'host' in place ? (place.host ?? '') : '';
+  return !/^(?:$|localhost$|127\.|::1$|\/)/u.test(host) || isRemote(system, parentNameOf(place));
 }

@@ -15,6 +15,7 @@ import type { SelectedBaseline } from '../baselines/store.ts';
 import type { Acceptances } from '../baselines/acceptances.ts';
 import type { ComparisonSummary, ProductionComparison } from '../../contract/production-comparison.ts';
 import type { RunRestores } from './compare-data.ts';
+import type { RecoverySizes } from './restored-sizes.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -51,8 +52,8 @@ export interface TaskContext {
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
-  /** Returns the selected snapshot, with the sizes that its data will have when it is restored. */
-  measure: () => Promise<Snapshot>;
+  /** Estimates the sizes of the selected snapshot and restore points. */
+  measure?: () => Promise<RecoverySizes>;
   /** Null unless the run is live. */
   records: RebuildRecords | null;
   /** Absent unless the run compares the rebuilt host with production. */

@@ -50,7 +50,7 @@ export class Machine {
   toError(lacking: string): Error {
     if (this.server === null) return new MissingPrerequisiteError(lacking);
     return new EngineError('refused', `${this.name} cannot be used as a sandbox. Requires: ${lacking}`, {
-      hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
+      hint: 'Fix this, or change the server with "blackstart system sandbox".',
     });
   }
 }

@@ -5,6 +5,7 @@ import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
 import { ON_DISK } from './scripts/disk-folders.ts';
 import type { HostMount } from './throwaway-host.ts';
+import { howToChooseSandbox } from '../../contract/setup-commands.ts';
 
 export interface StoragePlan {
   mounts: HostMount[];
@@ -61,5 +62,5 @@ export function findMemoryShortage({ inMemory }: StoragePlan, free: string): str
   )
     return null;
   const largest = inMemory[0]?.path.slice(0, 200) ?? '';
-  return `${Math.ceil(needed / 1e9)} GB of free memory on this laptop, or a sandbox server under "rehearsal.places". The folder ${largest} contains configuration files, which must not be written to this laptop's disk.`;
+  return `${Math.ceil(needed / 1e9)} GB of free memory on this laptop, or a sandbox server. The folder ${largest} contains configuration files, which must not be written to this laptop's disk. ${howToChooseSandbox()}`;
 }

@@ -10,13 +10,20 @@ import type { Laptop } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
 import { type HostPlan, type HostSpec, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
+import { formatBytes } from '../../contract/wording.ts';
+import { howToChooseSandbox } from '../../contract/setup-commands.ts';
 
 export interface SystemHost extends ThrowawayHost {
   connect: ConnectToHost;
 }
 
+export interface SizedHostSpec extends HostSpec {
+  /** The bytes that the system needs on the host, and that its restores need on the laptop. Only a trial uses them. */
+  sizes?: { target: number; laptop: number };
+}
+
 /** A system that is rebuilt on a throwaway host. */
-export interface Guest extends HostSpec {
+export interface Guest extends SizedHostSpec {
   /** Oldest first. A rehearsal may select any of them. */
   snapshots: Snapshot[];
 }
@@ -37,13 +44,13 @@ interface StartedHost {
   lacking: Map<Guest, string>;
 }
 
-export function readGuest(spec: HostSpec, dataDir: string): Guest {
+export function readGuest(spec: SizedHostSpec, dataDir: string): Guest {
   const snapshots = new SnapshotCatalog(dataDir).list(spec.system);
   return { ...spec, snapshots: snapshots.toSorted((a, b) => a.id.localeCompare(b.id)) };
 }
 
 /** @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server. */
-export async function startHostFor(spec: HostSpec, laptop: Laptop, isTrial: boolean): Promise<SystemHost> {
+export async function startHostFor(spec: SizedHostSpec, laptop: Laptop, isTrial: boolean): Promise<SystemHost> {
   const machine = new Machine(spec.on, laptop);
   const guest = readGuest(spec, laptop.dataDir);
   await machine.server?.refuseProduction(guest.snapshots);
@@ -136,22 +143,30 @@ async function tryPrograms(machine: Machine, host: ThrowawayHost, runs: Guest['r
   return `A container engine on ${machine.name} that works in a user namespace. Error: ${lastWords(stderr)}.`;
 }
 
-function findOtherProcessor({ name }: Machine, sandbox: ThrowawayHost, { snapshots }: Guest): string | null {
+function findOtherProcessor({ name }: Machine, sandbox: ThrowawayHost, { system, snapshots }: Guest): string | null {
   const { host, images = [] } = snapshots.at(-1) ?? {};
   const processor = processorOfMachine(sandbox.processor);
   const other = [host, ...images]
     .map((one) => processorOfPlatform(one?.platform ?? '') || processor)
     .find((one) => one !== processor);
   if (other === undefined) return null;
-  return `A sandbox server with an ${other} processor under "rehearsal.places". The processor of ${name} is ${processor}.`;
+  return `A sandbox server with an ${other} processor. The processor of ${name} is ${processor}. ${howToChooseSandbox(system)}`;
+}
+
+export function spaceForGuests(guests: readonly Pick<Guest, 'sizes'>[], isLaptop: boolean): number {
+  const sizes = guests.flatMap((guest) => guest.sizes ?? []);
+  const forRestores = isLaptop ? Math.max(0, ...sizes.map(({ laptop }) => laptop)) : 0;
+  return sizes.reduce((sum, { target }) => sum + target, forRestores);
 }
 
 async function findShortage(machine: Machine, host: ThrowawayHost, guests: readonly Guest[]): Promise<string | null> {
-  const latest = guests.flatMap(({ snapshots }) => snapshots.slice(-1));
-  // Loading an image needs room for its archive as well.
-  const items = latest.flatMap(({ images, data }) => [...images, ...images, ...data]);
-  const needed = items.reduce((sum, { size }) => sum + (size ?? 0), 0);
-  if (needed > host.freeBytes) return `${Math.ceil(needed / 1e9)} GB of free disk space on ${machine.name}.`;
+  const needed = spaceForGuests(guests, machine.server === null);
+  if (needed > host.freeBytes) {
+    const space = `${formatBytes(needed)} of free disk space on ${machine.name} (${formatBytes(host.freeBytes)} is free)`;
+    return machine.server === null
+      ? `${space}, or a sandbox server. ${howToChooseSandbox(guests.at(-1)?.system)}`
+      : `${space}.`;
+  }
   const storage = storageOf(machine, guests);
   if (storage.inMemory.length === 0) return null;
   return findMemoryShortage(storage, (await machine.shell(host, FREE_MEMORY)).stdout);

@@ -10,8 +10,10 @@ import { createTemporaryFolder } from '../base/tool/temporary-folder.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
 import { START_REMOTE_HOST } from './scripts/host-scripts.ts';
 import { awaitHost, hostArgs, type HostPlan, type Keeper, type ThrowawayHost } from './throwaway-host.ts';
+import { HostKeyError } from '../snapshots/sources/host-access.ts';
 
 const HOST_KEYS = 'for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -l -f "$key"; done; true';
+const FREE_SPACE = `df -Pk /var/tmp | awk 'NR == 2 { print "free", $4 }'`;
 /** Keeps the remote script's stdin open while the folder exists. Writing makes it notice a lost connection. */
 const HOLD = 'while [ -d "$0" ] && echo; do sleep 0.5; done';
 
@@ -56,11 +58,22 @@ export class SandboxServer {
     return this.#run({ stages: [this.shell(args)], timeoutMs: 120_000 });
   }
 
+  /** @throws EngineError, which is a `HostKeyError` if the server's key must be accepted first. */
+  async readFreeBytes(): Promise<number> {
+    const { ok, ssh, reason, stdout } = await this.ask('-c', FREE_SPACE);
+    if (ssh?.kind === 'host-key') throw new HostKeyError(ssh.key);
+    const kibibytes = /^free (\d+)$/mu.exec(stdout.text)?.[1];
+    if (ok && kibibytes !== undefined) return Number(kibibytes) * 1024;
+    throw new EngineError('refused', `The sandbox server ${this.name} could not be checked. ${reason ?? ''}`.trim(), {
+      hint: 'Check the address, and that you can log in with ssh.',
+    });
+  }
+
   /** @throws EngineError `refused` unless the host keys show that it is not production. */
   async refuseProduction(snapshots: readonly Snapshot[]): Promise<void> {
     const refuse = (why: string, hint: string): EngineError =>
       new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { hint });
-    const another = 'Name another server under "rehearsal.places", or remove the entry to rehearse on this laptop.';
+    const another = 'Choose another server, or this laptop, with "blackstart system sandbox".';
     const production = snapshots.flatMap(({ host }) => host?.host_keys ?? []);
     if (production.length === 0)
       throw refuse("No snapshot has production's host keys, so it may be production.", another);

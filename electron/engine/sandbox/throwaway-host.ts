@@ -7,6 +7,7 @@ import { startHeld } from '../base/tool/start-attached.ts';
 import { HOST_FOLDER, removeLeftoverHosts } from '../base/tool/subordinate-ids.ts';
 import { START_HOST } from './scripts/host-scripts.ts';
 import type { ScratchSpec } from '../../contract/front-matter.ts';
+import { howToChooseSandbox } from '../../contract/setup-commands.ts';
 
 /** Thrown if a rehearsal cannot run here. The message names the missing prerequisite. */
 export class MissingPrerequisiteError extends Error {
@@ -54,7 +55,7 @@ export async function startLocalHost(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<ThrowawayHost> {
   if (process.platform !== 'linux')
-    throw new MissingPrerequisiteError('A Linux laptop, or a Linux sandbox server under "rehearsal.places".');
+    throw new MissingPrerequisiteError(`A Linux laptop, or a Linux sandbox server. ${howToChooseSandbox()}`);
   mkdirSync(scratchDir, { recursive: true, mode: 0o700 });
   removeLeftoverHosts(scratchDir);
   const argv = ['/bin/sh', '-c', START_HOST, makeOwnedFolder(scratchDir, HOST_FOLDER), ...hostArgs(plan)];

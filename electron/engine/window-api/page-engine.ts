@@ -73,6 +73,7 @@ import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { readDependencies } from '../data-folder/open/system-dependencies.ts';
 import { decideDifferences } from '../features/tasks/review-differences.ts';
+import { HostKeyError } from '../snapshots/sources/host-access.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -265,6 +266,17 @@ export class ConsoleEngine implements PageEngine {
         await decideDifferences(real, decision);
         changedHome();
         return {};
+      },
+      'system.choose-sandbox': async (choice) => {
+        const { chooseSandbox } = await import('../features/tasks/choose-sandbox.ts');
+        try {
+          const { signed } = await chooseSandbox(real, choice);
+          this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
+          return { signed };
+        } catch (thrown) {
+          if (thrown instanceof HostKeyError) return { signed: false, host_key: thrown.key };
+          throw thrown;
+        }
       },
       'system.edit': async ({ system, edit, by }) => {
         const signed = await editSystem(real, system, edit, by);

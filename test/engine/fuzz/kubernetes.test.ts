@@ -50,7 +50,6 @@ function planRebuild(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean
     findRestorePoint: async () => null,
     run: () => expect.fail('It ran a command.'),
     snapshot: () => snapshot,
-    measure: async () => snapshot,
     open: async () => opened,
   });
 }

@@ -55,7 +55,6 @@ export async function createLocalHost(read: (home: string) => Promise<SampleRead
     signal,
     print: () => undefined,
     snapshot: () => snapshot,
-    measure: async () => snapshot,
     open: () => store.open(snapshot, SAMPLE_KEY),
     findRestorePoint: async () => null,
     async run(stdin = { bytes: new Uint8Array() }) {

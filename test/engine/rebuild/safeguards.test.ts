@@ -50,7 +50,6 @@ const contextOf = (snapshot: Snapshot, more: Partial<TaskContext> = {}): TaskCon
   signal: new AbortController().signal,
   print: () => undefined,
   snapshot: () => snapshot,
-  measure: async () => snapshot,
   open: async () => opened,
   run: async () => answer(''),
   findRestorePoint: async () => null,

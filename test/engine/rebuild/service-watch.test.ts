@@ -71,7 +71,6 @@ function standInHost(exited: string, isLive = false, waiting: string[] = []) {
     records: null,
     store: new SnapshotStore('/nonexistent'),
     snapshot: () => snapshot,
-    measure: async () => snapshot,
     open: async () => ({ ...reading, snapshot }),
     run: async () => ({ ok: false, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: 'No answer.' }),
     findRestorePoint: async () => null,

@@ -97,7 +97,7 @@ it('requires the network storage that holds a mounted folder', async () => {
   const snapshot = await new CheckedSystem().snapshot(
     await sampleReading({ deployment: { links: { ...NO_LINKS, mounts } } }),
   );
-  expect(listRequirements(snapshot, { compose: 'shop', on: 'server' })).toContainEqual({
+  expect(listRequirements(snapshot, undefined)).toContainEqual({
     label: 'Network storage',
     value: 'nas:/office (nfs4) at /mnt/nas',
   });

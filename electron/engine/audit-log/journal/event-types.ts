@@ -43,6 +43,7 @@ const BY_TOPIC = {
   site: ['screenshot', 'opened', 'removed'],
   program: ['changing', 'changed'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
+  sandbox: ['restored'],
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],

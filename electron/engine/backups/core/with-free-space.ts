@@ -4,9 +4,9 @@ import { freeBytes } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from './context.ts';
 import { InconclusiveError } from './outcome.ts';
+import { RESERVE } from '../../../contract/disk-space.ts';
 
-/** Bytes reserved for the journal and its outputs. */
-export const RESERVE = 256 * 1024 * 1024;
+export { RESERVE };
 const LOOK_MS = 250;
 
 export const hasRoom = ({ dataDir }: BackupContext, size: number): boolean => freeBytes(dataDir) >= size + RESERVE;

@@ -56,6 +56,12 @@ export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: P
   return warnings.length === 0 ? measured : warn(summary, measured.evidence);
 }
 
+export function listRestoredPaths(tree: OpenedNode, restore: PartRestore, database: string | undefined): string[] {
+  if (tree.timing === null) return [];
+  const whole = { path: '', node: tree, time: tree.timing, successor: undefined };
+  return findRestored(whole, restore, database).map(({ path }) => path);
+}
+
 export function describeSuccessor(path: string): string {
   return `The backup also contains the later ${toDisplayName(path)}, which is not restored. If the fields only and holds name a version or date, replace it with *.`;
 }

@@ -22,6 +22,8 @@ import type { Inventory } from '../consistency/inventory.ts';
 import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { EVERY_PATH, type PathFilter } from '../core/restore-scope.ts';
+import { RestoreSizes } from './restore-sizes.ts';
+import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
@@ -90,7 +92,13 @@ async function openAndJudge(
   const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
   const restoredPaths = new WantedPaths(spec.restores?.map(({ only }) => only));
   const isOneOfSeveral = onInventory !== undefined;
-  const { tree, inventory, isInScope } = await openBackup(spec, context, {
+  const sizes = new RestoreSizes(spec);
+  const onOpened: BackupContext['onOpened'] = async (content) => {
+    sizes.see(content);
+    await context.onOpened?.(content);
+  };
+  const observed = spec.restores === undefined ? context : { ...context, onOpened };
+  const { tree, inventory, isInScope } = await openBackup(spec, observed, {
     ...request,
     isOneOfSeveral,
     tally,
@@ -106,8 +114,12 @@ async function openAndJudge(
   const moment = { now: context.clock.now(), outageMs: context.outageMs };
   const missingPaths = wantedPaths.describeMissing();
   const unmatchedPaths = restoredPaths.missing;
-  const verdict = judge(tree, { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths, together });
+  const demands = { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths, together };
+  const verdict = judge(tree, demands);
+  verdict.evidence = { ...verdict.evidence, ...judgeIfLoaded(tree, demands) };
   if (context.scope !== undefined && isInScope !== EVERY_PATH)
     verdict.evidence = { judged_for: context.scope.system, ...verdict.evidence };
+  const measured = sizes.list(tree);
+  if (measured.length > 0) verdict.evidence = { ...verdict.evidence, restore_sizes: measured };
   return { tree, verdict, isInScope };
 }

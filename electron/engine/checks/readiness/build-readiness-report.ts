@@ -16,6 +16,7 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { type ClockStatus, RIGHT_CLOCK } from '../../audit-log/journal/judge-clock.ts';
 import { withClockStatus } from './with-clock-status.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
+import { withSandboxData } from './sandbox-restores.ts';
 
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
@@ -44,7 +45,8 @@ export function buildReadinessReport(
   }));
   const checks = results.map(({ scope, result }) => {
     const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
-    return asSeenByCaller(rankSuspects(result, scope.runbook, beside), scope);
+    const completed = withSandboxData(result, beside, recorded.sandboxRestores);
+    return asSeenByCaller(rankSuspects(completed, scope.runbook, beside), scope);
   });
   const dependencies = downDependenciesOf(plan, down);
   const isBlocked = missing.length > 0 || dependencies.some(blocksRecovery);

@@ -8,8 +8,9 @@ import type { PlannedCheck } from './plan-checks.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { listSitesOfSystem } from '../../runbooks/system-file/site-of.ts';
+import { afterSandboxRestores, SANDBOX_RESTORED, SandboxRestore } from './sandbox-restores.ts';
 
-export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
+export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED, SANDBOX_RESTORED] as const;
 
 /** Entries without `subjects` were written by an earlier version. They only apply to the exact runbook text. */
 const OfCheck = z.object({
@@ -34,9 +35,10 @@ type Override = { by: string; reason: string; at: string };
 export interface RecordedChecks {
   results: ReadonlyMap<string, Result>;
   overrides: ReadonlyMap<string, Override & { seq: number }>;
+  sandboxRestores: readonly SandboxRestore[];
 }
 
-export const NOTHING_RECORDED: RecordedChecks = { results: new Map(), overrides: new Map() };
+export const NOTHING_RECORDED: RecordedChecks = { results: new Map(), overrides: new Map(), sandboxRestores: [] };
 
 const textKey = ({ runbook, sha256, check }: z.infer<typeof OfCheck>): string => `${runbook}\n${sha256}\n${check}`;
 
@@ -62,6 +64,7 @@ export function nameInRecord({
 export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOTHING_RECORDED): RecordedChecks {
   const results = new Map(from.results);
   const overrides = new Map(from.overrides);
+  const sandboxRestores = [...from.sandboxRestores];
   for (const event of events) {
     const { type, data, wall: at, seq } = event;
     if (type === 'check.result') {
@@ -69,13 +72,15 @@ export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOT
       for (const key of result.subjects ?? [textKey(result)]) results.set(key, result);
     } else if (type === CHANGES_ACCEPTED) {
       for (const [key, result] of results) results.set(key, { ...result, ...afterAccepting(result, event) });
+    } else if (type === SANDBOX_RESTORED) {
+      sandboxRestores.push(SandboxRestore.parse(data));
     } else if (type === 'readiness.override') {
       const { by, reason, ...named } = OverrideRecorded.parse(data);
       for (const subject of named.subjects ?? [''])
         overrides.set(`${textKey(named)}\n${subject}`, { by, reason, at, seq });
     }
   }
-  return { results, overrides };
+  return { results, overrides, sandboxRestores };
 }
 
 /**
@@ -83,7 +88,7 @@ export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOT
  * referred to the old result.
  */
 export function findRecorded(
-  { results, overrides }: RecordedChecks,
+  { results, overrides, sandboxRestores }: RecordedChecks,
   check: PlannedCheck,
 ): { result: Result | null; override: Override | null } {
   const { exact, ageless } = check.subject;
@@ -92,7 +97,10 @@ export function findRecorded(
   const result = newest([results.get(exact), results.get(text), holdsAtAge(other, check.block) ? other : undefined]);
   const word = newest([exact, ''].map((subject) => overrides.get(`${text}\n${subject}`)));
   const isEnded = word === null || word.seq < (result?.seq ?? 0);
-  return { result, override: isEnded ? null : { by: word.by, reason: word.reason, at: word.at } };
+  return {
+    result: result && afterSandboxRestores(result, sandboxRestores),
+    override: isEnded ? null : { by: word.by, reason: word.reason, at: word.at },
+  };
 }
 
 function newest<T extends { seq: number }>(entries: readonly (T | undefined)[]): T | null {

@@ -7,7 +7,12 @@ import type { RunSummary } from '../../../contract/run/summary.ts';
 import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-drills.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
-import { hasFailedComparison } from '../../../contract/recovery-time.ts';
+import {
+  hasFailedComparison,
+  describeLinkCondition,
+  expectedSeconds,
+  recoveryTimeOf,
+} from '../../../contract/recovery-time.ts';
 
 type History = NonNullable<Runbook['front']['history']>[number];
 
@@ -77,9 +82,11 @@ type Measured = Omit<DrillResult, 'runbook' | 'runbook_title'>;
 
 function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   const isEmulated = isEmulatedRun(runbook, run);
+  const time = recoveryTimeOf(run);
+  const expected = time === null ? run.rto.achieved_s : expectedSeconds(time);
   // Timings from an emulation do not reflect the real system, so exclude them from the trend.
   const figures = {
-    rto_s: isEmulated ? null : run.rto.achieved_s,
+    rto_s: isEmulated ? null : expected,
     rto_target_s: run.rto.target_s,
     rpo_s: isEmulated ? null : run.rpo.achieved_s,
     rpo_target_s: run.rpo.target_s,
@@ -87,6 +94,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   const isDifferent = hasFailedComparison(run.coverage);
   const notes = [
     ...(isDifferent ? ['The rebuild differed from production'] : []),
+    ...(expected === run.rto.achieved_s ? [] : [`Recovery time${describeLinkCondition(time)}`]),
     ...(isEmulated ? ['Emulated, not counted'] : []),
     ...(run.left_behind === undefined ? [] : [`Not cleaned up: ${run.left_behind.join('; ')}`]),
   ];

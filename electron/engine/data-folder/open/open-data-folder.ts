@@ -58,6 +58,7 @@ import type { Suspicions } from '../../recovery/point-selection/spread-suspicion
 import { openCredentials } from './kit-secrets.ts';
 import { adoptKit, prepareAdoption } from './adopt-kit.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
+import { nullIfRefused } from '../../../contract/errors.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -159,6 +160,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     findRunbook: (wanted) => library.find(wanted),
     readiness: (runbook, params) => judge(runbook, params).state,
     checked: judge,
+    checksOf: (id) => nullIfRefused(() => readiness.view(library.find(id).runbook).checks) ?? [],
     planChecks: (read, given) => planChecks(readiness, read, given),
     offerRestorePoints: (run, access) => listRestorePoints(folder, run, access),
     rebuildRecords: (of) => createRebuildRecords(folder, of),

@@ -3,7 +3,7 @@ import type { NightlySystem } from '../../../contract/nightly.ts';
 import { listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
-/** For a system without snapshots, only the restore tests decide the outcome of a nightly run. */
+/** For a system without snapshots, only the restore tests and the disk space decide the outcome of a nightly run. */
 export function alarmOf({
   verdict,
   prerequisites,
@@ -11,7 +11,9 @@ export function alarmOf({
   rehearsal,
   problems,
   comparisons,
+  disk_space: disk,
 }: NightlySystem): 'fail' | 'warn' | 'pass' {
+  if (disk?.fits_recovery === false) return 'fail';
   if (refresh === null) return problems.length > 0 ? 'warn' : 'pass';
   const states = Object.values(prerequisites).map(({ state }) => state);
   if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';

@@ -11,12 +11,12 @@ import { unknown } from '../../backups/core/outcome.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { listAttempts } from '../status/rehearsals.ts';
 import {
-  listAttempts,
   readNightlyRehearsals,
   recordMissedRehearsal,
   recordNightlyRehearsal,
-} from '../status/rehearsals.ts';
+} from '../../rebuild/nightly-rehearsals.ts';
 import { prerequisiteOf } from '../status/system-checks.ts';
 import { recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -35,6 +35,8 @@ import { readAcceptances } from '../../baselines/acceptances.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
+import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
+import { hasSandbox } from '../system-plan/sandbox-target.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 
@@ -92,6 +94,8 @@ export function findDueRehearsal(
     waiveDifferences(folder.readiness.view(runbook)).state === 'NOT_READY'
   )
     return null;
+  if (hasSandbox(runbook.system?.definition) && folder.readiness.view(runbook).checks.some(awaitsSandbox))
+    return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
   const attempts = listAttempts(runs, nightly, true, runbooks, readAcceptances(folder.journal, system));

@@ -17,11 +17,12 @@ export async function readNightlySystems(
   const reader = readSystems(options);
   try {
     const { systems } = await loadHome(reader, options.clock.now());
-    return systems.map(({ system, verdict, because, prerequisites, loadComparisons }) => ({
+    return systems.map(({ system, verdict, because, prerequisites, disk_space, loadComparisons }) => ({
       system,
       verdict,
       because,
       prerequisites,
+      ...(disk_space && { disk_space }),
       comparisons: loadComparisons(),
       ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
     }));

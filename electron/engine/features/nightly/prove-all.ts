@@ -59,6 +59,8 @@ import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
 import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
+import { checkRemoteDisks } from './night-disk-space.ts';
+import { hasSandbox } from '../system-plan/sandbox-target.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -148,13 +150,23 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   }
   const work = await examineSnapshots(folder, refreshed, request);
   for (const [system, problem] of altered) work.set(system, { refresh: null, rehearsal: null, problems: [problem] });
+  for (const { system, problem } of await checkRemoteDisks(folder, skip, request.signal)) {
+    const done = work.get(system) ?? { refresh: null, rehearsal: null, problems: [] };
+    work.set(system, { ...done, problems: [...done.problems, problem] });
+  }
   attempt(() => recordProtection(folder));
   const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
     .map(({ backup }) => `${backup.pattern} (not checked by any runbook)`);
   const result = {
-    ...summarize(folder.options.clock, markSuspect(folder, items)),
+    ...summarize(
+      folder.options.clock,
+      markSuspect(
+        folder,
+        items.map((item) => withSandboxResult(folder, item)),
+      ),
+    ),
     not_included: [...skipped, ...new Set(loose)],
   };
   const complete = withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
@@ -222,6 +234,17 @@ export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
     backups: [],
     not_included: [],
   };
+}
+
+/** The rehearsal may have loaded a dump that did not fit on this laptop. */
+function withSandboxResult({ library, readiness }: DataFolder, item: NightlyItem): NightlyItem {
+  if (item.copy !== 'newest' || (item.outcome !== 'unknown' && item.outcome !== 'warn')) return item;
+  const runbook = library.runbooks().find(({ front }) => front.id === item.runbook);
+  if (runbook === undefined || !hasSandbox(runbook.system?.definition)) return item;
+  const check = readiness.view(runbook).checks.find(({ id }) => id === item.check);
+  const isSame = check?.evidence['is_restored_in_sandbox'] === true && check.evidence['made_at'] === item.made_at;
+  if (!isSame || check.outcome !== 'pass') return item;
+  return { ...item, outcome: 'pass', summary: check.summary, brief: 'verified in the sandbox' };
 }
 
 /** This runs last, because the signs may be found in a backup that is tested after the others of its host. */
@@ -366,6 +389,10 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
 async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
   const { by, signal, reads, draws, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
+  // An older dump would not fit on this laptop either.
+  const { checks } = folder.readiness.view(own.runbook);
+  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['is_restored_in_sandbox'] === true))
+    return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
   const last = folder.proofs

@@ -28,6 +28,7 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { createIncidents } from '../../recovery/incident/create-incidents.ts';
 import { conductRehearsal } from '../rehearsal/conduct-rehearsal.ts';
+import { recordSandboxRestore } from '../../recovery/run/manager/record-sandbox-restore.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -98,6 +99,7 @@ export async function rehearseUnattended(
       const comparison = comparisonOf(run);
       // The recorded result refers to the rows, and this journal is about to be deleted.
       if (comparison !== undefined) folder.journal.blobs.put(own.journal.blobs.read(comparison.blob.sha256));
+      recordSandboxRestore(folder.journal, run, own.journal.blobs);
       rmSync(live.runDir, { recursive: true, force: true });
       results.set(run.created.system, { result: judgeRun(run, signal), run });
       return outcome;
@@ -152,6 +154,7 @@ async function withOwnJournal(
       };
     },
     readiness: () => 'READY',
+    checksOf: (id) => folder.readiness.view(folder.library.find(id).runbook).checks,
   });
   const incidents = createIncidents({
     journal,

@@ -58,7 +58,6 @@ export function offlineContext(
     print: () => undefined,
     run: async () => SUCCESS,
     findRestorePoint: async () => null,
-    measure: async () => snapshot,
     ...more,
   };
 }

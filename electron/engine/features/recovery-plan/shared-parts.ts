@@ -4,7 +4,7 @@ import { h } from 'hastscript';
 import type { SystemRow } from '../../../contract/home.ts';
 import { roundedDuration } from '../../../contract/outage-words.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
-import { formatRecoveryTime, isWithinRto } from '../../../contract/recovery-time.ts';
+import { formatRecoveryTime, isWithinRto, describeLinkCondition } from '../../../contract/recovery-time.ts';
 import { capitalize, formatDuration } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
 import type { PlannedSystem } from './plan-content.ts';
@@ -49,7 +49,8 @@ export function describeRecoveryTime(row: SystemRow | undefined): string {
   const time = row?.recovery_time ?? null;
   if (time === null) return 'Not measured';
   const isWithin = isWithinRto(time);
-  const verdict = isWithin === null ? '' : isWithin ? ' Within the RTO.' : ' Exceeds the RTO.';
+  const condition = time.transfer?.speed === null ? describeLinkCondition(time) : '';
+  const verdict = isWithin === null ? '' : isWithin ? ` Within the RTO${condition}.` : ' Exceeds the RTO.';
   return `${formatRecoveryTime(time)}.${verdict}`;
 }
 

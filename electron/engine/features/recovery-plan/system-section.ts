@@ -3,7 +3,7 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { describeKeepers } from '../../../contract/paper-alone.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
-import { joinWithAnd } from '../../../contract/wording.ts';
+import { joinWithAnd, formatBytes } from '../../../contract/wording.ts';
 import { renderPairs, renderTable } from '../../base/document/render-part.ts';
 import { describeAddress } from './plan-backups.ts';
 import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
@@ -22,6 +22,19 @@ import {
   sectionOfSystem,
   titleOf,
 } from './shared-parts.ts';
+import { describeTransfer } from '../../../contract/transfer-forecast.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+
+function describeSizes(row: SystemRow | undefined): [string, string][] {
+  const { transfer, disk_space: disk } = row ?? {};
+  const pairs: [string, string][] = transfer === undefined ? [] : [['Transfer', describeTransfer(transfer)]];
+  if (disk === undefined) return pairs;
+  const target = `${disk.is_lower_bound ? 'At least' : 'About'} ${formatBytes(disk.target_bytes)}`;
+  return [
+    ...pairs,
+    ['Free disk space', `${target} on the target, and ${formatBytes(disk.recovery_bytes)} on the laptop`],
+  ];
+}
 
 function renderSummary({ id, dependsOn, site }: PlannedSystem, facts: PlanFacts): Element {
   const row = facts.rows.get(id);
@@ -30,6 +43,7 @@ function renderSummary({ id, dependsOn, site }: PlannedSystem, facts: PlanFacts)
     ['Depends on', joinWithAnd(dependsOn.map((other) => titleOf(facts, other))) || 'Nothing'],
     ['RTO', `${formatObjective(row?.rto_s)}. Recovery time: ${describeRecoveryTime(row)}`],
     ['RPO', `${formatObjective(row?.rpo_s)}. Data loss: ${describeDataLoss(row)}`],
+    ...describeSizes(row),
     ['Recovery kit', describeKit(facts.kit)],
   ]);
 }

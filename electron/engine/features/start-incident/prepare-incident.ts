@@ -1,7 +1,7 @@
 /** Previews the start of an incident. It lists the backups, but connects to no target. */
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { IncidentOutlook, IncidentRequest, SiteOutlook, SystemOutlook } from '../../../contract/incident-start.ts';
-import { durationSeconds } from '../../../contract/scalars.ts';
+import { durationSeconds, optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
@@ -13,6 +13,8 @@ import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { shareLink, type Upload } from './share-link.ts';
+import type { CopySlot } from '../../../contract/copies.ts';
 
 /** @param listings A cache. Pass the same one to several calls to query each store only once. */
 export function prepareIncident(
@@ -32,29 +34,36 @@ async function preview(
   const ends = forecastEnds(folder, request, plan);
   // The dependencies that a rehearsal adds take no input. They are listed in `after`.
   const named = plan.systems.filter(({ isDependency }) => isDependency !== true);
-  const systems = await Promise.all(
-    named.map(async (one): Promise<SystemOutlook> => {
-      const { system, runbook, site, target, after, assumed_up, params } = one;
-      const { id, title, targets } = runbook.front;
-      const end = ends.get(system)?.to ?? null;
-      const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
-      return {
-        system,
-        runbook: id,
-        title,
-        is_rebuild: isRebuild(runbook),
-        site,
-        target,
-        after,
-        assumed_up,
-        params,
-        ...(await prepareSystem(folder, request, one, listings)),
-        rto_s,
-        forecast_at: iso(end),
-        is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
-      };
-    }),
+  const prepared = await Promise.all(
+    named.map(async (one) => ({ one, ...(await prepareSystem(folder, request, one, listings)) })),
   );
+  const uploads = (request.mode === 'live' ? prepared : []).map(({ one, run }) => {
+    const end = ends.get(one.system)?.to ?? folder.options.clock.now();
+    return uploadOf(folder, request, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
+  });
+  const link = shareLink(uploads);
+  const systems = prepared.map(({ one, ...preparation }): SystemOutlook => {
+    const { system, runbook, site, target, after, assumed_up, params } = one;
+    const { id, title, targets } = runbook.front;
+    const withoutUpload = ends.get(system)?.to ?? null;
+    const end = withoutUpload && withoutUpload + (link.delays.get(system) ?? 0) * 1000;
+    const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
+    return {
+      system,
+      runbook: id,
+      title,
+      is_rebuild: isRebuild(runbook),
+      site,
+      target,
+      after,
+      assumed_up,
+      params,
+      ...preparation,
+      rto_s,
+      forecast_at: iso(end),
+      is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
+    };
+  });
   const choices = listChoices(folder);
   const suspicions = folder.suspicions();
   return {
@@ -70,6 +79,7 @@ async function preview(
     outage: describeJoined(folder, plan),
     operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
     needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
+    ...(link.total && { transfer: link.total }),
     ...totalOf(systems),
   };
 }
@@ -100,6 +110,20 @@ function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, 
     expected: nullIfRefused(() => runs.expectedRecoveryMs(locator, mode)),
   }));
   return scheduleNodes(nodes, options.clock.now());
+}
+
+/** @param downtimeMs The expected downtime without any upload. */
+function uploadOf(
+  { runs }: DataFolder,
+  request: IncidentRequest,
+  { system, runbook, after, slots }: PlannedSystem & { slots: readonly CopySlot[] },
+  downtimeMs: number,
+): Upload {
+  const rto_s = optionalSeconds(runbook.front.targets?.rto);
+  const sizes = runs.sizesOf(runbook, slots);
+  const sent = request.fetch_on_target === true ? sizes.sent - sizes.fetchable : sizes.sent;
+  const transfer = runs.transferOf(runbook, { ...sizes, sent });
+  return { system, after, transfer, spare_s: rto_s === null ? null : rto_s - downtimeMs / 1000 };
 }
 
 function listSites({ systems, joined }: IncidentPlan, { mode }: IncidentRequest): SiteOutlook[] {

@@ -39,7 +39,7 @@ export class RehearsalHosts {
 
   constructor(folder: DataFolder, systems: readonly RehearsedSystem[]) {
     this.#folder = folder;
-    const guests = systems.flatMap((system) => toGuest(folder.dataDir, system) ?? []);
+    const guests = systems.flatMap((system) => toGuest(folder, system) ?? []);
     for (const own of Map.groupBy(guests, machineKeyOf).values()) {
       const group = new HostGroup(new Machine(own[0]?.on, folder.runs.sandboxAccess()), planHosts(own));
       for (const { system } of own) this.#groups.set(system, group);
@@ -78,7 +78,7 @@ export class RehearsalHosts {
     if (this.#groups.get(dependency) !== group)
       throw missing(
         dependency,
-        'which is rehearsed on another machine. Give both the same server under "rehearsal.places".',
+        'which is rehearsed on another machine. Give both the same server with "blackstart system sandbox".',
       );
     const lacking = this.#lacking.get(dependency);
     if (lacking !== undefined) throw missing(dependency, `which requires: ${lacking}`);
@@ -120,10 +120,14 @@ function requirePassed(dependency: string, run: RunState | string): void {
 /** Two system files may have different names for the same sandbox server. */
 const machineKeyOf = ({ on = [] }: SitedGuest): string => on.filter((arg) => !arg.startsWith(TARGET_OPTION)).join(' ');
 
-function toGuest(dataDir: string, planned: RehearsedSystem): SitedGuest | undefined {
+function toGuest({ dataDir, runs }: DataFolder, planned: RehearsedSystem): SitedGuest | undefined {
   const { runbook, params, system } = planned;
   const spec = hostSpecOf(runbook);
   if (spec === undefined) return undefined;
   const on = spec.on && showArgv(spec.on, { values: { ...defaultsOf(runbook.front), ...params }, captures: new Set() });
-  return { ...readGuest({ ...spec, on }, dataDir), site: siteKeyOf(planned), urls: measuredUrls(dataDir, system) };
+  return {
+    ...readGuest({ ...spec, on, sizes: runs.sizesOf(runbook) }, dataDir),
+    site: siteKeyOf(planned),
+    urls: measuredUrls(dataDir, system),
+  };
 }

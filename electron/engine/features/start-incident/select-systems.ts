@@ -37,7 +37,7 @@ export function hostSpecOf(runbook: Runbook): HostSpec | undefined {
   return Object.values(runbook.system?.rehearsal.scratch ?? {}).find((spec) => spec.kind === 'host');
 }
 
-const readGraph = ({ dataDir, library }: DataFolder): Dependencies =>
+export const readGraph = ({ dataDir, library }: DataFolder): Dependencies =>
   dependenciesInUse(dataDir, library.inUse.runbooks());
 
 /** A runbook that was named by its path may not be in the library. */

@@ -32,6 +32,8 @@ import { describeDifference, isOpenDifference } from '../../../contract/producti
 import { type ComparisonReader, selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { describeOutsideRoute } from '../../snapshots/links/describe-need.ts';
+import type { Shortages } from './judge-capacity.ts';
+import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -52,6 +54,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   isInCluster?: boolean;
   /** It runs in a cluster and names no other one, so a rehearsal can only restore its data. */
   lacksSandbox: boolean;
+  hasSandbox?: boolean;
+  shortages?: Shortages | undefined;
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[] | undefined;
   /** Latest first. */
@@ -86,6 +90,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
     down === null
       ? (findLockedKit(facts, prerequisites) ??
         findFailure(facts, prerequisites) ??
+        findShortage(facts) ??
         (differences?.verdict === 'not-ready' ? differences : null) ??
         // Without snapshots, a system's own findings come first.
         (facts.snapshot === undefined ? null : findFailedDependency(facts.dependencies ?? [])) ??
@@ -93,6 +98,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
         findRisk(facts, prerequisites) ??
         differences ??
         findUnrehearsedChange(facts) ??
+        findUnloaded(facts) ??
         findUnchecked(facts, prerequisites) ??
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
@@ -153,6 +159,20 @@ function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding
   return notReady(because, `Fix the rebuild of ${name}`, 'rehearse');
 }
 
+function findShortage({ shortages }: VerdictFacts): Finding | null {
+  if (shortages?.recovery == null) return null;
+  return {
+    verdict: 'not-ready',
+    because: shortages.recovery,
+    fix: { title: 'Free up disk space on this laptop', action: 'open' },
+  };
+}
+
+const chooseSandbox = (system: string): Fix => ({
+  title: `Choose a sandbox server for ${systemName(system)}`,
+  action: 'choose-sandbox',
+});
+
 /** A failure counts until the same snapshot or a newer one passes, and only if no newer one had passed before. */
 function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined {
   const idOf = ({ coverage }: Attempt): string => coverage.snapshot ?? '';
@@ -209,7 +229,7 @@ function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | 
 }
 
 /** "Ready" may rest on an earlier snapshot only while the nightly run can be expected to rehearse the new one. */
-function findUnrehearsedChange({ system, attempts, snapshot, now }: VerdictFacts): Finding | null {
+function findUnrehearsedChange({ system, attempts, snapshot, shortages, now }: VerdictFacts): Finding | null {
   if (snapshot?.whyUnrehearsed === undefined) return null;
   const { latest, whyUnrehearsed } = snapshot;
   const passed = attempts.filter((one) => one.result === 'passed' && isCurrent(one, now));
@@ -217,7 +237,22 @@ function findUnrehearsedChange({ system, attempts, snapshot, now }: VerdictFacts
   return {
     verdict: 'at-risk',
     because: `Production has changed, and the nightly run could not rehearse the new snapshot ${latest ?? ''}. ${whyUnrehearsed}`,
-    fix: { title: `Rehearse the new snapshot of ${systemName(system)}`, action: 'rehearse' },
+    fix:
+      shortages?.rehearsal == null
+        ? { title: `Rehearse the new snapshot of ${systemName(system)}`, action: 'rehearse' }
+        : chooseSandbox(system),
+  };
+}
+
+/** Running the checks again would not help. */
+function findUnloaded({ system, checks, snapshot, hasSandbox, isInCluster }: VerdictFacts): Finding | null {
+  const check = checks.find(awaitsSandbox);
+  if (check === undefined || snapshot === undefined || isInCluster === true) return null;
+  const rehearse: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
+  return {
+    verdict: 'not-checked',
+    because: 'The latest dump is too large to load on this laptop. A rehearsal on a sandbox server verifies it.',
+    fix: hasSandbox === true ? rehearse : chooseSandbox(system),
   };
 }
 
@@ -272,6 +307,8 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
       because: 'A full rehearsal needs a sandbox cluster. Without one, only the data is restored.',
       fix: { title: `Add a sandbox cluster for ${systemName(system)}`, action: 'add-sandbox' },
     };
+  if (passed === undefined && facts.shortages?.rehearsal != null)
+    return { verdict: 'not-rehearsed', because: facts.shortages.rehearsal, fix: chooseSandbox(system) };
   if (passed === undefined) {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
     return { verdict: 'not-rehearsed', because: whyNotRehearsed(facts), fix };

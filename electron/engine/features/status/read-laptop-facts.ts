@@ -7,11 +7,14 @@ import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
 import { fillRunbook, fillLastingValues } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
-import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
+import {
+  type NightlyRehearsal,
+  readMissedRehearsals,
+  readNightlyRehearsals,
+} from '../../rebuild/nightly-rehearsals.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
 import { readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
 import { judgeMissingBackups } from './missing-backups.ts';
@@ -20,6 +23,11 @@ import type { SystemBackup } from '../../recovery/point-selection/backup-series.
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 import type { ServerStatus } from '../../../contract/not-protected.ts';
 import { readServerStatus } from '../servers/server-status.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { freeBytes } from '../../base/files/file-access.ts';
+import { readSizes } from '../../rebuild/read-sizes.ts';
+import type { CapacityFacts } from './judge-capacity.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -38,6 +46,7 @@ export interface LaptopFacts {
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
   /** @param runbooks Those of all the user's own systems. */
   servers?: ((runbooks: readonly Runbook[]) => ServerStatus[]) | undefined;
+  capacity?: CapacityFacts;
   kitKey?: HomeView['setup']['kit_key'];
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[];
@@ -55,7 +64,7 @@ export function readLaptopFacts(
   dataDir: string,
   escrowed: readonly EscrowedKey[],
 ): LaptopFacts {
-  const catalog = new SnapshotCatalog(dataDir);
+  const catalog = new SnapshotStore(dataDir);
   const rehearsals = readNightlyRehearsals(journal);
   const missed = readMissedRehearsals(journal);
   const { credentials } = readCredentialsState(journal);
@@ -71,6 +80,12 @@ export function readLaptopFacts(
     ),
   };
   return {
+    capacity: {
+      // The data folder may not exist yet.
+      freeBytes: attempt(() => freeBytes(dataDir)) ?? Infinity,
+      sizesOf: (runbook, checks) => readSizes(catalog, { runbook, checks }),
+      nightly: rehearsals,
+    },
     kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
     servers: (runbooks) => readServerStatus({ journal, dataDir }, runbooks),

@@ -1,58 +1,16 @@
 /** Finds the rehearsals and recoveries that show whether a system starts from its prerequisites. */
-import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import {
   hasFailedComparison,
   isComplete,
   type RecoveryTime,
   recoveryTimeOf,
-  RunCoverage,
+  type RunCoverage,
 } from '../../../contract/recovery-time.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';
 import type { Acceptances } from '../../baselines/acceptances.ts';
-
-const EVENT_TYPE = 'snapshot.rehearsed';
-
-/** A nightly rehearsal has its own temporary journal, so only this result is kept. */
-const NightlyRehearsal = z.object({
-  system: z.string(),
-  outcome: z.enum(['pass', 'fail']),
-  coverage: RunCoverage,
-  seconds: z.int(),
-});
-export type NightlyRehearsal = z.infer<typeof NightlyRehearsal> & { at: string };
-
-export function recordNightlyRehearsal(journal: Journal, data: z.infer<typeof NightlyRehearsal>): void {
-  journal.append({ type: EVENT_TYPE, run: null, actor: 'engine', data });
-}
-
-export function readNightlyRehearsals(journal: Pick<JournalReader, 'events'>): NightlyRehearsal[] {
-  return [...journal.events({ types: [EVENT_TYPE] })].map(({ data, wall }) => ({
-    ...NightlyRehearsal.parse(data),
-    at: wall,
-  }));
-}
-
-const MISSED_TYPE = 'snapshot.unrehearsed';
-
-/** A nightly rehearsal that was due, but could not run on this laptop. */
-const MissedRehearsal = z.object({ system: z.string(), snapshot: z.string(), reason: z.string() });
-type MissedRehearsal = z.infer<typeof MissedRehearsal>;
-
-export function recordMissedRehearsal(journal: Journal, data: MissedRehearsal): void {
-  journal.append({ type: MISSED_TYPE, run: null, actor: 'engine', data });
-}
-
-/** Keyed by system. A later nightly rehearsal that ran shows that the reason no longer applies. */
-export function readMissedRehearsals(journal: Pick<JournalReader, 'events'>): Map<unknown, MissedRehearsal> {
-  const missed = new Map<unknown, MissedRehearsal>();
-  for (const { type, data } of journal.events({ types: [EVENT_TYPE, MISSED_TYPE] }))
-    if (type === MISSED_TYPE) missed.set(data['system'], MissedRehearsal.parse(data));
-    else missed.delete(data['system']);
-  return missed;
-}
+import type { NightlyRehearsal } from '../../rebuild/nightly-rehearsals.ts';
 
 export interface Attempt {
   at: string;

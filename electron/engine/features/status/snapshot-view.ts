@@ -8,8 +8,14 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { compareSnapshots } from '../../snapshots/store/changes.ts';
 import { listRequirements } from './requirements.ts';
+import type { DiskSpace } from '../../../contract/disk-space.ts';
 
-export function viewSnapshot(dataDir: string, system: string, settings: SnapshotSettings): SnapshotView | null {
+export function viewSnapshot(
+  dataDir: string,
+  system: string,
+  settings: SnapshotSettings,
+  disk: DiskSpace | undefined,
+): SnapshotView | null {
   const catalog = new SnapshotCatalog(dataDir);
   const snapshot = catalog.latest(system);
   if (snapshot === null) return null;
@@ -21,7 +27,7 @@ export function viewSnapshot(dataDir: string, system: string, settings: Snapshot
     id,
     taken_at,
     drift,
-    requirements: listRequirements(snapshot, settings),
+    requirements: listRequirements(snapshot, disk),
     confirmed_at: host === null ? null : (confirmed[id] ?? taken_at),
     changes: before === null ? [] : compareSnapshots(before, snapshot),
     certificates: certificates.map(viewCertificate),

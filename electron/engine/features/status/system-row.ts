@@ -18,7 +18,7 @@ import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { findDowntime } from './downtime.ts';
 import { type BackupTests, judgeBackupTests, withMissingBackups } from './judge-backup-tests.ts';
 import { findCompared, judgeSystem } from './judge-system.ts';
-import { sandboxOf } from '../system-plan/sandbox-target.ts';
+import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
@@ -38,6 +38,7 @@ import { hasFailedComparison } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
+import { judgeCapacity } from './judge-capacity.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -134,10 +135,14 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   });
   const backups = withMissingBackups(tests, facts.missingBackups(series, runbooks));
   const dependsOnClock = reports.some(
-    ({ wrong_clock, checks }) => wrong_clock !== undefined && checks.some((one) => one.depends_on_clock),
+    (report) => report.wrong_clock !== undefined && report.checks.some((one) => one.depends_on_clock),
   );
   const ownLoss = series.length === 0 ? [] : [backups.lostSeconds];
+  const checks = distinctChecks(reports);
+  const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const judged = judgeSystem({
+    shortages,
+    hasSandbox: hasSandbox(inherited?.definition),
     system,
     required,
     backups,
@@ -145,7 +150,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     comparisons,
     down,
     now,
-    checks: distinctChecks(reports),
+    checks,
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: isFromLocalFile(settings),
@@ -161,13 +166,13 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   return {
     system,
     ...namesOf(system, inherited, runbooks, links),
-    checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
+    checked: checks.some(({ checked_at }) => checked_at !== null),
     backup: latestBackup(reports),
     key: keyLevel(reports),
     single_points: facts.singlePoints(runbooks),
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
-    recovery_time: time,
+    ...figures,
     lost_s: dependsOnClock ? null : withDatabaseLoss(ownLoss, dependencies, links?.covered),
     ...objectives,
     ...alarmsOf(backups),
@@ -177,7 +182,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
       return {
-        backup: backupComparisonOf(reports.flatMap(({ checks }) => checks)),
+        backup: backupComparisonOf(reports.flatMap((report) => report.checks)),
         rebuild: comparisons.load(shown?.coverage.comparison),
       };
     },

@@ -26,6 +26,8 @@ import { viewSnapshot } from './snapshot-view.ts';
 import { prerequisiteOf } from './system-checks.ts';
 import { listChecksToRun } from './prerequisite-checks.ts';
 import { type JudgedSystem, withoutInputs } from './system-row.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { addressOfSandbox } from '../system-plan/sandbox-target.ts';
 
 export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
   const row = withoutInputs(judged);
@@ -50,10 +52,11 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
       const prerequisite = prerequisiteOf({ id, kind });
       return prerequisite === undefined ? [] : [{ runbook: runbook.front.id, id, kind, prerequisite }];
     }),
-    snapshot: settings === undefined ? null : viewSnapshot(folder.dataDir, row.system, settings),
+    snapshot: settings === undefined ? null : viewSnapshot(folder.dataDir, row.system, settings, row.disk_space),
     comparisons: judged.loadComparisons(),
     has_system_file: definition !== undefined,
     not_needed,
+    sandbox_server: modelOf(settings)?.site === 'server' ? addressOfSandbox(definition) : undefined,
     no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,
     drill_every: every === undefined ? null : describePeriod(every),
     backups: listSystemBackups(runbooks, readRestoreTestMarks(folder.journal)).map((backup) =>

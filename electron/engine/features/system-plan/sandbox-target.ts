@@ -1,5 +1,6 @@
-/** Reads and sets the cluster that rehearses the rebuild of a namespace. */
+/** Reads and sets the cluster or server that rehearses a rebuild. */
 import type { TargetOf, SystemFile } from '../../../contract/system.ts';
+import { formatHostAddress } from '../../../contract/host-address.ts';
 
 type System = Pick<SystemFile, 'snapshot' | 'rehearsal'>;
 
@@ -7,6 +8,14 @@ export function sandboxOf({ snapshot, rehearsal }: System = {}): TargetOf<'kuber
   const place = rehearsal?.places?.[snapshot?.on ?? ''];
   return typeof place === 'object' && 'kubernetes' in place ? place : null;
 }
+
+/** Returns null if the system has no sandbox server. */
+export function addressOfSandbox({ snapshot, rehearsal }: System = {}): string | null {
+  const place = rehearsal?.places?.[snapshot?.on ?? ''];
+  return typeof place === 'object' && 'ssh' in place ? formatHostAddress(place.ssh, String(place.port ?? '')) : null;
+}
+
+export const hasSandbox = (system?: System): boolean => (addressOfSandbox(system) ?? sandboxOf(system)) !== null;
 
 const without = <T>(all: Readonly<Record<string, T>> | undefined, name: string): Record<string, T> =>
   Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => key !== name));

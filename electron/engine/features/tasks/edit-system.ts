@@ -22,6 +22,7 @@ import {
 } from '../../runbooks/system-file/health-check-address.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
+import { formatLinkSpeed, LINK_SPEED_HINT, parseLinkSpeed } from '../../../contract/link-speed.ts';
 
 const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });
@@ -30,7 +31,7 @@ const invalid = (message: string, hint = 'Correct the value and try again.'): En
 export async function editSystem(
   folder: DataFolder,
   system: string,
-  { targets = {}, values = {}, contact, drill_every, depends_on, ...exemptions }: SystemEdit,
+  { targets = {}, values = {}, contact, drill_every, depends_on, link_speed, ...exemptions }: SystemEdit,
   by: string,
 ): Promise<boolean> {
   const entries = entriesOfSystem(folder, system);
@@ -44,6 +45,7 @@ export async function editSystem(
   if (drill_every !== undefined)
     setExercisePeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
   if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
+  if (link_speed !== undefined) setLinkSpeed(files, link_speed);
   setExemptions(files, exemptions);
   if (depends_on !== undefined) {
     const ids = requireDependencies(folder.library, system, depends_on);
@@ -52,13 +54,20 @@ export async function editSystem(
   return files.save(by);
 }
 
-function editSystemFile(files: RunbookFileEditor, change: (text: string) => string): void {
+export function editSystemFile(files: RunbookFileEditor, change: (text: string) => string): void {
   const { system, front } = files.runbook;
   if (system === undefined)
     throw new EngineError('refused', `System ${front.system} has no system file.`, {
       hint: `To create one, run: blackstart system add ${front.system}`,
     });
   files.edit(system.file, change);
+}
+
+function setLinkSpeed(files: RunbookFileEditor, typed: string): void {
+  const speed = parseLinkSpeed(typed);
+  if (speed === null && typed !== '') throw invalid(`"${typed}" is not a valid link speed.`, LINK_SPEED_HINT);
+  const line = speed === null ? '' : `link_speed: ${formatLinkSpeed(speed)}\n`;
+  editSystemFile(files, (text) => `${withMap(text, 'link_speed', () => ({}))}${line}`);
 }
 
 function withReason(reasons: unknown, name: string, reason: string): Record<string, unknown> {

@@ -24,7 +24,6 @@ import { checkRebuild } from '../../platforms/check-rebuild.ts';
 import { toCommandResult } from '../../rebuild/command-result.ts';
 import { failed } from '../../rebuild/findings.ts';
 import { findDatabaseHosts } from '../../platforms/kubernetes/rebuild/outside-servers.ts';
-import { withRestoredSizes } from '../../rebuild/restored-sizes.ts';
 import { leadingRestore, selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -70,10 +69,12 @@ async function check(
   // The start form reports a backup that cannot be listed with its restore points.
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
   const madeAt = leading == null ? null : timeOfData(leading);
-  const snapshot = withRestoredSizes(
-    selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt, folder.suspicions().get(system.system)),
-    runbook,
-    slots,
+  const snapshot = selectSnapshot(
+    store,
+    system.system,
+    values['snapshot'] ?? '',
+    madeAt,
+    folder.suspicions().get(system.system),
   );
   const key = context.secrets.get(SNAPSHOT_KEY);
   const resolver = new ResolvedTargets(system, 'check');
@@ -90,6 +91,7 @@ async function check(
   return checkRebuild({
     store,
     snapshot,
+    sizes: folder.runs.sizesOf(runbook, slots, snapshot),
     settings,
     system,
     env,

@@ -120,5 +120,5 @@ function listTargets({ steps }: Runbook): Map<string, StageRequest[]> {
 function findNeed({ copy, into, backup, all_databases: isAll }: StageRequest): TargetDiskSpace['needs'][number] {
   const slot = soleValueIn(copy);
   if (slot === undefined || isAll === true || (into !== 'folder' && backup.database !== undefined)) return null;
-  return { slot, as: into === 'folder' ? 'files_bytes' : 'database_bytes' };
+  return { slot, as: into === 'folder' ? 'files_bytes' : 'database_bytes', ...(backup.only && { only: backup.only }) };
 }

@@ -20,7 +20,7 @@ export function toSlot(offer: RestorePointOffer): CopySlot {
 
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenRestorePoint | null {
   if (chosen === null) return null;
-  const { value: _, files_bytes: _files, database_bytes: _database, ...copy } = chosen;
+  const { value: _, files_bytes: _files, database_bytes: _database, restore_sizes: _sizes, ...copy } = chosen;
   const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
   const failed = newer.filter(({ standing }) => standing === 'failed');
   const proven = newer.filter(({ proven_at }) => proven_at !== null);

@@ -267,6 +267,7 @@ function judge(
       ...warnOfTampering(copy, mark, findSuspicion(suspicions, hasWal ? replayedTo : Date.parse(madeAt))),
       files_bytes: mark?.files_bytes,
       database_bytes: mark?.database_bytes,
+      restore_sizes: mark?.restore_sizes,
     };
   });
   return {

@@ -15,12 +15,15 @@ import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../checks/readiness/accepted-changes.ts';
 import { findRecoverableAt } from './recoverable-at.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import { afterSandboxRestores, SANDBOX_RESTORED, SandboxRestore } from '../../checks/readiness/sandbox-restores.ts';
+import { RestoreSize } from '../../../contract/restore-size.ts';
 
 const Looked = z.object({
   path: z.string().nullish(),
   size: z.number().nullish(),
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
+  restore_sizes: z.array(RestoreSize).optional().catch(undefined),
   snapshot: z.string().nullish(),
   label: z.string().nullish(),
   level: z.string().nullish(),
@@ -65,19 +68,31 @@ export function toMark(
   };
 }
 
+interface ReadMarks {
+  to: number;
+  marks: Map<string, RestoreTestMark>;
+  list: readonly RestoreTestMark[] | null;
+  /** The latest result of each check whose dump did not fit on this laptop. */
+  unloaded: Map<string, JournalEvent>;
+  restores: SandboxRestore[];
+}
+
 /** Cached because the start page requests it repeatedly. The journal is append-only, so entries stay valid. */
-const READ = new WeakMap<
-  object,
-  { to: number; marks: Map<string, RestoreTestMark>; list: readonly RestoreTestMark[] | null }
->();
+const READ = new WeakMap<object, ReadMarks>();
 
 /** Returns the results, oldest first. Inconclusive results are omitted. */
 export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): readonly RestoreTestMark[] {
-  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, RestoreTestMark>(), list: null };
+  const read: ReadMarks = READ.get(journal) ?? {
+    to: 0,
+    marks: new Map(),
+    list: null,
+    unloaded: new Map(),
+    restores: [],
+  };
   READ.set(journal, read);
   for (const event of journal.events({
     after: read.to,
-    types: ['check.result', RESTORE_TEST_ENDED, CHANGES_ACCEPTED],
+    types: ['check.result', RESTORE_TEST_ENDED, CHANGES_ACCEPTED, SANDBOX_RESTORED],
   })) {
     read.to = event.seq;
     read.list = null;
@@ -85,13 +100,29 @@ export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'bl
       acceptMarks(read.marks, event);
       continue;
     }
+    if (event.type === SANDBOX_RESTORED) {
+      completeMarks(read, SandboxRestore.parse(event.data));
+      continue;
+    }
+    const { evidence, runbook, check } = event.data;
+    if (event.type === 'check.result' && isRecord(evidence) && 'if_loaded' in evidence)
+      read.unloaded.set(JSON.stringify([runbook, check]), event);
+    else if (read.unloaded.size > 0) read.unloaded.delete(JSON.stringify([runbook, check]));
     const mark =
       event.type === RESTORE_TEST_ENDED
         ? ofProof(readRestoreTests({ blobs: journal.blobs, events: () => [event].values() })[0])
-        : ofCheck(event);
+        : ofCheck(event, read.restores);
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
   return (read.list ??= [...read.marks.values()]);
+}
+
+function completeMarks({ marks, unloaded, restores }: ReadMarks, restore: SandboxRestore): void {
+  restores.push(restore);
+  for (const event of unloaded.values()) {
+    const mark = ofCheck(event, restores);
+    if (mark !== null) marks.set(String(event.seq), mark);
+  }
 }
 
 function acceptMarks(marks: Map<string, RestoreTestMark>, event: JournalEvent): void {
@@ -114,9 +145,16 @@ function acceptMarks(marks: Map<string, RestoreTestMark>, event: JournalEvent): 
   }
 }
 
-function ofCheck({ data, wall: at }: JournalEvent): RestoreTestMark | null {
+function ofCheck({ data, wall: at }: JournalEvent, restores: readonly SandboxRestore[]): RestoreTestMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
-  const { outcome, summary, evidence, check, runbook, sites = [] } = CheckRecorded.parse(data);
+  const {
+    outcome,
+    summary,
+    evidence,
+    check,
+    runbook,
+    sites = [],
+  } = afterSandboxRestores(CheckRecorded.parse(data), restores);
   // The evidence includes `changes` only until a user accepts them.
   const isDoubted = factsOf(evidence).changes !== undefined;
   return outcome === 'unknown'

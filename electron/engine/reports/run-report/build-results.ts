@@ -11,6 +11,8 @@ import {
   hasFailedComparison,
   isComplete,
   recoveryTimeOf,
+  describeLinkCondition,
+  secondsOverRto,
 } from '../../../contract/recovery-time.ts';
 import { hasFailedCheck, describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
@@ -102,13 +104,15 @@ function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
     return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
   if (hasFailedComparison(view.coverage)) return `The rehearsal failed.${rest}`;
   const done = isLive ? 'Recovered' : 'Rehearsed';
-  if (view.rto.met === false)
-    return `${done}, but the recovery time exceeded the RTO by ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))}.${rest}`;
-  if (view.rpo.met === false) return `${done}, but the data loss exceeded the RPO.${rest}`;
   const time = recoveryTimeOf(view);
+  const gap = formatDuration(secondsOverRto(view));
+  const link = describeLinkCondition(time);
+  if (view.rto.met === false) return `${done}, but the recovery time exceeded the RTO by ${gap}${link}.${rest}`;
+  if (view.rpo.met === false) return `${done}, but the data loss exceeded the RPO.${rest}`;
   if (time !== null && !isComplete(time))
     return `Recovery time: ${formatRecoveryTime(time)}. Only a full rehearsal is compared with the RTO.${rest}`;
   if (hasFailedCheck(view)) return `The runbook completed, but the system failed a check.${rest}`;
   if (view.rto.met === null) return `${done}. The runbook does not define an RTO.${rest}`;
-  return `${done} within the RTO, with ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} to spare.${rest}`;
+  if (link !== '') return `${done} within the RTO${link}.${rest}`;
+  return `${done} within the RTO, with ${gap} to spare.${rest}`;
 }

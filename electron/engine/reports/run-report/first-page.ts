@@ -17,7 +17,14 @@ import { renderPairs, renderStatus, renderTable } from '../../base/document/rend
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
 import { headlineOf } from './headline.ts';
-import { describeCoverage, hasFailedComparison, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
+import {
+  describeCoverage,
+  hasFailedComparison,
+  isComplete,
+  recoveryTimeOf,
+  describeLinkCondition,
+  isWithinRto,
+} from '../../../contract/recovery-time.ts';
 import { comparisonCells, comparisonColumns } from './comparison-part.ts';
 import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
 
@@ -117,6 +124,9 @@ function judgedRto(results: Report['results']): StatusMark {
   if (hasFailedComparison(results.coverage) && results.rto.met !== false)
     return statusMark('quiet', '– not assessed: the rehearsal failed');
   const time = recoveryTimeOf(results);
+  const link = describeLinkCondition(time);
+  const isWithin = time === null || link === '' ? null : isWithinRto(time);
+  if (isWithin !== null) return isWithin ? statusMark('good', `Met${link}`) : statusMark('bad', `Not met${link}`);
   return time === null || isComplete(time) || results.rto.met === false
     ? judged(results.rto)
     : statusMark('quiet', `– ${describeCoverage(time)}`);

@@ -8,7 +8,8 @@ import {
   type StatusMark,
   pairs,
 } from '../../base/document/block.ts';
-import { formatRecoveryTime, isWithinRto, recoveryTimeOf } from '../../../contract/recovery-time.ts';
+import { formatRecoveryTime, isWithinRto, recoveryTimeOf, forecastOf } from '../../../contract/recovery-time.ts';
+import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
 export function targetMark(met: boolean | null): StatusMark {
   return met === null
@@ -26,6 +27,7 @@ export function assessRto(results: Report['results']): Report['results']['rto'] 
 
 export function results({ results: r, said }: Report): ReportBlock[] {
   const time = recoveryTimeOf(r);
+  const transfer = forecastOf(time);
   const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
     label,
     target_s === null ? 'not set' : formatSpan(target_s),
@@ -41,6 +43,7 @@ export function results({ results: r, said }: Report): ReportBlock[] {
     },
     pairs([
       ...(time === null ? [] : [['Recovery time', formatRecoveryTime(time)] as const]),
+      ...(transfer === undefined ? [] : [['Transfer in a live recovery', describeTransfer(transfer)] as const]),
       ['Verdict', r.verdict],
       ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
       [

@@ -109,6 +109,8 @@ export class SystemJoiner {
           master_key,
           not_needed,
           depends_on,
+          link_speed: definition.link_speed,
+          rehearsal: definition.rehearsal,
         },
         values: Object.keys(values),
         own: [],

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
-import { RESERVE } from '../../backups/core/with-free-space.ts';
 import { writeAll } from '../../base/files/durable-file.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { hexOf } from './paths.ts';
+import { describeLaptopShortage, RESERVE } from '../../../contract/disk-space.ts';
 
 export interface Blob {
   digest: string;
@@ -26,11 +26,9 @@ const EARLY_SYNC_BYTES = 4 * 1024 * 1024;
 export function requireFreeSpace(folder: string, bytes: number): void {
   const free = freeBytes(folder);
   if (free >= bytes + RESERVE) return;
-  throw new EngineError(
-    'disk',
-    `Not enough disk space on this laptop: the snapshot needs ${formatBytes(bytes + RESERVE)}, but only ${formatBytes(free)} is free.`,
-    { hint: 'Free up space and try again.' },
-  );
+  throw new EngineError('disk', describeLaptopShortage('the snapshot', bytes + RESERVE, free), {
+    hint: 'Free up space and try again.',
+  });
 }
 
 /** @throws EngineError `refused` */

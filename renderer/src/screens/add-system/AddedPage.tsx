@@ -18,6 +18,7 @@ import { Systems } from '../home/Systems.tsx';
 import { NightlyNotice } from '../prove/NightlyNotice.tsx';
 import { ADDED, ROWS, SETTINGS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
+import { SandboxButton } from '../system/SandboxDialog.tsx';
 
 interface Props {
   view: AddView;
@@ -33,6 +34,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
   const tab = rows[0]?.fix?.action === 'compare' ? 'comparison' : 'overview';
   const next: Route = only === undefined ? { screen: 'home' } : { screen: 'system', runbook: only.runbook, tab };
   const open = useCall('add.close', {}, () => go(next));
+  const oversized = rows.flatMap(({ system, fix }) => (fix?.action === 'choose-sandbox' ? system : []));
   const isJudged = work === null && rows.length === added.systems.length;
   return (
     <>
@@ -40,6 +42,9 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
         {view.test !== null && work === null && <Button to={{ screen: 'proof', id: view.test }}>{ADDED.test}</Button>}
         {only?.rehearsal?.run != null && (
           <Button to={{ screen: 'run', run: only.rehearsal.run }}>{ADDED.report}</Button>
+        )}
+        {work === null && oversized.length > 0 && (
+          <SandboxButton systems={oversized} current={null} onSaved={open.run} />
         )}
         {work === null && (
           <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />

@@ -180,7 +180,8 @@ function CopySummary({ proposal }: Pick<Props, 'proposal'>) {
   return (
     <>
       <p>
-        {ADD_SYSTEM.copied(proposal.copy_bytes)} <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
+        {ADD_SYSTEM.copied(proposal.copy_bytes)}{' '}
+        <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes, proposal.copy_bytes)}</span>
       </p>
       <p className="s13 t3">{[ADD_SYSTEM.kept, ...saved].join(' ')}</p>
     </>

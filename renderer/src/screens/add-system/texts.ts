@@ -1,5 +1,6 @@
 import { nightlyAccessOf, type SystemProposal } from '../../../../electron/contract/add-system.ts';
 import { formatBytes, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
+import { describeFreeSpace } from '../../../../electron/contract/disk-space.ts';
 
 export const ADD_SYSTEM = {
   title: 'Add system',
@@ -11,7 +12,7 @@ export const ADD_SYSTEM = {
   update: 'Update and rehearse',
   copied: (bytes: number | null) =>
     `${bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`} software and config will be copied to this laptop`,
-  free: (bytes: number) => `(${formatBytes(bytes)} free)`,
+  free: (free: number, toCopy: number | null) => `(${describeFreeSpace(free, toCopy)})`,
   kept: 'Secrets are encrypted. The backups stay where they are.',
   progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
   working: 'You can leave this screen. The work continues.',

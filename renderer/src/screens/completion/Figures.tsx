@@ -7,7 +7,7 @@ import {
   metRpo,
   metRto,
 } from '../../../../electron/contract/incident-summary.ts';
-import { describeCoverage } from '../../../../electron/contract/recovery-time.ts';
+import { describeCoverage, describeBasis, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
@@ -95,6 +95,18 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   );
 }
 
+/** Describes the weakest rehearsal. Returns null for a live recovery. */
+function describeRehearsals(runs: readonly RunView[]): string | null {
+  const rehearsed = runs.filter(({ mode, coverage }) => mode === 'rehearsal' && coverage !== undefined);
+  const [largest] = rehearsed.toSorted(
+    (a, b) => (b.coverage?.transfer?.bytes ?? 0) - (a.coverage?.transfer?.bytes ?? 0),
+  );
+  const run = rehearsed.find(({ coverage }) => coverage?.scope !== 'full') ?? largest;
+  if (run?.coverage === undefined) return null;
+  const time = recoveryTimeOf(run);
+  return time === null ? describeCoverage(run.coverage) : describeBasis(time);
+}
+
 function describeHealth(systems: readonly SystemResult[], manual: number): string {
   const runs = systems.flatMap(({ view }) => view ?? []);
   const where = FIGURES.healthNote(manual, runs[0]?.mode === 'rehearsal');
@@ -147,15 +159,14 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
     .toSorted((a, b) => Date.parse(a) - Date.parse(b));
   const period = FIGURES.period(formatDayTime(summary.since, now), isDown ? null : time(last));
   // The time of a rehearsal means little without what it covered.
-  const rehearsed = runs.flatMap((run) => (run.mode === 'rehearsal' ? (run.coverage ?? []) : []));
-  const coverage = rehearsed.find(({ scope }) => scope !== 'full') ?? rehearsed[0];
+  const basis = describeRehearsals(runs);
   return (
     <div className="figures-trio">
       <Objective
         name="RTO"
         title={FIGURES.recoveryTime}
         value={isDown ? FIGURES.notRecovered : undefined}
-        note={coverage === undefined ? period : capitalize(describeCoverage(coverage))}
+        note={basis === null ? period : capitalize(basis)}
         rows={systems.map((result) => ({
           result,
           seconds: result.down_s,

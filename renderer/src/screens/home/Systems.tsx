@@ -2,7 +2,12 @@
 import type { ReactNode } from 'react';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
-import { describeCoverage, formatRecoveryDuration, isWithinRto } from '../../../../electron/contract/recovery-time.ts';
+import {
+  formatRecoveryDuration,
+  isWithinRto,
+  describeBasis,
+  expectedSeconds,
+} from '../../../../electron/contract/recovery-time.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -46,9 +51,9 @@ function Figures({ row: { recovery_time: time, rto_s, lost_s, rpo_s } }: { row: 
         text={time === null ? null : formatRecoveryDuration(time)}
         objective="RTO"
         target={rto_s}
-        compared={time === null || isWithinRto(time) === null ? null : time.seconds}
+        compared={time === null || isWithinRto(time) === null ? null : expectedSeconds(time)}
       >
-        {time === null ? SYSTEMS.notRehearsed : capitalize(describeCoverage(time))}
+        {time === null ? SYSTEMS.notRehearsed : capitalize(describeBasis(time))}
       </Figure>
       <Figure text={lost_s === null ? null : formatMinutes(lost_s)} objective="RPO" target={rpo_s} compared={lost_s}>
         {lost_s !== null && SYSTEMS.verifiedBackup}

@@ -7,10 +7,10 @@ import { RUNS } from '../record/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { runLabel, runTitle } from './texts.ts';
 import {
-  describeCoverage,
   formatRecoveryDuration,
   isWithinRto,
   recoveryTimeOf,
+  describeBasis,
 } from '../../../../electron/contract/recovery-time.ts';
 
 export function Figure({
@@ -32,7 +32,7 @@ function RecoveryTimeFigure({ run }: { run: RunSummary }) {
   return (
     <>
       {isWithinRto(time) === null ? formatRecoveryDuration(time) : <Figure figure={run.rto} />}
-      <div className="t3 s12">{describeCoverage(time)}</div>
+      <div className="t3 s12">{describeBasis(time)}</div>
     </>
   );
 }

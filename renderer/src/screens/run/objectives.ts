@@ -6,7 +6,12 @@ import { capitalize, formatDuration, formatMeasured } from '../../../../electron
 import { formatDayTime, parseMillis } from '../../wording.ts';
 import type { RunClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';
-import { describeCoverage, isWithinRto, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
+import {
+  isWithinRto,
+  recoveryTimeOf,
+  describeBasis,
+  expectedSeconds,
+} from '../../../../electron/contract/recovery-time.ts';
 
 export interface ObjectiveReading {
   label: string;
@@ -26,8 +31,9 @@ export function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
   const { target_s: target, met } = view.rto;
   const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
   const time = recoveryTimeOf(view);
-  const covers = time === null ? CLOCKS.sinceIncident : capitalize(describeCoverage(time));
-  const verdict = (isMet: boolean): string => `${CLOCKS.verdict('RTO', isMet, seconds - (target ?? 0))}. ${covers}`;
+  const covers = time === null ? CLOCKS.sinceIncident : capitalize(describeBasis(time));
+  const verdict = (isMet: boolean): string =>
+    `${CLOCKS.verdict('RTO', isMet, (time === null ? seconds : expectedSeconds(time)) - (target ?? 0))}. ${covers}`;
   if (met === false) return { ...reading, met, note: verdict(false) };
   if (view.mode === 'live' && !isServiceRecovered(view)) return { ...reading, note: CLOCKS.notVerified };
   if (time === null || isWithinRto(time) === null) return { ...reading, note: covers };

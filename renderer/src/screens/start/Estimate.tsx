@@ -23,10 +23,12 @@ function describeBasis({ outlook: { systems } }: PreparedPlan, home: HomeView): 
 
 export function Estimate({ plan, home }: { plan: PreparedPlan; home: HomeView }) {
   const now = useNow();
+  const { transfer } = plan.outlook;
   const isTimed = plan.outage !== null && plan.outage !== '';
   return (
     <div className="grow estimate">
       <p>{findObstacle(plan) ?? ESTIMATE.finish(plan.outlook, isTimed, now)}</p>
+      {transfer !== undefined && <p className="s13 t2">{ESTIMATE.transfer(transfer)}</p>}
       <p className="s13 t3">{describeBasis(plan, home)}</p>
     </div>
   );

@@ -32,6 +32,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 import type { DataLoss, PointClaim } from './headline.ts';
 import { isFilledAtStart } from './param-values.ts';
 import { formatRecoveryTime, type RecoveryTime, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
+import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 
 type NamedRunbook = Pick<RunbookRow, 'title' | 'system' | 'example'>;
 
@@ -137,6 +138,7 @@ export const ESTIMATE = {
     finish_at === null
       ? 'No estimated finish'
       : rich`Estimated finish ${bold(`${formatDayTime(finish_at, now)} UTC`)}${compareWithRto(isTimed ? is_within_rto : null, systems.length)}`,
+  transfer: (forecast: TransferForecast) => `Transfer: ${describeTransfer(forecast)}`,
   unchecked: 'No estimate until the targets are checked',
   unanswered: 'No estimate: a target is not accessible',
   failed: 'No estimate: a pre-flight check failed',

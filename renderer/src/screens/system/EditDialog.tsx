@@ -11,6 +11,7 @@ import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { EDIT } from './texts.ts';
 import type { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import { formatLinkSpeed } from '../../../../electron/contract/link-speed.ts';
 
 export type Editing =
   | { kind: 'targets' }
@@ -68,7 +69,7 @@ function exemptionForm(of: Exemption): Form {
     : form(EDIT.notNeeded(of.prerequisite), (reason) => ({ not_needed: { prerequisite: of.prerequisite, reason } }));
 }
 
-function formOf(editing: Editing, { rto_s, rpo_s }: SystemRow): Form {
+function formOf(editing: Editing, { rto_s, rpo_s, transfer }: SystemRow): Form {
   if ('reason' in editing) return exemptionForm(editing);
   if (editing.kind === 'contact') return contactForm(editing.card);
   if (editing.kind === 'drill')
@@ -84,14 +85,16 @@ function formOf(editing: Editing, { rto_s, rpo_s }: SystemRow): Form {
       fields: editing.place.fields,
       toEdit: (_, values) => ({ values }),
     };
+  const entered = transfer?.speed?.source === 'entered' ? formatLinkSpeed(transfer.speed.bits_per_s) : '';
   const typed = (seconds: number | null): string => (seconds === null ? '' : formatDuration(seconds));
   return {
     title: EDIT.targets,
     fields: [
       { name: 'rto', ...EDIT.rto, value: typed(rto_s) },
       { name: 'rpo', ...EDIT.rpo, value: typed(rpo_s) },
+      ...(transfer === undefined ? [] : [{ name: 'link_speed', ...EDIT.linkSpeed, value: entered }]),
     ],
-    toEdit: (_, targets) => ({ targets }),
+    toEdit: (_, { link_speed, ...targets }) => ({ targets, ...(link_speed !== undefined && { link_speed }) }),
     missing: ({ rto = '', rpo = '' }) =>
       firstMissing(
         [rto_s === null || rto.trim() !== '', EDIT.needTarget],

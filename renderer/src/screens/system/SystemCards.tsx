@@ -7,6 +7,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import type { Editing } from './EditDialog.tsx';
 import { CARDS, testedLabel } from './texts.ts';
+import { isLinkTooSlow } from '../../../../electron/contract/transfer-forecast.ts';
 
 interface CardProps {
   view: SystemView;
@@ -30,6 +31,7 @@ function contactsOf({ contacts }: SystemView): ContactCard[] {
 
 function Targets({ view, edit }: CardProps) {
   const people = contactsOf(view);
+  const { transfer } = view.row;
   return (
     <SmallCard title={CARDS.targets}>
       <dl className="targets">
@@ -39,6 +41,9 @@ function Targets({ view, edit }: CardProps) {
         <dd>{CARDS.target(view.row.rpo_s)}</dd>
       </dl>
       <p>{CARDS.measured(view.row.recovery_time)}</p>
+      {transfer !== undefined && (
+        <p className={isLinkTooSlow(transfer) ? 'tx c-red' : undefined}>{CARDS.transfer(transfer)}</p>
+      )}
       <h2 className="label">{CARDS.contacts}</h2>
       {people.length + view.notify.length === 0 && <p>{CARDS.noContact}</p>}
       <ul className="short-list">

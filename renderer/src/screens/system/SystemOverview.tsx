@@ -23,6 +23,7 @@ import { SystemRunbooks } from './SystemRunbooks.tsx';
 import { EDIT, SNAPSHOT } from './texts.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
 import { describeRefresh } from '../../../../electron/contract/snapshot-changes.ts';
+import { DiskSpaceCard } from './DiskSpaceCard.tsx';
 
 function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
   if (refresh.busy)
@@ -130,6 +131,7 @@ export function SystemOverview({ view, runbooks, systems, isAssessed, isChecking
             onSaved={done}
           />
         )}
+        <DiskSpaceCard view={view} onSaved={done} />
         <SystemCards view={view} edit={edit} />
       </div>
       {shown !== null && editing === null && view.snapshot !== null && (

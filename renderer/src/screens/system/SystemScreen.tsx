@@ -30,6 +30,7 @@ import { EXAMPLES } from '../home/texts.ts';
 import { ComparisonHead, ComparisonTab } from './ComparisonTab.tsx';
 import { SystemTabs } from './SystemTabs.tsx';
 import { COMPARISON } from '../comparison/texts.ts';
+import { SandboxButton } from './SandboxDialog.tsx';
 
 export function SystemScreen({ route: { runbook, tab = 'overview' }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
@@ -114,10 +115,15 @@ function OverviewHead({
       {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
       {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={onChanged} />}
       {row !== undefined && <MarkUpButton row={row} />}
-      {row?.source != null && fix !== 'rehearse' && <Button onPress={onRehearse}>{CARDS.rehearse}</Button>}
+      {row?.source != null && fix !== 'rehearse' && action !== 'choose-sandbox' && (
+        <Button onPress={onRehearse}>{CARDS.rehearse}</Button>
+      )}
       <AddSnapshotButton view={view} />
       {action === 'add-sandbox' && view?.fixed === null && (
         <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
+      )}
+      {action === 'choose-sandbox' && view?.fixed === null && (
+        <SandboxButton systems={[system]} current={null} onSaved={onChanged} />
       )}
       {action === 'open-kit' && <Button to={OPEN_KIT}>{KIT.open}</Button>}
       {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}

@@ -23,6 +23,7 @@ import { formatRecoveryTime, type RecoveryTime } from '../../../../electron/cont
 import { describeCycle } from '../../../../electron/contract/recovery-order.ts';
 import { summarizeComparisons } from '../../../../electron/contract/comparison-view.ts';
 import { effectOf, type ProductionComparison } from '../../../../electron/contract/production-comparison.ts';
+import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -204,6 +205,7 @@ export const CARDS = {
   rpo: 'RPO (recovery point objective)',
   target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
   measured: (time: RecoveryTime | null) => `Recovery time: ${formatRecoveryTime(time)}.`,
+  transfer: (forecast: TransferForecast) => `Transfer: ${describeTransfer(forecast)}`,
   changeTargets: 'Edit objectives…',
   contacts: 'Contacts',
   noContact: 'No contacts yet.',
@@ -235,10 +237,39 @@ export const CARDS = {
   signNamed: (title: string) => `Sign ${title}`,
 };
 
+export const DISK_SPACE = {
+  title: 'Required disk space',
+  recovery: 'Laptop, for a recovery',
+  rehearsal: 'Laptop, for a rehearsal',
+  target: 'Target',
+  lowerBound: 'Some backups have not been measured, so more may be needed.',
+  tooLarge: (what: 'recovery' | 'rehearsal') => `This laptop has too little free space for a ${what}.`,
+};
+
+export const SANDBOX = {
+  choose: 'Choose sandbox server…',
+  current: (address: string | null) => `Rehearsals run on ${address ?? 'this laptop'}.`,
+  title: 'Sandbox server',
+  address: { label: 'SSH address', placeholder: 'root@sandbox.example.com' },
+  hint: (isSet: boolean) =>
+    isSet
+      ? 'To rehearse on this laptop again, clear the field.'
+      : 'A Linux server that is not production. Dependencies and dependents get the same server.',
+  sudo: 'Use sudo',
+  needAddress: 'Enter the address of the server.',
+  save: 'Test and save',
+  remove: 'Use this laptop',
+  trust: 'Accept host key',
+};
+
 export const EDIT = {
   targets: 'Edit objectives',
   rto: { label: 'RTO', hint: 'Recovery time objective: the maximum downtime, such as 90 min or 4 h.' },
   rpo: { label: 'RPO', hint: 'Recovery point objective: the maximum data loss, such as 24 h.' },
+  linkSpeed: {
+    label: 'Link speed',
+    hint: 'The upload speed from this laptop to the target, such as 100 Mbit/s. If empty, the last measured speed is used.',
+  },
   drill: 'Schedule exercise',
   every: {
     label: 'Rehearse every',

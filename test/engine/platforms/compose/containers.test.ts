@@ -105,7 +105,6 @@ async function rebuild(settings: ComposeSettings, reading: Reading): Promise<str
     clock: systemClock(),
     print: () => undefined,
     snapshot: () => snapshot,
-    measure: async () => snapshot,
     open: async () => reading,
     findRestorePoint: async () => null,
     async run(given) {

@@ -13,6 +13,8 @@ import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { volumesOf } from './resources.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { judgeTimeZone } from '../../../rebuild/time-zone.ts';
+import { spaceForImages } from '../../../rebuild/restored-sizes.ts';
+import { readLayerBytes } from '../../../rebuild/read-sizes.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -152,13 +154,6 @@ function listRemoteVolumes({ snapshot, facts }: Inspected): string[] {
   });
 }
 
-/** The engine unpacks the archive next to its store before it imports the layers. */
-function imageBytes({ snapshot, store }: Inspected): number {
-  const layers = snapshot.stored_images.flatMap((image) => store.images.read(image)?.content.layers ?? []);
-  const stored = [...new Map(layers.map(({ digest, size }) => [digest, size])).values()].reduce((a, b) => a + b, 0);
-  return stored + Math.max(stored, ...snapshot.images.map(({ size }) => size));
-}
-
 export function judgeEngine(inspected: Inspected): PlatformReport {
   const { snapshot, settings, facts } = inspected;
   const volumes = volumesOf(snapshot);
@@ -188,7 +183,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
       Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
     ),
     diskNeeds: {
-      engine: imageBytes(inspected) + dataBytes,
+      engine: spaceForImages(snapshot, readLayerBytes(inspected.store, snapshot)) + dataBytes,
       project: snapshot.files.reduce((sum, { size }) => sum + size, 0),
     },
   };

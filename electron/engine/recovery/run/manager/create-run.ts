@@ -31,11 +31,14 @@ import { asChosen } from '../../point-selection/chosen-copies.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
+import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
+import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 
 interface Surroundings {
   sources: StartContext;
   measured: Record<string, number>;
   engine: { pid: number; start_time: string | null; boot: string };
+  transferOf(runbook: Runbook, sizes: RecoverySizes): Transfer | undefined;
   admit(
     request: Omit<Entering, 'run' | 'runbook' | 'by' | 'expected_ms'>,
     run: string,
@@ -80,7 +83,7 @@ export async function validateRun(
   listings?: RestorePointListings,
 ): Promise<Record<string, string>> {
   const { request, found } = wanted;
-  const { state, report, offers, params } = await judgeStart(
+  const { state, report, offers, params, shortage } = await judgeStart(
     deps,
     surroundings.sources,
     found.runbook,
@@ -88,7 +91,7 @@ export async function validateRun(
     listings,
   );
   const now = deps.clock.now();
-  validateStart(request, found, { readiness: state, report, deps, now, offers });
+  validateStart(request, found, { readiness: state, report, deps, now, offers, shortage });
   const { root } = await freezeRun(deps, surroundings, wanted, {
     run: createRunId(now),
     given: params,
@@ -112,15 +115,15 @@ export const fetchChoiceOf = (start: Pick<StartRequest, 'fetch_on_target'>): { f
 /** Returns the ID of the new run. */
 export async function createRun(
   deps: RunManagerDeps,
-  { sources, measured, engine, admit }: Surroundings,
+  { sources, measured, engine, admit, transferOf }: Surroundings,
   { request, found, pace, answers }: NewRun,
 ): Promise<string> {
   const { clock, journal, dataDir, people } = deps;
-  const { state, report, offers, params } = await judgeStart(deps, sources, found.runbook, request);
+  const { state, report, offers, params, shortage, sizes } = await judgeStart(deps, sources, found.runbook, request);
   const own = paramsOfScope(request.params, '');
   const faults = deps.faults?.(found.runbook, withoutLatestCopies(own, offers)) ?? [];
   const now = clock.now();
-  const short_of = validateStart(request, found, { readiness: state, report, deps, now, offers });
+  const short_of = validateStart(request, found, { readiness: state, report, deps, now, offers, shortage });
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
   const triesSandbox = request.mode === 'rehearsal';
@@ -142,6 +145,7 @@ export async function createRun(
   const run_dir = createRunDir(dataDir, run);
   const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
   const { front, sha256 } = found.runbook;
+  const transfer = request.mode === 'tabletop' ? undefined : transferOf(found.runbook, sizes);
   journal.startRunKey(run);
   const actor = operator === null ? 'engine' : `person/${operator.id}`;
   const created: NewEvent = {
@@ -175,6 +179,7 @@ export async function createRun(
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
       ...(request.isContinuous === true ? { continuous: true } : {}),
       ...companyOf(request),
+      ...(transfer && { transfer }),
       ...fetchChoiceOf(request),
       ...(faults.length === 0 ? {} : { faults }),
       ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),

@@ -21,11 +21,17 @@ import {
 } from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 import { waiveClock } from './waive-clock.ts';
+import { sizesOfRun } from './run-sizes.ts';
+import { findLaptopShortage, type RecoverySizes } from '../../../rebuild/restored-sizes.ts';
+import { freeBytes } from '../../../base/files/file-access.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
   report: ReadinessReport | undefined;
   offers: RestorePointOffer[];
+  sizes: RecoverySizes;
+  /** Set if this laptop lacks the disk space for a live run. */
+  shortage: string | null;
   /** The supplied parameters plus the resolved restore points. */
   params: Record<string, string>;
 }
@@ -51,8 +57,12 @@ export async function judgeStart(
     : undefined;
   const idOf = (check: string) => (plan === undefined ? check : checksNamed(plan, check)[0]?.id);
   const report = checked === undefined ? undefined : waiveClock(judgeByCopies(checked, offers, idOf), checked, offers);
+  const sizes = sizesOfRun(deps, runbook, offers);
+  const shortage = mode === 'live' && sizes.laptop > 0 ? findLaptopShortage(sizes, freeBytes(deps.dataDir)) : null;
   return {
-    state: report?.state ?? deps.readiness(runbook, own),
+    state: shortage === null ? (report?.state ?? deps.readiness(runbook, own)) : 'NOT_READY',
+    sizes,
+    shortage,
     report,
     offers,
     params: { ...params, ...pinnedValues(offers) },

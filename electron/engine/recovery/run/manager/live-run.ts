@@ -47,6 +47,7 @@ import { recordCopiesUsed } from '../steps/record-copies-used.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import type { OfferRestorePoints, RunManagerDeps } from './run-manager-deps.ts';
 import { paramsOfScope } from './start.ts';
+import type { CheckResult } from '../../../../contract/readiness.ts';
 
 export interface LiveRunDeps {
   clock: Clock;
@@ -65,6 +66,7 @@ export interface LiveRunDeps {
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
   offerRestorePoints: OfferRestorePoints;
+  checksOf?: RunManagerDeps['checksOf'];
   rebuildRecords?: RunManagerDeps['rebuildRecords'];
   /** Called after the end of the run is journaled. */
   ended(): void;
@@ -453,6 +455,10 @@ export class LiveRun implements StepExecutorContext {
   offerRestorePoints(others: Readonly<Record<string, string>> = {}): Promise<RestorePointOffer[]> {
     const valuesIn = (scope: string) => ({ ...this.templateVariables(scope).values, ...paramsOfScope(others, scope) });
     return this.#deps.offerRestorePoints({ ...this.runState.plan.snapshot, valuesIn }, { secrets: this.secrets });
+  }
+
+  checksOf(runbook: string): readonly CheckResult[] {
+    return this.#deps.checksOf?.(runbook) ?? [];
   }
 
   commandOutput(number: number): string | null {

@@ -8,7 +8,7 @@ import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
-import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { ReadinessReport, CheckResult } from '../../../../contract/readiness.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
 import type { RebuildRecords } from '../../../rebuild/task.ts';
@@ -40,6 +40,8 @@ export interface RunManagerDeps {
    * @param down Defaults to the services currently marked as down.
    */
   checked?(runbook: Runbook, params: Params, down?: readonly string[]): ReadinessReport;
+  /** Returns the latest results for a runbook id, which have the sizes of its backups. Defaults to none. */
+  checksOf?: ((runbook: string) => readonly CheckResult[]) | undefined;
   /** Returns the checks that `checked` evaluates. */
   planChecks?(runbook: Runbook, params: Params): CheckPlan;
   /** If omitted, no restore points are offered. */

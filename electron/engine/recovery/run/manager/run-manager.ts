@@ -72,6 +72,14 @@ import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from
 import { closeOwnIncident, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { sandboxAccessOf } from './throwaway-hosts.ts';
+import { sizesOfRun } from './run-sizes.ts';
+import type { CopySlot } from '../../../../contract/copies.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
+import type { Transfer } from '../../../../contract/transfer-forecast.ts';
+import { forecastTransfer } from '../../../rebuild/forecast-transfer.ts';
+import { readNightlyRehearsals } from '../../../rebuild/nightly-rehearsals.ts';
+import { recordSandboxRestore } from './record-sandbox-restore.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -111,7 +119,13 @@ export class RunManager {
   /** @param listings A cache. Pass the same one to several calls to query each store only once. */
   async prepare(request: StartRequest, listings?: RestorePointListings): Promise<StartPreparation & StartOutlook> {
     const { runbook } = this.#deps.findRunbook(request.id);
-    const { state, report, offers } = await judgeStart(this.#deps, this.#sources(), runbook, request, listings);
+    const { state, report, offers, shortage } = await judgeStart(
+      this.#deps,
+      this.#sources(),
+      runbook,
+      request,
+      listings,
+    );
     const outage =
       request.mode === 'live'
         ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.incidentStates())
@@ -120,8 +134,8 @@ export class RunManager {
       ...prepareStart(this.#sources(), request, state),
       copies: offers.map(toSlot),
       ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
-      doubt: describeDoubt({ report, offers }),
-      unchecked: findUnchecked(report),
+      doubt: shortage ?? describeDoubt({ report, offers }),
+      unchecked: shortage === null ? findUnchecked(report) : undefined,
       outage:
         outage === undefined
           ? null
@@ -150,6 +164,7 @@ export class RunManager {
         sources: this.#sources(),
         measured: this.#index.measuredDurations(),
         engine: this.#engine(),
+        transferOf: (runbook, sizes) => this.transferOf(runbook, sizes),
         admit: (...given) => this.#admit(...given),
       },
       { request, found, pace, answers },
@@ -159,6 +174,16 @@ export class RunManager {
 
   sandboxAccess(): ReturnType<typeof sandboxAccessOf> {
     return sandboxAccessOf(this.#deps);
+  }
+
+  /** Defaults to the latest tested backups and the latest snapshot. */
+  sizesOf(runbook: Runbook, slots?: readonly CopySlot[], snapshot?: Snapshot): RecoverySizes {
+    return sizesOfRun(this.#deps, runbook, slots, snapshot);
+  }
+
+  transferOf(runbook: Runbook, sizes: RecoverySizes): Transfer | undefined {
+    if (sizes.sent === 0) return undefined;
+    return forecastTransfer(runbook, sizes, [...this.summaries(), ...readNightlyRehearsals(this.#deps.journal)]);
   }
 
   /** Without a keeper, every rehearsal removes its throwaway host. */
@@ -356,7 +381,10 @@ export class RunManager {
       escrow: this.#deps.escrow ?? null,
       scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false, placement?.host),
       offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
-      ended: () => this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews())),
+      ended: () => {
+        this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews()));
+        recordSandboxRestore(this.#deps.journal, live.runState, this.#deps.journal.blobs);
+      },
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },
       watch: {
         event: (id, event) => this.#event(id, event),

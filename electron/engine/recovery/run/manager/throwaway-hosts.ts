@@ -4,13 +4,14 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
-import type { SystemHost } from '../../../sandbox/rebuild-host.ts';
-import { type HostSpec, MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
+import type { SystemHost, SizedHostSpec } from '../../../sandbox/rebuild-host.ts';
+import { MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { FindRunbook, StartContext } from './start.ts';
 import type { Placement } from './shared-host.ts';
+import { requireRoomForData, sizesOfRun, type SizeSources } from './run-sizes.ts';
 
 type Laptop = Pick<RunManagerDeps, 'dataDir' | 'processEnv' | 'runTool'>;
 
@@ -21,7 +22,7 @@ export function sandboxAccessOf({ dataDir, processEnv, runTool }: Laptop) {
 
 /** @throws MissingPrerequisiteError, or EngineError if a sandbox server is refused. */
 export async function startSystemHost(
-  spec: HostSpec,
+  spec: SizedHostSpec,
   laptop: Laptop,
   names: TemplateVariables,
   isTrial = false,
@@ -39,6 +40,8 @@ export async function freezeRehearsal(
 ): Promise<RunSnapshot> {
   const hosted = freeze(sources, root);
   const lacking = placement?.lacking ?? (await findWhatHostsLack(hosted, laptop, placement?.host?.system));
+  const isUnplaced = placement?.host === undefined && root.system?.definition.rehearsal?.places === undefined;
+  if (lacking !== null || isUnplaced) requireRoomForData(laptop, root);
   if (lacking === null) return simulateUnstartableApplications(hosted, laptop);
   const findRunbook: FindRunbook = (id) => {
     const called = sources.findRunbook(id);
@@ -55,14 +58,15 @@ export async function freezeRehearsal(
  */
 async function findWhatHostsLack(
   { root, calls }: RunSnapshot,
-  laptop: Laptop,
+  laptop: Laptop & SizeSources,
   placed?: string,
 ): Promise<string | null> {
   for (const { runbook, params } of [root, ...Object.values(calls)])
     for (const spec of Object.values(runbook.front.scratch ?? {}).filter((one) => one.kind === 'host'))
       try {
         if (spec.system === placed) continue;
-        await (await startSystemHost(spec, laptop, { values: params, captures: new Set() }, true)).stop();
+        const sized = { ...spec, sizes: sizesOfRun(laptop, runbook) };
+        await (await startSystemHost(sized, laptop, { values: params, captures: new Set() }, true)).stop();
       } catch (thrown) {
         if (thrown instanceof MissingPrerequisiteError) return thrown.message;
         throw thrown;

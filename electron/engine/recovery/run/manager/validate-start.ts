@@ -51,12 +51,14 @@ export function validateStart(
     deps,
     now,
     offers,
+    shortage,
   }: {
     readiness: ReadinessState;
     report: ReadinessReport | undefined;
     deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir'>;
     now: number;
     offers: readonly RestorePointOffer[];
+    shortage: string | null;
   },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
@@ -74,6 +76,7 @@ export function validateStart(
     isGiven(request.proceed_not_ready)
       ? null
       : (suspectCopy(offers) ??
+        lacksSpace(shortage) ??
         unprovenCopy(readiness, offers) ??
         notReady(readiness, findUnchecked(report), request.id) ??
         understaffed(tooFew[0])),
@@ -119,6 +122,13 @@ function lateCopy(offers: readonly RestorePointOffer[]): EngineError | null {
   if (late === undefined) return null;
   return new EngineError('usage', late.problem ?? '', {
     hint: `Set ${late.name} to an earlier restore point, or omit the parameter.`,
+  });
+}
+
+function lacksSpace(shortage: string | null): EngineError | null {
+  if (shortage === null) return null;
+  return new EngineError('waiting', `${shortage} Nothing was changed.`, {
+    hint: 'Free up space and try again. To start anyway, add --proceed-not-ready REASON.',
   });
 }
 

@@ -11,6 +11,8 @@ import { comparisonOf, type RunState, type TimeInterval, elapsedMs } from './sta
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
+import { expectedSeconds } from '../../../../contract/recovery-time.ts';
+import { measureCoverage } from './coverage.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -61,7 +63,11 @@ export function measureRto(run: RunState): RunDocument['rto'] {
   const target_s = target === undefined ? null : durationSeconds(target);
   const achieved_s = run.exercise?.started == null ? realRecovery(run) : exerciseRecovery(run, run.exercise);
   if (target_s === null || achieved_s === null) return { target_s, achieved_s, met: null };
-  if (achieved_s > target_s) return { target_s, achieved_s, met: false };
+  const expected =
+    run.created.transfer?.speed == null
+      ? achieved_s
+      : expectedSeconds({ ...measureCoverage(run), seconds: achieved_s, rto_s: target_s });
+  if (expected > target_s) return { target_s, achieved_s, met: false };
   const hasFailed = run.mode === 'rehearsal' && comparisonOf(run)?.has_failed === true;
   return { target_s, achieved_s, met: hasFailed ? null : true };
 }

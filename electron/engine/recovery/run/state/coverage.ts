@@ -65,7 +65,21 @@ export function measureCoverage(run: RunState): RunCoverage {
     failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
+    ...transfersOf(run),
   };
+}
+
+/** The time of a live run includes its upload, so it needs no forecast. */
+function transfersOf({
+  mode,
+  created: { transfer },
+  restoredCopies,
+}: RunState): Pick<RunCoverage, 'transfer' | 'sent'> {
+  if (transfer === undefined) return {};
+  const sent = [...restoredCopies.values()].flatMap(({ sent_bytes: bytes, sent_ms: ms, sent_until: until }) =>
+    bytes === undefined || ms === undefined || until === undefined ? [] : { bytes, ms, until: Date.parse(until) },
+  );
+  return mode === 'live' ? { sent } : { sent, transfer };
 }
 
 function scopeOfRehearsal(

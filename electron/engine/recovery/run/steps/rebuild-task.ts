@@ -8,7 +8,6 @@ import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { hostsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { toCommandResult } from '../../../rebuild/command-result.ts';
-import { withRestoredSizes } from '../../../rebuild/restored-sizes.ts';
 import type { TaskContext, TaskResult } from '../../../rebuild/task.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -21,6 +20,7 @@ import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.t
 import type { HealthCheck } from '../../../../contract/application.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
+import { readSizes } from '../../../rebuild/read-sizes.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -89,7 +89,10 @@ async function createTaskContext(
       return toCommandResult(outcome, mask);
     },
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
-    measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerRestorePoints() : []),
+    async measure() {
+      const slots = isLive ? await context.offerRestorePoints() : [];
+      return readSizes(store, { runbook, slots, checks: context.checksOf(runbook.front.id) }, snapshot());
+    },
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     comparing: comparisonOfRun(context, step),
     mask,

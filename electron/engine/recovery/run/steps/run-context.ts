@@ -12,6 +12,7 @@ import type { Redactor } from '../../../base/secrets/redactor.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
 import type { RebuildRecords } from '../../../rebuild/task.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
+import type { CheckResult } from '../../../../contract/readiness.ts';
 
 export interface RunContext {
   readonly id: string;
@@ -31,6 +32,8 @@ export interface RunContext {
   readonly escrow: EscrowAccess | null;
   /** Lists the restore points of a live run. */
   offerRestorePoints(): Promise<CopySlot[]>;
+  /** Returns the latest results of the readiness checks. */
+  checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
   /** Invalidates the redactor after the secrets have changed. */

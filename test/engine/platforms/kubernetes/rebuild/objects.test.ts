@@ -77,7 +77,6 @@ const contextOf = (more: Partial<TaskContext> = {}): TaskContext => ({
   print: () => undefined,
   findRestorePoint: async () => null,
   snapshot: () => snapshot,
-  measure: async () => snapshot,
   open: async () => opened,
   run: async () => answer(''),
   ...more,

@@ -62,7 +62,6 @@ async function rebuildOf(objects: KubernetesObject[] = [], runtime: Partial<Kube
     print: () => undefined,
     findRestorePoint: async () => null,
     snapshot: () => snapshot,
-    measure: async () => snapshot,
     open: async () => opened,
     env: { PATH: `${home}:/usr/bin:/bin` },
     clock: { ...systemClock(), uptime: () => state.minutes * 60_000, sleep },

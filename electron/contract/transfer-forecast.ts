@@ -1,0 +1,48 @@
+/** What a live recovery sends from this laptop to its target, and how long that takes. */
+import { z } from 'zod';
+import { bitsOnLink, formatLinkSpeed } from './link-speed.ts';
+import { formatBytes, formatDuration } from './wording.ts';
+
+export const LinkSpeed = z.object({ bits_per_s: z.int(), source: z.enum(['entered', 'measured']) });
+export type LinkSpeed = z.infer<typeof LinkSpeed>;
+
+export const Transfer = z.object({
+  bytes: z.int(),
+  /** No restore test has measured one of the backups. */
+  is_lower_bound: z.boolean(),
+  speed: LinkSpeed.nullable(),
+  /** Null without a speed. */
+  seconds: z.int().nullable(),
+});
+export type Transfer = z.infer<typeof Transfer>;
+
+export const TransferForecast = Transfer.extend({
+  /** The speed that the RTO requires. Null without an RTO, or if the rest of the recovery already exceeds it. */
+  required_bits_per_s: z.number().nullable(),
+});
+export type TransferForecast = z.infer<typeof TransferForecast>;
+
+/** The data that one restore step has sent. `until` is Unix time in milliseconds. */
+export const SentData = z.object({ bytes: z.int(), ms: z.int(), until: z.int() });
+export type SentData = z.infer<typeof SentData>;
+
+export const secondsToSend = (bytes: number, speed: LinkSpeed): number =>
+  Math.ceil(bitsOnLink(bytes) / speed.bits_per_s);
+
+export const describeSpeed = ({ bits_per_s, source }: LinkSpeed): string =>
+  `${formatLinkSpeed(bits_per_s)} (${source})`;
+
+export const isLinkTooSlow = ({ speed, required_bits_per_s: required }: TransferForecast): boolean =>
+  speed !== null && required !== null && speed.bits_per_s < required;
+
+export const SLOW_LINK_REMEDY =
+  'Use a faster link, or let the target fetch files from S3 or restic (--fetch-on-target).';
+
+/** Returns text such as `19.7 GB. Meeting the RTO requires at least 12 Mbit/s.` */
+export function describeTransfer(forecast: TransferForecast): string {
+  const { bytes, speed, seconds, required_bits_per_s: required } = forecast;
+  const amount = `${formatBytes(bytes)}${forecast.is_lower_bound ? ' or more' : ''}`;
+  const time = speed === null ? '' : `, about ${formatDuration(seconds ?? 0)} at ${describeSpeed(speed)}`;
+  const need = required === null ? '' : ` Meeting the RTO requires at least ${formatLinkSpeed(required)}.`;
+  return `${amount}${time}.${need}${isLinkTooSlow(forecast) ? ` ${SLOW_LINK_REMEDY}` : ''}`;
+}

@@ -1,0 +1,99 @@
+/** Measures, during a restore test, what each `restore` step will send and store. One backup may serve several steps. */
+import type { BackupEngine, PartRestore } from '../../../contract/check.ts';
+import type { RestoreSize } from '../../../contract/restore-size.ts';
+import type { OpenedContent } from '../core/context.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { listRestoredPaths } from '../judge/judge-restored-parts.ts';
+import { pathPattern } from '../names/selection.ts';
+import type { BackupNode, OpenedNode } from '../tree/node.ts';
+
+const DISK_BLOCK = 4096;
+const TAR_BLOCK = 512;
+
+const STREAMED: ReadonlySet<BackupEngine> = new Set([
+  'tar',
+  'folder',
+  'restic',
+  'borg',
+  'postgres-custom',
+  'postgres-plain',
+  'postgres-dumpall',
+  'mysqldump',
+  'mydumper',
+  'mongodump',
+]);
+
+const roundUp = (size: number, block: number): number => Math.ceil(size / block) * block;
+const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
+
+interface Selection {
+  /** The path of the archive that has the files. Empty for the backup itself. */
+  part: string;
+  sent: number;
+  restored: number;
+}
+
+export class RestoreSizes {
+  readonly #spec: BackupSpec;
+  readonly #selections = new Map<PartRestore, Selection>();
+
+  constructor(spec: BackupSpec) {
+    this.#spec = spec;
+  }
+
+  /** An archive is reported after its parts, so the outermost match counts, as in a restore. */
+  see({ name, isPart, restored }: OpenedContent): void {
+    const above = isPart ? `${name}/` : '';
+    for (const restore of this.#spec.restores ?? []) {
+      const { into, only = '' } = restore;
+      if (into !== 'folder' || restored?.files === undefined) continue;
+      const pattern = ['', '.'].includes(only) ? null : pathPattern(only);
+      const files = restored.files.list.filter((file) => pattern?.test(`${above}${file.name}`) ?? true);
+      if (files.length === 0 && (isPart || this.#selections.has(restore))) continue;
+      this.#selections.set(restore, {
+        part: isPart ? name : '',
+        sent: sum(files.map(({ size }) => TAR_BLOCK + roundUp(size, TAR_BLOCK))),
+        restored: sum(files.map(({ size }) => roundUp(size, DISK_BLOCK))),
+      });
+    }
+  }
+
+  /** Omits a step whose data the test has not reached. */
+  list(tree: BackupNode): RestoreSize[] {
+    if (tree.state !== 'opened') return [];
+    return (this.#spec.restores ?? []).flatMap((restore) => {
+      const files = this.#selections.get(restore);
+      const part = files?.part ?? listRestoredPaths(tree, restore, this.#spec.database)[0] ?? '';
+      const levels = levelsDownTo(tree, part);
+      const { facts } = levels.at(-1) ?? tree;
+      const isReached =
+        files !== undefined ||
+        (facts.files_bytes === undefined && (facts.sent_bytes ?? facts.restored_bytes) !== undefined);
+      if (!isReached) return [];
+      return {
+        into: restore.into,
+        only: restore.only ?? '',
+        sent: files?.sent ?? contentBytes({ facts }),
+        restored: files?.restored ?? facts.database_bytes ?? null,
+        staged: sum(levels.map((level) => stagedBytes(level, level !== tree))),
+      };
+    });
+  }
+}
+
+function levelsDownTo(outer: OpenedNode, path: string): OpenedNode[] {
+  const part = outer.content?.parts.find(({ name }) => `${path}/`.startsWith(`${name}/`));
+  return part?.node.state === 'opened'
+    ? [outer, ...levelsDownTo(part.node, path.slice(part.name.length + 1))]
+    : [outer];
+}
+
+const contentBytes = ({ facts }: Pick<OpenedNode, 'facts'>): number =>
+  facts.sent_bytes ?? facts.files_bytes ?? Math.max(facts.restored_bytes ?? 0, facts.database_bytes ?? 0);
+
+/** A format with random access is unpacked on the laptop, and is copied there first unless it is a local file. */
+function stagedBytes(level: OpenedNode, isPart: boolean): number {
+  if (STREAMED.has(level.engine)) return 0;
+  const { size = 0, fetched_bytes: fetched = 0 } = level.facts;
+  return contentBytes(level) + (isPart ? size : fetched);
+}

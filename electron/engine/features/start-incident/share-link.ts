@@ -1,0 +1,51 @@
+/** Forecasts the uploads of systems that are recovered over one link. No side effects. */
+import { speedToSend } from '../../../contract/link-speed.ts';
+import { dependsOnAll } from '../../../contract/recovery-order.ts';
+import { secondsToSend, type Transfer, type TransferForecast } from '../../../contract/transfer-forecast.ts';
+
+export interface Upload {
+  system: string;
+  after: string[];
+  transfer: Transfer | undefined;
+  /** What its RTO leaves for transfers. Null without an RTO. */
+  spare_s: number | null;
+}
+
+const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
+const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
+
+/** Returns the total, and for each system the seconds by which uploads delay its end. */
+export function shareLink(uploads: readonly Upload[]): { total?: TransferForecast; delays: Map<string, number> } {
+  const bytes = sum(uploads.map(bytesOf));
+  if (bytes === 0) return { delays: new Map() };
+  const [slowest = null] = uploads
+    .flatMap(({ transfer }) => transfer?.speed ?? [])
+    .toSorted((a, b) => a.bits_per_s - b.bits_per_s);
+  const delays = new Map<string, number>();
+  const required: (number | null)[] = [];
+  for (const one of uploads) {
+    const sent = bytesUntilDone(one, uploads);
+    const speed = one.transfer?.speed ?? slowest;
+    delays.set(one.system, speed === null ? 0 : secondsToSend(sent, speed));
+    if (one.spare_s !== null) required.push(speedToSend(sent, one.spare_s));
+  }
+  const possible = required.filter((speed) => speed !== null);
+  const total = {
+    bytes,
+    is_lower_bound: uploads.some(({ transfer }) => transfer?.is_lower_bound),
+    speed: slowest,
+    seconds: slowest && secondsToSend(bytes, slowest),
+    required_bits_per_s: possible.length > 0 && possible.length === required.length ? Math.max(...possible) : null,
+  };
+  return { total, delays };
+}
+
+/** A system waits for its dependencies. Meanwhile, each unrelated system takes an equal share of the link. */
+function bytesUntilDone(own: Upload, all: readonly Upload[]): number {
+  const graph = new Map(all.map(({ system, after }) => [system, after]));
+  const needed = dependsOnAll(graph, own.system);
+  const chain = all.filter((one) => one === own || needed.has(one.system));
+  const bytes = sum(chain.map(bytesOf));
+  const unrelated = all.filter((one) => !chain.includes(one) && !dependsOnAll(graph, one.system).has(own.system));
+  return bytes + sum(unrelated.map((one) => Math.min(bytes, bytesOf(one))));
+}

@@ -1,0 +1,71 @@
+/** Compares the size of a system with this laptop's disk and with the link. No side effects. */
+import { describeLaptopShortage } from '../../../contract/disk-space.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
+import { type RecoveryTime, withRequiredSpeed } from '../../../contract/recovery-time.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { forecastTransfer, type PastRun } from '../../rebuild/forecast-transfer.ts';
+import { findLaptopShortage, type RecoverySizes } from '../../rebuild/restored-sizes.ts';
+import { hasSandbox } from '../system-plan/sandbox-target.ts';
+
+export interface CapacityFacts {
+  freeBytes: number;
+  sizesOf(runbook: Runbook, checks: readonly CheckResult[]): RecoverySizes;
+  /** The nightly rehearsals of all systems. */
+  nightly: readonly PastRun[];
+}
+
+export interface Shortages {
+  recovery: string | null;
+  /** Only set if a sandbox server would help. */
+  rehearsal: string | null;
+}
+
+interface MeasuredSystem {
+  runbooks: readonly Runbook[];
+  checks: readonly CheckResult[];
+  time: RecoveryTime | null;
+  rto_s: number | null;
+}
+
+interface Capacity {
+  figures: Pick<SystemRow, 'recovery_time' | 'transfer' | 'disk_space'>;
+  shortages?: Shortages;
+}
+
+/** The recovery time gets today's sizes and speed, which may have changed since it was measured. */
+export function judgeCapacity(
+  { runbooks, checks, time, rto_s }: MeasuredSystem,
+  { capacity, runs }: { capacity?: CapacityFacts; runs: readonly PastRun[] },
+): Capacity {
+  const unsized = { figures: { recovery_time: time } };
+  if (capacity === undefined) return unsized;
+  const [largest] = (runbooks.some(isRebuild) ? runbooks.filter(isRebuild) : runbooks)
+    .map((one) => ({ runbook: one, sizes: capacity.sizesOf(one, checks) }))
+    .toSorted((a, b) => b.sizes.target - a.sizes.target);
+  if (largest === undefined || largest.sizes.target === 0) return unsized;
+  const { runbook, sizes } = largest;
+  const { freeBytes: free } = capacity;
+  const transfer = forecastTransfer(runbook, sizes, [...runs, ...capacity.nightly]);
+  const definition = runbook.system?.definition;
+  const needsSandbox = free < sizes.rehearsal && isRebuild(runbook) && !hasSandbox(definition);
+  return {
+    figures: {
+      recovery_time: time && { ...time, ...(transfer && { transfer }) },
+      ...(transfer && { transfer: withRequiredSpeed(transfer, rto_s, time) }),
+      disk_space: {
+        recovery_bytes: sizes.laptop,
+        rehearsal_bytes: sizes.rehearsal,
+        target_bytes: sizes.target,
+        is_lower_bound: sizes.isLowerBound,
+        fits_recovery: free >= sizes.laptop,
+        fits_rehearsal: free >= sizes.rehearsal,
+      },
+    },
+    shortages: {
+      recovery: findLaptopShortage(sizes, free),
+      rehearsal: needsSandbox ? describeLaptopShortage('a full rehearsal', sizes.rehearsal, free) : null,
+    },
+  };
+}

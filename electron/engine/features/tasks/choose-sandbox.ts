@@ -1,0 +1,134 @@
+/** Tests a sandbox server, and saves it in the system files for all later rehearsals. */
+import { EngineError } from '../../../contract/errors.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
+import type { SandboxChoice } from '../../../contract/sandbox-choice.ts';
+import type { TargetOf } from '../../../contract/system.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
+import { entriesOfSystem, type OwnEntry, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { withMap } from '../../runbooks/authoring/extend-text.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
+import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import { Machine } from '../../sandbox/machine.ts';
+import { readGuest, startHost, spaceForGuests } from '../../sandbox/rebuild-host.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { hostSpecOf, readGraph } from '../start-incident/select-systems.ts';
+import { fillCommand } from '../test-targets/place-access.ts';
+import { editSystemFile } from './edit-system.ts';
+import { dependsOnAll } from '../../../contract/recovery-order.ts';
+import { freeBytes } from '../../base/files/file-access.ts';
+
+type Server = TargetOf<'ssh'>;
+
+/**
+ * Returns the systems that were changed, and whether all of them are signed.
+ * @throws EngineError if the server is unsuitable. It is a `HostKeyError` if its key must be accepted first.
+ */
+export async function chooseSandbox(
+  folder: DataFolder,
+  choice: SandboxChoice,
+): Promise<{ systems: string[]; signed: boolean }> {
+  const server = parseServer(choice);
+  const entries = listConnected(folder, choice.systems);
+  const editors = entries.map((entry) => new RunbookFileEditor(folder, entry));
+  if (server !== null) await tryServer(folder, server, entries);
+  const signatures: boolean[] = [];
+  for (const files of editors) {
+    const on = files.runbook.system?.definition.snapshot?.on ?? '';
+    editSystemFile(files, (text) => withServer(text, on, server));
+    signatures.push(await files.save(choice.by));
+  }
+  return { systems: entries.map(({ runbook }) => runbook.front.system), signed: !signatures.includes(false) };
+}
+
+/** Returns null if the systems that have no sandbox server fit on this laptop together, with their dependencies. */
+export function findOversized(
+  folder: DataFolder,
+  systems: readonly string[],
+): { systems: string[]; needed: number; free: number } | null {
+  const graph = readGraph(folder);
+  const local = [...new Set(systems.flatMap((system) => [system, ...dependsOnAll(graph, system)]))]
+    .flatMap((system) => findRebuildOnServer(folder, system)?.runbook ?? [])
+    .filter((runbook) => hostSpecOf(runbook)?.on === undefined);
+  const needed = spaceForGuests(
+    local.map((runbook) => ({ sizes: folder.runs.sizesOf(runbook) })),
+    true,
+  );
+  const free = freeBytes(folder.dataDir);
+  return needed <= free ? null : { systems: local.map(({ front }) => front.system), needed, free };
+}
+
+function parseServer({ address, via = '', identity = '', sudo }: SandboxChoice): Server | null {
+  if (address === null) return null;
+  const { user, host, port } = requireAddress(address);
+  for (const hop of via === '' ? [] : via.split(',')) requireAddress(hop);
+  return {
+    ssh: user === undefined ? host : `${user}@${host}`,
+    ...(port !== '' && { port: Number(port) }),
+    ...(via !== '' && { via }),
+    ...(identity !== '' && { identity: escapeTemplate(identity) }),
+    ...(sudo === true && { sudo }),
+  };
+}
+
+function requireAddress(text: string): NonNullable<ReturnType<typeof parseHostAddress>> {
+  const address = parseHostAddress(text);
+  if (address !== null) return address;
+  throw new EngineError('usage', 'The address is not a valid SSH address.', {
+    hint: 'Use ssh://USER@HOST, or ssh://USER@HOST:PORT.',
+  });
+}
+
+export const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
+  entriesOfSystem(folder, system).find(({ runbook }) => hostSpecOf(runbook) !== undefined);
+
+/** A system is rehearsed on the same machine as its dependencies, so those and its dependents move with it. */
+function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry[] {
+  const unsuited = systems.find((system) => findRebuildOnServer(folder, system) === undefined);
+  if (unsuited !== undefined)
+    throw new EngineError('refused', `System ${unsuited} has no rebuild that a sandbox server can rehearse.`, {
+      hint: 'Add a snapshot of its server with "blackstart system add --from". For a cluster, use "blackstart system add --sandbox".',
+    });
+  const graph = readGraph(folder);
+  const connected = new Set(systems);
+  const entries: OwnEntry[] = [];
+  for (const system of connected) {
+    const entry = findRebuildOnServer(folder, system);
+    if (entry === undefined) continue;
+    entries.push(entry);
+    for (const dependency of graph.get(system) ?? []) connected.add(dependency);
+    for (const [other, needs] of graph) if (needs.includes(system)) connected.add(other);
+  }
+  return entries;
+}
+
+async function tryServer({ dataDir, runs }: DataFolder, server: Server, entries: readonly OwnEntry[]): Promise<void> {
+  const targets = new ResolvedTargets(
+    { blackstart: 1, system: 'sandbox', title: 'Sandbox', places: { server } },
+    'check',
+  );
+  const on = fillCommand(toArgv(wrapForTarget(targets.place('server'), { argv: ['sh'], env: {} })), {}) ?? [];
+  const machine = new Machine(on, runs.sandboxAccess());
+  const guests = entries.flatMap(({ runbook }) => {
+    const spec = hostSpecOf(runbook);
+    return spec === undefined ? [] : readGuest({ ...spec, on, sizes: runs.sizesOf(runbook) }, dataDir);
+  });
+  // This is the first login, which reports an unknown host key.
+  await machine.server?.readFreeBytes();
+  for (const { snapshots } of guests) await machine.server?.refuseProduction(snapshots);
+  const catalog = new SnapshotCatalog(dataDir);
+  await machine.server?.refuseProduction(catalog.systems().flatMap((system) => catalog.latest(system) ?? []));
+  const { host, lacking } = await startHost(machine, { guests, isTrial: true });
+  await host?.stop();
+  const [missing] = lacking.values();
+  if (missing !== undefined) throw machine.toError(missing);
+}
+
+function withServer(text: string, on: string, server: Server | null): string {
+  return withMap(text, 'rehearsal', ({ places, ...others }) => {
+    const entries = Object.entries(isRecord(places) ? places : {}).filter(([name]) => name !== on);
+    if (server !== null) entries.push([on, server]);
+    return entries.length === 0 ? others : { ...others, places: Object.fromEntries(entries) };
+  });
+}

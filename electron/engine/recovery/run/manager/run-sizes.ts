@@ -1,0 +1,40 @@
+/** Estimates the sizes of a run before it starts, and refuses a rehearsal that would fill this laptop's disk. */
+import type { CopySlot } from '../../../../contract/copies.ts';
+import { describeLaptopShortage } from '../../../../contract/disk-space.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { howToChooseSandbox } from '../../../../contract/setup-commands.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
+import { freeBytes } from '../../../base/files/file-access.ts';
+import { readSizes } from '../../../rebuild/read-sizes.ts';
+import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
+import { SnapshotStore } from '../../../snapshots/store/store.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
+
+export type SizeSources = Pick<RunManagerDeps, 'dataDir' | 'checksOf'>;
+
+export function sizesOfRun(
+  { dataDir, checksOf }: SizeSources,
+  runbook: Runbook,
+  slots: readonly CopySlot[] = [],
+  snapshot?: Snapshot,
+): RecoverySizes {
+  const hasRestores = runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined);
+  const checks = hasRestores ? (checksOf?.(runbook.front.id) ?? []) : [];
+  return readSizes(new SnapshotStore(dataDir), { runbook, checks, slots }, snapshot);
+}
+
+/** @throws EngineError `disk` if not even the data fits. */
+export function requireRoomForData(sources: SizeSources, runbook: Runbook): void {
+  const { laptop, data, rehearsal } = sizesOfRun(sources, runbook);
+  const free = freeBytes(sources.dataDir);
+  if (free >= laptop + data) return;
+  const isOnServer = isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
+  throw new EngineError('disk', describeLaptopShortage('the rehearsal', rehearsal, free), {
+    hint: isOnServer
+      ? `Free up space, or rehearse on another machine. ${howToChooseSandbox(runbook.front.system)}`
+      : 'Free up space, or name a sandbox under "rehearsal.places" in the system file.',
+  });
+}

@@ -1,0 +1,40 @@
+/** The disk space that a system needs, and where it is rehearsed. */
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import { formatBytes } from '../../../../electron/contract/wording.ts';
+import { SandboxButton } from './SandboxDialog.tsx';
+import { SmallCard } from './SystemCards.tsx';
+import { DISK_SPACE, SANDBOX } from './texts.ts';
+
+export function DiskSpaceCard({ view, onSaved }: { view: SystemView; onSaved(result: { signed: boolean }): void }) {
+  const { system, disk_space: disk } = view.row;
+  const server = view.sandbox_server;
+  if (disk === undefined) return null;
+  return (
+    <SmallCard title={DISK_SPACE.title}>
+      <dl className="targets">
+        <dt>{DISK_SPACE.target}</dt>
+        <dd>{formatBytes(disk.target_bytes)}</dd>
+        <dt>{DISK_SPACE.recovery}</dt>
+        <dd>{formatBytes(disk.recovery_bytes)}</dd>
+        {server == null && (
+          <>
+            <dt>{DISK_SPACE.rehearsal}</dt>
+            <dd>{formatBytes(disk.rehearsal_bytes)}</dd>
+          </>
+        )}
+      </dl>
+      {disk.is_lower_bound && <p>{DISK_SPACE.lowerBound}</p>}
+      {!disk.fits_recovery && <p className="tx c-red">{DISK_SPACE.tooLarge('recovery')}</p>}
+      {server !== undefined && (
+        <p className="anywhere">
+          {server === null && !disk.fits_rehearsal ? DISK_SPACE.tooLarge('rehearsal') : SANDBOX.current(server)}
+        </p>
+      )}
+      {server !== undefined && view.fixed === null && (
+        <div className="row wrap">
+          <SandboxButton systems={[system]} current={server} onSaved={onSaved} />
+        </div>
+      )}
+    </SmallCard>
+  );
+}

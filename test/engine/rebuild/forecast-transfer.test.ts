@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import { describeFreeSpace } from '../../../electron/contract/disk-space.ts';
+import { parseLinkSpeed } from '../../../electron/contract/link-speed.ts';
+import type { RunCoverage } from '../../../electron/contract/recovery-time.ts';
+import type { SentData } from '../../../electron/contract/transfer-forecast.ts';
+import { afterSandboxRestores } from '../../../electron/engine/checks/readiness/sandbox-restores.ts';
+import { shareLink } from '../../../electron/engine/features/start-incident/share-link.ts';
+import { measureSpeed } from '../../../electron/engine/rebuild/forecast-transfer.ts';
+
+it.each(
+  Object.entries({
+    '100 Mbit/s': 1e8,
+    '100mbps': 1e8,
+    '100 MBit': 1e8,
+    '100 MBPS': 1e8,
+    '12 MB/s': 96e6,
+    '1 MiB/s': 8_388_608,
+    '1G': 1e9,
+    '2,5 GbE': 25e8,
+    '1 gigabit': 1e9,
+    '512k': 512e3,
+    '100': null,
+    '0 Mbit/s': null,
+    '-1G': null,
+    '1,000 Mbps': null,
+    fast: null,
+  }),
+)('reads the link speed %s', (typed, speed) => {
+  expect(parseLinkSpeed(typed)).toBe(speed);
+});
+
+function ran(system: string, scope: RunCoverage['scope'], ...sent: SentData[]) {
+  const rest = { untested_steps: 0, is_rebuild: true, snapshot: null, is_content_verified: true, failed_step: null };
+  return { system, coverage: { ...rest, scope, sent } };
+}
+
+it('measures parallel transfers together, and ignores local and tiny ones', () => {
+  const half = { bytes: 50e6, ms: 10_000, until: 10_000 };
+  const runs = [
+    ran('shop', 'live', half),
+    ran('wiki', 'live', half),
+    ran('shop', 'full', { bytes: 9e9, ms: 9_000, until: 50_000 }),
+    ran('shop', 'live', { bytes: 1e6, ms: 3_000, until: 90_000 }),
+  ];
+  expect(measureSpeed('shop', runs)).toEqual({ bits_per_s: 84e6, source: 'measured' });
+  expect(measureSpeed('shop', runs.slice(1))).toBeNull();
+});
+
+it('divides the link among the systems of an incident', () => {
+  const speed = { bits_per_s: 8.4e6, source: 'entered' } as const;
+  const upload = (system: string, megabytes: number, ...after: string[]) => {
+    const transfer = { bytes: megabytes * 1e6, is_lower_bound: false, speed, seconds: megabytes };
+    return { system, after, transfer, spare_s: 65 };
+  };
+  const { total, delays } = shareLink([upload('login', 10), upload('shop', 100, 'login'), upload('wiki', 20)]);
+  expect(Object.fromEntries(delays)).toEqual({ login: 20, shop: 130, wiki: 50 });
+  expect(total).toMatchObject({ seconds: 130, required_bits_per_s: 17e6 });
+});
+
+it('explains the reserve before a snapshot that would not fit', () => {
+  expect(describeFreeSpace(346e6, 139e6)).toMatch(/268 MB is reserved .* free up 61\.4 MB/u);
+  expect(describeFreeSpace(500e6, 139e6)).toBe('500 MB free');
+});
+
+it('lets a sandbox verify only the dump that it has restored', () => {
+  const copies = [{ copy: 'shop.dump', source: '/nas/shop.dump', sha256: 'a', made_at: '' }];
+  const restores = [{ system: 'shop', snapshot: null, copies, has_verified_keys: true }];
+  const outcomeOf = (evidence: Record<string, string>) =>
+    afterSandboxRestores({ outcome: 'unknown', summary: '', evidence }, restores).outcome;
+  expect(outcomeOf({ if_loaded: 'pass', sha256: 'a' })).toBe('pass');
+  expect(outcomeOf({ if_loaded: 'pass', sha256: 'b' })).toBe('unknown');
+  expect(outcomeOf({ if_loaded: 'pass', sha256: 'a', judged_for: 'wiki' })).toBe('unknown');
+  expect(outcomeOf({ sha256: 'a' })).toBe('unknown');
+});
