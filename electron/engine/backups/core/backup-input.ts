@@ -3,11 +3,27 @@ import { statSync } from 'node:fs';
 import { isFolder } from '../../base/files/file-access.ts';
 import type { BackupContext } from './context.ts';
 
-export interface BackupStream {
+interface StoredFacts {
+  readonly name: string;
   /** The size as stored, in bytes. */
   readonly size: number;
-  /** Yields the decrypted bytes from the start. It only ends after every checksum around them has been verified. */
-  open(context: BackupContext): AsyncIterable<Buffer>;
+  readonly mtimeMs: number;
+}
+
+/** A backup as it is stored, such as an object or a file in a repository. It may be compressed and encrypted. */
+export interface StoredBytes extends StoredFacts {
+  /** Yields all bytes or throws. It must not reuse a buffer, and must stop when `context.signal` is aborted. */
+  read(context: BackupContext): AsyncIterable<Buffer>;
+}
+
+export interface BackupStream extends StoredFacts {
+  /** Set if the bytes are a local file already, so random access costs nothing. */
+  readonly localPath?: string | undefined;
+  /**
+   * Yields the decrypted bytes from the start. It only ends after every checksum around them has been verified. The
+   * chunks are shared with other readers, and must not be changed.
+   */
+  open(context?: BackupContext): AsyncIterable<Buffer>;
   /** Returns a local file with these bytes, for a reader that needs random access. It is written at most once. */
   onDisk(context: BackupContext): Promise<string>;
 }

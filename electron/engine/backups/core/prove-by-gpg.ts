@@ -17,8 +17,7 @@ import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.t
 import { type ProgramHost, runProgram } from './run-program.ts';
 
 const GPG_MS = 10 * 60_000;
-const BACKUP_MS = 6 * 3_600_000;
-const HEAD_BYTES = 64 * 1024;
+export const GPG_HEAD_BYTES = 64 * 1024;
 /** gpg also reports DECRYPTION_FAILED for these system errors. */
 const SYSTEM_ERROR =
   /: (No space left on device|Dis[kc] quota exceeded|File too large|Input\/output error|Read-only file system|Permission denied|No such file or directory|Too many open files|Cannot allocate memory|No agent running)\r?$/mu;
@@ -30,49 +29,76 @@ const CUT_OFF = /problem reading source .*\r?\n.*handle plaintext failed: No suc
  * @param path the sample file
  */
 export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
-  return { ...toKeyProof([await tryGpg(secret, path, host)]), sample_sha256: null };
+  return { ...toKeyProof([await trySample(secret, path, host)]), sample_sha256: null };
 }
 
-/** @param keep output path for the plaintext, in a private folder, and the passphrase of a protected private key */
-export async function tryGpg(
-  secret: Uint8Array,
-  path: string,
-  host: ProgramHost,
-  keep?: { to: string; passphrase: Uint8Array | undefined },
-): Promise<SampleVerdict> {
+async function trySample(secret: Uint8Array, path: string, host: ProgramHost): Promise<SampleVerdict> {
   const gpg = findProgramPath('gpg', host.env);
   if (gpg === null) return sampleUndecided("gpg was not found in the kit's toolbox or on the PATH");
-  if (secret.length === 0) return sampleRefused('the secret is empty');
-  const folder = createPrivateTemporaryFolder(tmpdir(), secret.length);
-  const home = join(folder, 'h');
-  mkdirSync(home, { mode: 0o700 });
-  const call = (args: readonly string[], stdin?: Uint8Array): Promise<ToolOutcome> =>
-    runProgram(host, {
-      argv: [gpg, '--batch', '--no-tty', '--homedir', home, ...args],
-      cwd: folder,
-      timeoutMs: keep === undefined ? GPG_MS : BACKUP_MS,
-      env: { LC_ALL: 'C', GNUPGHOME: home },
-      ...(stdin === undefined ? {} : { stdin: { bytes: stdin } }),
-    });
+  const session = new GpgSession(gpg, host);
   try {
+    const passphrase = await session.load(secret);
+    if ('opens' in passphrase) return passphrase;
+    const outcome = await session.run(['--passphrase-fd', '0', ...gpgDecryptArguments(path, session.cwd)], passphrase);
+    const readHead = (): Buffer => withFile(openSync(path, 'r'), (file) => readAt(file, 0, GPG_HEAD_BYTES));
+    return laptopFault(outcome) ?? judgeMessage(outcome.ok, outcome.stdout.text, readHead());
+  } finally {
+    await session.close();
+  }
+}
+
+/** A temporary gpg home folder with one key. */
+export class GpgSession {
+  readonly cwd = createPrivateTemporaryFolder(tmpdir(), GPG_HEAD_BYTES);
+  readonly env = { LC_ALL: 'C', GNUPGHOME: join(this.cwd, 'h') };
+  readonly args = ['--batch', '--no-tty', '--homedir', this.env.GNUPGHOME];
+  readonly #gpg: string;
+  readonly #host: ProgramHost;
+  #line = Buffer.alloc(0);
+
+  constructor(gpg: string, host: ProgramHost) {
+    this.#gpg = gpg;
+    this.#host = host;
+    mkdirSync(this.env.GNUPGHOME, { mode: 0o700 });
+  }
+
+  /**
+   * Imports the secret if it is a private key. Returns the line for `--passphrase-fd`, or why the secret is unusable.
+   * @param keyPassphrase unlocks a protected private key
+   */
+  async load(secret: Uint8Array, keyPassphrase: Uint8Array = Buffer.alloc(0)): Promise<Buffer | SampleVerdict> {
+    if (secret.length === 0) return sampleRefused('the secret is empty');
     const isKey = looksLikeSecretKey(Buffer.from(secret));
-    const imported = isKey ? await call(['--import'], secret) : null;
+    const imported = isKey ? await this.run(['--import'], secret) : null;
     if (imported?.ok === false)
       return laptopFault(imported) ?? sampleRefused('the secret is not an OpenPGP private key that gpg can read');
-    const passphrase = isKey ? keep?.passphrase : secret;
-    const unlock = passphrase === undefined ? ['--passphrase', ''] : ['--passphrase-fd', '0'];
-    const outcome = await call([...unlock, ...gpgDecryptArguments(path, folder, keep?.to)], passphrase);
-    const verdict = laptopFault(outcome) ?? judgeGpgStatus(outcome.ok, outcome.stdout.text);
-    return verdict.opens === false &&
-      isSealedByRfc9580(withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)))
-      ? sampleUndecided(
-          'the message uses RFC 9580 encryption, which gpg does not support: use another tool, such as sq',
-        )
-      : verdict;
-  } finally {
-    await endAgent(host, home, folder);
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    this.#line = Buffer.concat([isKey ? keyPassphrase : secret, Buffer.from('\n')]);
+    return this.#line.subarray(0, this.#line.indexOf('\n') + 1);
   }
+
+  run(args: readonly string[], bytes: Uint8Array): Promise<ToolOutcome> {
+    const { cwd, env } = this;
+    const argv = [this.#gpg, ...this.args, ...args];
+    return runProgram(this.#host, { argv, cwd, env, timeoutMs: GPG_MS, stdin: { bytes } });
+  }
+
+  /** gpg leaves its agent running, also after a cancellation. */
+  async close(): Promise<void> {
+    this.#line.fill(0);
+    const host = { ...this.#host, signal: new AbortController().signal };
+    const gpgconf = findProgramPath('gpgconf', host.env);
+    const args = ['--homedir', this.env.GNUPGHOME, '--kill', 'all'];
+    if (gpgconf !== null) await runProgram(host, { argv: [gpgconf, ...args], cwd: this.cwd, timeoutMs: 10_000 });
+    rmSync(this.cwd, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** @param head the start of the message */
+export function judgeMessage(ok: boolean, status: string, head: Buffer): SampleVerdict {
+  const verdict = judgeGpgStatus(ok, status);
+  return verdict.opens === false && isSealedByRfc9580(head)
+    ? sampleUndecided('the message uses RFC 9580 encryption, which gpg does not support: use another tool, such as sq')
+    : verdict;
 }
 
 /** Returns null if gpg got far enough to evaluate the key and the message. */
@@ -80,13 +106,10 @@ function laptopFault({ ok, how, reason, stages, stderr }: ToolOutcome): SampleVe
   if (ok) return null;
   if (how !== 'exited' || stages.some(({ signal }) => signal !== null))
     return sampleUndecided(reason ?? 'gpg did not finish');
-  const error = SYSTEM_ERROR.exec(stderr.text.replace(CUT_OFF, ''))?.[1];
-  return error === undefined ? null : sampleUndecided(`gpg failed on this laptop (${error})`);
+  return findSystemError(stderr.text);
 }
 
-/** gpg leaves its agent running, which would outlive the temporary folder. */
-async function endAgent(host: ProgramHost, home: string, cwd: string): Promise<void> {
-  const gpgconf = findProgramPath('gpgconf', host.env);
-  if (gpgconf === null || host.signal?.aborted === true) return; // An abort kills the whole process tree anyway.
-  await runProgram(host, { argv: [gpgconf, '--homedir', home, '--kill', 'all'], cwd, timeoutMs: 10_000 });
+export function findSystemError(log: string): SampleVerdict | null {
+  const error = SYSTEM_ERROR.exec(log.replace(CUT_OFF, ''))?.[1];
+  return error === undefined ? null : sampleUndecided(`gpg failed on this laptop (${error})`);
 }

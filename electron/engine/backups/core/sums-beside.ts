@@ -4,8 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { BackupContext } from './context.ts';
-import { findChecksum, formatAlgorithm, matchesChecksum, readChecksumFile } from './sums.ts';
+import { type ChecksumEntry, type FileDigests, findChecksum, formatAlgorithm, matchesDigests, readChecksumFile } from './sums.ts';
 import { isDated } from '../names/series.ts';
 import { faultCorrupt } from './fault.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './ladder.ts';
@@ -17,26 +16,32 @@ const SAME_JOB_MS = 3_600_000;
 
 export const isChecksumList = (path: string): boolean => LIST.test(basename(path));
 
-/**
- * A sidecar checksum file has the backup's name, possibly minus some extensions. Unreadable files are ignored.
- * @returns null if there is no checksum
- */
-export async function judgeSumsBeside(
-  path: string,
-  sha256: string,
-  { signal }: BackupContext,
-): Promise<LevelResult | null> {
+type SumsBeside = ReadonlyMap<string, readonly ChecksumEntry[]>;
+
+/** A sidecar checksum file has the backup's name, possibly minus some extensions. Unreadable files are ignored. */
+export function readSumsBeside(path: string): SumsBeside {
   const folder = dirname(path);
   const own = basename(path);
   const names = namesInFolder(folder);
   const sidecars = names.filter((name) => ENDING.test(name) && `${own}.`.startsWith(`${name.replace(ENDING, '')}.`));
-  for (const name of new Set([...sidecars, ...names.filter(isChecksumList)])) {
-    const entries = attempt(() => readChecksumFile(join(folder, name))) ?? [];
-    const listed = attempt(() => findChecksum(entries, path, sha256));
+  const files = [...sidecars, ...names.filter(isChecksumList)];
+  return new Map(files.map((name) => [name, attempt(() => readChecksumFile(join(folder, name))) ?? []]));
+}
+
+/** Returns null if there is no checksum. */
+export function judgeSumsBeside(
+  sums: SumsBeside,
+  { path, mtimeMs }: { path: string; mtimeMs: number },
+  digests: FileDigests,
+): LevelResult | null {
+  const folder = dirname(path);
+  const names = [basename(path), ...namesInFolder(folder)];
+  for (const [name, entries] of sums) {
+    const listed = attempt(() => findChecksum(entries, path, digests.get('sha256')));
     if (listed === null) continue;
     const by = `sums ${name}`;
     const algorithm = formatAlgorithm(listed);
-    if (await matchesChecksum(listed, path, { signal, known: sha256 })) {
+    if (matchesDigests(listed, digests)) {
       // Outside a dated folder, a list also includes backups that retention has since deleted.
       const absent = isDated(basename(folder))
         ? entries.filter((one) => !names.includes(basename(one.name)) && one.path !== null && !existsSync(one.path))
@@ -48,7 +53,7 @@ export async function judgeSumsBeside(
       };
     }
     const differs = `the ${algorithm} checksum does not match ${name}`;
-    const isOlder = statSync(path).mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
+    const isOlder = mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
     // A checksum without a file name may refer to the dump before compression.
     if (!isOlder && listed.path !== null)
       return levelFailed(by, faultCorrupt(`the backup is corrupt or was modified: ${differs}`));

@@ -101,6 +101,12 @@ export function findChecksum(entries: readonly ChecksumEntry[], path: string, sh
   return null;
 }
 
+/** Hex digests by algorithm. */
+export type FileDigests = ReadonlyMap<string, string>;
+
+export const matchesDigests = ({ algorithms, digest }: ChecksumEntry, digests: FileDigests): boolean =>
+  algorithms.some((algorithm) => digests.get(algorithm) === digest);
+
 /** @param known the file's SHA-256, if already computed */
 export async function matchesChecksum(
   entry: ChecksumEntry,

@@ -11,8 +11,10 @@ export interface EarlierBackup {
   name: string;
   /** True if its name differs from the tested backup's only in date, number or level. */
   isRelated: boolean;
-  /** Fetches and decrypts the backup. The returned local path is valid until `close` or the end of the test. */
-  open(): Promise<string | FoundFault>;
+  /** Returns the decrypted backup, which is valid until `close` or the end of the test. */
+  open(): Promise<BackupInput | FoundFault>;
+  /** Frees its connection and processes until it is read again. */
+  suspend(): Promise<void>;
   close(): Promise<void>;
 }
 

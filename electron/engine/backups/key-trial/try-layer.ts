@@ -31,8 +31,7 @@ export function detectLayer(head: string): SealedKind | null {
   const { program, needs, answers } = encryption;
   return {
     name: program,
-    // ASCII-armored files can only be read in full.
-    bytes: /^(?:-----BEGIN AGE|U2Fs)/u.test(bytes.toString('latin1')) ? Infinity : BEGINNING_BYTES,
+    bytes: BEGINNING_BYTES,
     async tryKey(file, secret, context) {
       if (program === 'openssl') return tryOpenssl(answers, file, secret, context);
       const { isClean, plain } = await decrypt(answers[0], file, secret, context);
@@ -57,7 +56,7 @@ async function decrypt(
 ): Promise<{ isClean: boolean; plain: Buffer }> {
   const to = join(folder, 'plain');
   rmSync(to, { force: true });
-  const { ok } = await decryptSealedBackup({ secret, answer }, path, to, context, true);
+  const { ok } = await decryptSealedBackup({ secret, answer }, path, to, context);
   const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
   const plain = isEmpty ? Buffer.alloc(0) : withFile(openSync(to, 'r'), (file) => readAt(file, 0, 4096));
   return { isClean: ok === true, plain };

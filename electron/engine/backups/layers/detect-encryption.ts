@@ -22,12 +22,17 @@ const OPENSSL_OPTIONS = [
   { iterations: 1_000_000 },
 ];
 
+export const SIGNATURE_BYTES = 1024;
+
 export function firstBytes(path: string): Buffer {
-  return withFile(openSync(path, 'r'), (file) => readAt(file, 0, 1024));
+  return withFile(openSync(path, 'r'), (file) => readAt(file, 0, SIGNATURE_BYTES));
 }
 
 export function detectEncryption(path: string): Encryption | null {
-  const head = firstBytes(path);
+  return detectEncryptionIn(firstBytes(path));
+}
+
+export function detectEncryptionIn(head: Buffer): Encryption | null {
   const armored =
     /^(?:-----BEGIN AGE ENCRYPTED FILE-----|-----BEGIN PGP MESSAGE-----.*?\n\r?\n|(?=U2FsdGVkX1))(.*)/su.exec(
       head.toString('latin1'),

@@ -14,6 +14,8 @@ import { skipSkippableFrames, unpackGzip, unpackZstd } from './unpack-members.ts
 import { unpackZip } from './unpack-zip.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import { type BackupInput, pathOfInput } from '../core/backup-input.ts';
+import { readHead } from '../core/restored-files.ts';
+import { SIGNATURE_BYTES } from './detect-encryption.ts';
 
 /** A gzipped dump inside a zip has two layers. The limit stops a file that decompresses to itself. */
 const MAX_LAYERS = 4;
@@ -66,6 +68,13 @@ export async function openContent(
       return layers.some(({ checksummed }) => checksummed);
     },
   };
+}
+
+/** Returns the first bytes without decompressing them, or null for a folder. */
+export async function headOfInput(input: BackupInput): Promise<Buffer | null> {
+  if (typeof input === 'string') return readHead(input);
+  const source = new ByteSource(input.open());
+  return source.peek(SIGNATURE_BYTES).finally(() => source.close());
 }
 
 async function findLayer(source: ByteSource): Promise<Layer | null> {

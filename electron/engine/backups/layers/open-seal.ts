@@ -1,28 +1,23 @@
 /** Decrypts a backup with the key specified in its check. */
+import { createReadStream } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import type { ProbeOf } from '../../../contract/check.ts';
-import { decryptBackupFile } from '../../keys/verify/known-answer.ts';
-import type { DecryptionFault } from '../../keys/verify/known-answer-protocol.ts';
+import { decryptInChild } from '../../keys/verify/decrypt-in-child.ts';
 import { type BackupContext, requireSecret } from '../core/context.ts';
-import type { SecretHandle } from '../../base/secrets/secret.ts';
-import { tryGpg } from '../core/prove-by-gpg.ts';
-import { requireProgram } from '../core/run-program.ts';
+import { ByteSource } from './byte-source.ts';
+import { decryptByGpg } from './decrypt-by-gpg.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
-type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
+export type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
 
-/**
- * @param to A path in a private directory, which the caller must remove.
- * @param isBeginning True if `from` is intentionally only the start of the backup.
- */
-export async function decryptSealedBackup(
+/** Yields the plaintext. Returns a failure, or what the encryption proves about the file's integrity. */
+export async function* decryptStream(
   cipher: Cipher,
-  from: string,
-  to: string,
+  source: ByteSource,
   context: BackupContext,
-  isBeginning = false,
-): Promise<LevelResult> {
+): AsyncGenerator<Buffer, LevelResult | null> {
   const { secret: name, answer } = cipher;
   if (answer === undefined)
     throw new InconclusiveError(
@@ -30,14 +25,10 @@ export async function decryptSealedBackup(
       `The check specifies the secret ${name} for the encrypted backup, but not the encryption method. Set \`cipher.answer\`.`,
     );
   const secret = requireSecret(context, name, 'the backup cannot be decrypted');
-  context.progress('decrypting the backup');
   const fault =
     answer.kind === 'openpgp'
-      ? await decryptByGpg(secret, from, to, context)
-      : await decryptBackupFile(
-          { answer, secret: secret.bytes(), from, to, isBeginning },
-          { nodePath: context.nodePath, signal: context.signal },
-        );
+      ? yield* decryptByGpg(secret, source, context)
+      : yield* decryptInChild(answer, secret.bytes(), source, context);
   if (fault !== null && typeof fault !== 'string')
     throw new InconclusiveError(
       'not-decrypted',
@@ -46,29 +37,37 @@ export async function decryptSealedBackup(
   // A user who passed the key to a command does not know its internal secret name.
   const tried = name === BACKUP_SECRET ? '' : ` (using secret ${name})`;
   return fault === null
-    ? levelVerified(answer.kind, 'opened')
+    ? intactByEncryption(cipher)
     : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
 }
 
 /**
- * The passphrase of a private key NAME is read from the secret NAME_passphrase. Returns the reason for a failure, or
- * null on success.
+ * After a failure, `to` has what was decrypted until then, so `from` can be the start of a backup.
+ * @param to A path in a private directory, which the caller must remove.
  */
-async function decryptByGpg(
-  secret: SecretHandle,
+export async function decryptSealedBackup(
+  cipher: Cipher,
   from: string,
   to: string,
   context: BackupContext,
-): Promise<DecryptionFault | null> {
-  requireProgram('gpg', context);
-  const passphrase = context.secrets.get(`${secret.name}_passphrase`)?.bytes();
-  const { opens, detail } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
-  if (opens === null) return { undecided: detail };
-  return opens ? null : 'the key does not decrypt the backup, or the backup is corrupt or truncated';
+): Promise<LevelResult> {
+  let result = levelVerified('decryption', 'opened');
+  async function* decrypt(): AsyncGenerator<Buffer> {
+    // The source throws the error when it is read.
+    const file = createReadStream(from).on('error', () => {});
+    try {
+      result = (yield* decryptStream(cipher, new ByteSource(file), context)) ?? result;
+    } finally {
+      file.destroy();
+    }
+  }
+  context.progress('decrypting the backup');
+  await writeFile(to, decrypt(), { mode: 0o600 });
+  return result;
 }
 
 /** age, OpenPGP and AEAD authenticate every byte. `openssl enc` provides no integrity protection. */
-export function intactByEncryption({ answer }: Cipher): LevelResult | null {
+function intactByEncryption({ answer }: Cipher): LevelResult | null {
   return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
     ? levelVerified(answer.kind, 'authenticated encryption covers all data')
     : null;

@@ -106,6 +106,8 @@ export function describeContentFault({ kind, message }: ContentFault, what: stri
       return faultCorrupt(`the compressed ${what} is corrupt: unexpected trailing data`);
     case 'damaged':
       return faultCorrupt(`the compressed ${what} is corrupt: ${message}`);
+    case 'rejected':
+      return faultCorrupt(message);
     case 'empty':
       return faultEmpty(message);
   }

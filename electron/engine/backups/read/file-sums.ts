@@ -2,50 +2,74 @@
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import type { BackupContext } from '../core/context.ts';
-import { hashWithProgress } from '../core/hash-with-progress.ts';
+import { startHash } from '../../base/files/start-hash.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import {
   normalizeDigest,
-  matchesChecksum,
+  type ChecksumEntry,
+  type FileDigests,
+  matchesDigests,
   readChecksumFile,
   formatAlgorithm,
   findChecksum,
   describeWeakness,
 } from '../core/sums.ts';
-import type { FetchedBackup } from './taken-copy.ts';
+import type { StoredFile } from '../sources/stored-file.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { faultCorrupt, faultUnproven } from '../core/fault.ts';
-import { judgeSumsBeside } from '../core/sums-beside.ts';
-import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { judgeSumsBeside, readSumsBeside } from '../core/sums-beside.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
 
-/**
- * Returns null if no checksum is specified or stored next to the file. The file's SHA-256 is added to `facts` either
- * way.
- */
-export async function judgeFileSums(
-  spec: Sums,
-  fetched: FetchedBackup,
-  facts: BackupFacts,
-  context: BackupContext,
-): Promise<LevelResult | null> {
-  const sha256 = fetched.sha256 ?? (await hashWithProgress(fetched.path, context));
-  facts.sha256 = sha256;
+export interface FileSums {
+  /** The digests that `judge` needs besides SHA-256. */
+  algorithms: readonly string[];
+  /** Returns null if no checksum is specified or stored next to the file. */
+  judge(digests: FileDigests): LevelResult | null;
+}
+
+/** Reads the checksum files before the backup, so that one pass can compute all digests. */
+export function prepareFileSums(spec: Sums, file: StoredFile, context: BackupContext): FileSums {
+  const path = file.listedAs ?? file.path;
+  const algorithmsIn = (entries: readonly ChecksumEntry[]) => attempt(() => findChecksum(entries, path))?.algorithms ?? [];
+  if ((spec.sums ?? spec.sha256) === undefined) {
+    const beside = readSumsBeside(path);
+    return {
+      algorithms: [...beside.values()].flatMap(algorithmsIn),
+      judge: (digests) => judgeSumsBeside(beside, { path, mtimeMs: file.mtimeMs }, digests),
+    };
+  }
+  const entries = spec.sums === undefined ? [] : readChecksumFile(context.resolve(spec.sums));
+  return { algorithms: algorithmsIn(entries), judge: (digests) => judgeSpecified(spec, entries, path, digests) };
+}
+
+/** SHA-256 is always computed. */
+export async function startHashes(algorithms: readonly string[]): Promise<{ update(chunk: Buffer): void; end(): FileDigests }> {
+  const names = [...new Set(['sha256', ...algorithms])];
+  const hashes = await Promise.all(names.map(async (name) => ({ name, hash: await startHash(name) })));
+  return {
+    update(chunk) {
+      for (const { hash } of hashes) hash.update(chunk);
+    },
+    end: () => new Map(hashes.map(({ name, hash }) => [name, Buffer.from(hash.digest()).toString('hex')])),
+  };
+}
+
+function judgeSpecified(spec: Sums, entries: readonly ChecksumEntry[], path: string, digests: FileDigests): LevelResult {
+  const sha256 = digests.get('sha256');
   if (spec.sha256 !== undefined && normalizeDigest(spec.sha256) !== sha256)
     return levelFailed(
       'sha256',
       faultCorrupt('the backup is corrupt or was modified: its SHA-256 does not match the recorded checksum'),
     );
   if (spec.sums === undefined)
-    return spec.sha256 === undefined
-      ? judgeSumsBeside(fetched.path, sha256, context)
-      : levelVerified('sha256', 'the SHA-256 matches the recorded checksum');
+    return levelVerified('sha256', 'the SHA-256 matches the recorded checksum');
   const sums = basename(spec.sums);
   const by = `sums ${sums}`;
-  const listed = findChecksum(readChecksumFile(context.resolve(spec.sums)), fetched.path, sha256);
-  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(fetched.path)}`)); // Fails; not merely unverified.
+  const listed = findChecksum(entries, path, sha256);
+  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(path)}`)); // Fails; not merely unverified.
   const algorithm = formatAlgorithm(listed);
-  if (!(await matchesChecksum(listed, fetched.path, { signal: context.signal, known: sha256 })))
+  if (!matchesDigests(listed, digests))
     return levelFailed(
       by,
       faultCorrupt(`the backup is corrupt or was modified: the ${algorithm} checksum does not match ${sums}`),

@@ -1,5 +1,5 @@
 /** Reads a backup from any location and in any format. This is the entry point for both restore tests and restores. */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { findRestorePoints } from '../restore-points/find-restore-points.ts';
@@ -18,17 +18,21 @@ import { readFile } from './read-file.ts';
 import { readInS3 } from './read-in-s3.ts';
 import { readLatest } from './read-newest.ts';
 import { readRemote } from './read-remote.ts';
-import { takeLocalCopy } from './taken-copy.ts';
+import { takeLocalCopy, type TakenFile } from './taken-copy.ts';
 import { readShared } from './read-shared.ts';
+import type { StoredBytes } from '../core/backup-input.ts';
+import { dateBackup, nameWithDate } from '../names/made-at.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
+  /** The bytes of a nested backup that is one file. They are read instead of `spec.at`, which need not exist. */
+  stored?: StoredBytes | undefined;
 }
 
 /** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
-export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
+export async function readCopy({ isPart, stored, ...request }: ReadRequest): Promise<BackupNode> {
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
   const reading = new Reading(spec, context);
@@ -40,7 +44,7 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
       await request.use(copy, reading);
     };
     const task: ReadTask = { ...request, reading, use };
-    const refusal = findRefusal(spec) ?? (await readOnce(task, isPart));
+    const refusal = findRefusal(spec) ?? (await (stored === undefined ? readOnce(task, isPart) : readNested(task, stored)));
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
   } catch (thrown) {
@@ -74,7 +78,26 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   const [part] = isPart ? found.copies : [];
   if (part === undefined) return readLatest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
   const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
-  await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
+  await readFile(task, { ...part, taken: takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
+  return null;
+}
+
+async function readNested(task: ReadTask, stored: StoredBytes): Promise<null> {
+  const format = FORMATS[task.spec.engine];
+  if ('repository' in format) throw new Error('A repository cannot be read from a stream.');
+  const at = toSlashes(task.context.resolve(task.spec.at));
+  const { size, mtimeMs } = stored;
+  const name = basename(stored.name);
+  const madeAt = dateBackup({ name: nameWithDate(at, name), fileMs: mtimeMs });
+  const copy = { at, name, size, mtimeMs, madeAt, madeMs: madeAt.at };
+  const read = stored.read.bind(stored);
+  const taken: TakenFile = {
+    kind: 'file',
+    facts: { path: at, size },
+    open: async (folder) => ({ name, size, mtimeMs, read, path: join(folder, name), listedAs: at }),
+  };
+  const location = { copy, place: THIS_LAPTOP, take: takeLocalCopy, isPart: true };
+  await readFile(task, { ...copy, taken, others: [], location }, format);
   return null;
 }
 

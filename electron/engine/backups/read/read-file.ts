@@ -1,7 +1,5 @@
 /** Reads a backup that is one file or folder: fetch, verify checksums, decrypt, unpack, inspect, restore. */
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
-import { createPrivateTemporaryFolder, createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { unpackCompanions } from '../restore-points/companion-files.ts';
 import { detectOtherContent } from '../restore-points/detect-other-content.ts';
 import { timeFacts } from '../core/age.ts';
@@ -12,18 +10,21 @@ import type { ReadTask } from '../core/reading.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import type { BackupInspection, BackupReader } from '../formats/format.ts';
-import { decryptSealedBackup, intactByEncryption } from '../layers/open-seal.ts';
 import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
 import { type BackupTime, dateBackup } from '../names/made-at.ts';
 import { shouldStream, useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
-import { judgeFileSums } from './file-sums.ts';
 import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
-import type { CopyLocation, FetchedBackup, TakenCopy } from './taken-copy.ts';
+import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-copy.ts';
 import { readSharedArchive } from './read-shared.ts';
+import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-input.ts';
+import type { StoredFile } from '../sources/stored-file.ts';
+import type { VerifiedStream } from './verified-stream.ts';
+import { withVerifiedStream } from './with-verified-stream.ts';
 
-export interface FoundBackup extends TakenCopy {
+export interface FoundBackup {
+  taken: TakenCopy;
   name: string;
   size: number;
   mtimeMs: number;
@@ -43,16 +44,19 @@ export interface Dating {
 }
 
 interface FileTask extends ReadTask {
-  reader: BackupReader;
+  reader: BackupReader<BackupInput>;
   found: FoundBackup;
   next: BackupTime | null;
   dating: Dating;
 }
 
 interface LocalTask extends FileTask {
-  path: string;
-  /** Result of a checksum or authenticated encryption that covers every byte. */
-  outside: LevelResult | null;
+  /** Only a sequential reader is given a stream. */
+  input: BackupInput;
+  /** What is verified on the way. Nothing that was read may be used before `settle`. */
+  sources: readonly Pick<VerifiedStream, 'verify' | 'facts' | 'waitedMs'>[];
+  /** Returns the result of a checksum or authenticated encryption that covers every byte, once it is known. */
+  outside: () => LevelResult | null;
   chainWarning?: string | undefined;
 }
 
@@ -67,7 +71,7 @@ export async function readFile(
   const context = { ...given.context, lfsStore: given.context.lfsStore ?? lfsStoreBeside(found.location) };
   const task = { ...given, context, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
   reading.label = found.name;
-  reading.note(found.facts);
+  reading.note(found.taken.facts);
   noteTime(task, found.madeAt);
   if (found.size === 0) {
     reading.fail('seen', 'size', faultEmpty('the backup is empty (0 bytes)'));
@@ -85,11 +89,14 @@ export async function readFile(
 
 async function fetchAndRead(task: FileTask): Promise<void> {
   const { spec, context, reading, found } = task;
-  if (found.toFetch === 0) await readFetched(task, await found.fetch('', context));
+  const { taken } = found;
+  const read = async (folder: string): Promise<void> =>
+    taken.kind === 'file'
+      ? readStored(task, await taken.open(folder, context))
+      : readFolder(task, await taken.fetch(folder, context));
+  if (taken.isInPlace === true) await read('');
   else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
-    await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) =>
-      readFetched(task, await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded))),
-    );
+    await removeAfter(createTemporaryFolder(context.scratchDir), read);
 }
 
 function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupTime): void {
@@ -98,15 +105,13 @@ function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupT
   reading.note({ ...timeFacts(madeAt.at, context.clock.now()), dated_by: madeAt.by });
 }
 
-async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void> {
+async function readFolder(task: FileTask, fetched: FetchedFolder): Promise<void> {
   const { spec, context, reading } = task;
   reading.note(fetched.facts);
-  const sums = fetched.folder
-    ? await judgeFolderSums(spec, fetched.path, context)
-    : await judgeFileSums(spec, fetched, reading.facts, context);
+  const sums = await judgeFolderSums(spec, fetched.path, context);
   const failed = [sums, fetched.proof].find((result) => result?.ok === false);
   if (failed != null) return reading.fail('intact', failed.by, failed);
-  if (fetched.folder && spec.cipher !== undefined)
+  if (spec.cipher !== undefined)
     throw new InconclusiveError(
       'refused',
       'The check sets `cipher`, but this backup is a folder. Only single files can be encrypted, so archive the folder first.',
@@ -115,32 +120,31 @@ async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void
   reading.begin('listed');
   const proof = sums ?? fetched.proof;
   const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
-  await decrypt({ ...task, path: fetched.path, outside });
+  await addWal({ ...task, input: fetched.path, sources: [], outside: () => outside });
 }
 
-/** The plaintext is written to a private folder that is removed afterwards. */
-async function decrypt(task: LocalTask): Promise<void> {
-  const { spec, context, reading, found } = task;
-  const { cipher } = spec;
-  const hasOwnPassword = cipher?.answer === undefined && task.reader.tryPassword !== undefined;
-  if (cipher === undefined || hasOwnPassword) return addWal(task);
-  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, found.size), async (folder) => {
-    const path = join(folder, 'backup');
-    const opened = await decryptSealedBackup(cipher, task.path, path, context);
-    if (opened.ok === false) return reading.fail('listed', opened.by, opened);
-    await addWal({ ...task, path, outside: task.outside ?? intactByEncryption(cipher) });
+function readStored(task: FileTask, file: StoredFile): Promise<void> {
+  const { spec, context, reader, reading } = task;
+  if (!reading.wants('listed')) return withVerifiedStream(task, file, undefined, async () => {});
+  const hasOwnPassword = spec.cipher?.answer === undefined && reader.tryPassword !== undefined;
+  return withVerifiedStream(task, file, hasOwnPassword ? undefined : spec.cipher, async (verified) => {
+    reading.begin('listed');
+    const input = reader.isSequential === true ? verified : await verified.onDisk(context);
+    reading.note(verified.facts);
+    await addWal({ ...task, input, sources: [verified], outside: () => verified.proof });
   });
 }
 
 async function addWal(task: LocalTask): Promise<void> {
-  const chainWarning = task.spec.wal === undefined ? undefined : await task.reader.readWithWal?.(task, task.path);
+  const chainWarning = task.spec.wal === undefined ? undefined : await task.reader.readWithWal?.(task, await pathOfInput(task.input, task.context));
   if (chainWarning !== null) await unpack({ ...task, chainWarning });
 }
 
 /** Readers that need to seek get a decompressed file. All others decompress on the fly. */
 async function unpack(task: LocalTask): Promise<void> {
-  const { reader, path, context, reading } = task;
+  const { reader, input, context, reading } = task;
   if (reader.needsPlainFile !== true) return addChain(task);
+  const path = await pathOfInput(input, context);
   const fault = await readOrDescribeFault(
     () =>
       withUnpackedFile(
@@ -149,7 +153,7 @@ async function unpack(task: LocalTask): Promise<void> {
         async (plain) => {
           await unpackCompanions(path, plain, reader.beside ?? [], context);
           const proof = plain.checksummed ? intactByCompression(plain, '') : null;
-          await addChain({ ...task, path: plain.path, outside: task.outside ?? proof });
+          await addChain({ ...task, input: plain.path, outside: () => task.outside() ?? proof });
           return null;
         },
         { keepsArchive: reader.isArchiveLayer === true },
@@ -163,17 +167,37 @@ async function unpack(task: LocalTask): Promise<void> {
 /** An incremental backup is read together with the earlier backups that it depends on. */
 function addChain(task: LocalTask): Promise<void> {
   return withChain(task, task.found.location, (chain) => {
-    if (chain === null) return inspect(task);
-    const { reader = task.reader, path = task.path, isChecksummed, warning } = chain;
-    return inspect({ ...task, reader, path, outside: isChecksummed ? task.outside : null, chainWarning: warning });
+    if (chain === null) return inspectAndSettle(task);
+    const { reader = task.reader, path: input = task.input, streams, warning } = chain;
+    const outside = () => (streams.every(({ proof }) => proof?.ok === true) ? task.outside() : null);
+    const sources = [...task.sources, ...streams];
+    return inspectAndSettle({ ...task, reader, input, sources, outside, chainWarning: warning });
   });
+}
+
+async function inspectAndSettle(task: LocalTask): Promise<void> {
+  const use: ReadTask['use'] = async (copy) => {
+    await settle(task);
+    await task.use(copy);
+  };
+  await inspect({ ...task, use });
+  if (task.reading.holds('listed')) await settle(task);
+}
+
+/** Reads what the reader has left unread. After a preview, the external checksum is only known now. */
+async function settle({ reading, sources, outside }: LocalTask): Promise<void> {
+  for (const source of sources) await source.verify();
+  reading.note(sources[0]?.facts);
+  const proof = outside();
+  const { intact } = reading.levels;
+  if (proof !== null && intact?.ok !== false) reading.levels.intact = { ...proof, ms: intact?.ms ?? 0 };
 }
 
 /** A preview saves one pass, but only a successful restore confirms it. Otherwise the backup is inspected in full. */
 async function inspect(task: LocalTask): Promise<void> {
-  const { reader, path, context, reading } = task;
+  const { reader, input, context, reading } = task;
   if (shouldStream(task) && (await stream(task))) return;
-  const preview = reading.wants('restored') ? await reader.preview?.(path, context) : null;
+  const preview = reading.wants('restored') ? await reader.preview?.(input, context) : null;
   if (preview == null) return readInspected(task, await inspectInFull(task));
   const [attempt] = await Promise.allSettled([readInspected(task, preview)]);
   if (!reading.holds('restored')) {
@@ -188,9 +212,9 @@ async function inspect(task: LocalTask): Promise<void> {
 }
 
 async function readInspected(task: LocalTask, inspection: BackupInspection): Promise<void> {
-  const { path, context, reading, found } = task;
+  const { input, context, reading, found } = task;
   if (!noteInspection(task, inspection)) return;
-  if (!reading.wants('restored')) return task.use({ input: path, restored: null });
+  if (!reading.wants('restored')) return task.use({ input, restored: null });
   const bytes = inspection.restoredSize ?? found.size;
   const needed = Math.max(found.size, bytes);
   if (!shouldStream(task) && shouldStream(task, needed) && (await stream(task))) return;
@@ -198,14 +222,14 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
     await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
   } catch (thrown) {
     // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
-    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ input: path, restored: null });
+    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ input, restored: null });
     throw thrown;
   }
 }
 
 /** Returns false if streaming was not possible and the backup must be restored instead. */
 async function stream(task: LocalTask): Promise<boolean> {
-  const pass = task.reader.stream?.(task.path);
+  const pass = task.reader.stream?.(task.input);
   if (pass === undefined) return false;
   return withStreamedFiles(pass, task, async (files, inspection) => {
     if (noteInspection(task, await nameOtherContent(task, inspection)))
@@ -218,7 +242,8 @@ async function stream(task: LocalTask): Promise<boolean> {
  * @returns whether to continue
  */
 function noteInspection(task: LocalTask, inspection: BackupInspection): boolean {
-  const { reading, found, next, dating, outside } = task;
+  const { reading, found, next, dating } = task;
+  const outside = task.outside();
   const { listed, intact, dumpedFrom, madeAt: stated } = inspection;
   reading.note(inspection.facts);
   if (dumpedFrom !== undefined) reading.note({ dumped_from: `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim() });
@@ -235,25 +260,27 @@ function noteInspection(task: LocalTask, inspection: BackupInspection): boolean 
 }
 
 async function inspectInFull(task: LocalTask): Promise<BackupInspection> {
-  return nameOtherContent(task, await task.reader.inspect(task.path, task.context));
+  return nameOtherContent(task, await task.reader.inspect(task.input, task.context));
 }
 
 /** If the file is not in the expected format, reports what it actually contains. */
 async function nameOtherContent(
-  { spec, reader, path, context }: LocalTask,
+  { spec, reader, input, context }: LocalTask,
   inspection: BackupInspection,
 ): Promise<BackupInspection> {
-  if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
-  const other = await detectOtherContent(path, spec.engine, context);
+  if (inspection.listed.ok === true || reader.isArchiveLayer === true || folderOfInput(input) !== null) return inspection;
+  const other = await detectOtherContent(input, spec.engine, context);
   return other === null ? inspection : { ...inspection, listed: levelFailed('file header', other) };
 }
 
 async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
-  const { spec, reader, path, context, reading } = task;
+  const { spec, reader, input, context, reading } = task;
   reading.begin('restored');
-  const start = context.clock.uptime();
+  // The time spent waiting for the store is reported as `fetch_ms`.
+  const waited = (): number => task.sources[0]?.waitedMs ?? 0;
+  const start = context.clock.uptime() - waited();
   const restored = await reader
-    .restore(path, context, { database: spec.database, dumpedFrom })
+    .restore(input, context, { database: spec.database, dumpedFrom })
     .catch((thrown: unknown) => {
       if (thrown instanceof RestoreFailed) return thrown;
       throw thrown;
@@ -262,14 +289,15 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
     return reading.fail('restored', 'restore', prefixFault('the restore failed', restored));
   try {
     const { unproven, detail, warning } = restored;
+    await settle(task);
     reading.noteServer(restored);
     if (unproven === undefined) {
       delete reading.facts.judged;
-      reading.noteRestoreRate(start, bytes);
+      reading.noteRestoreRate(start + waited(), bytes);
       await recordDatabaseRoom(task, restored, bytes);
       reading.set('restored', { ...levelVerified('restore', detail), warning });
     } else reading.set('restored', levelUnverified('restore', detail));
-    await task.use({ input: path, restored });
+    await task.use({ input, restored });
   } finally {
     await restored.stop();
   }

@@ -1,5 +1,5 @@
 /**
- * Reads a backup from an object store. The latest backup is downloaded on demand and verified against the store's
+ * Reads a backup from an object store. The latest backup is streamed on demand and verified against the store's
  * checksums.
  */
 import { mkdirSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { readLatest } from './read-newest.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
 import { archiveStateNow, describeArchived, findArchived } from '../sources/s3/s3-archive.ts';
-import { compareWithStore } from '../sources/s3/s3-checksum.ts';
+import { headOfListed, storedObject } from '../sources/s3/s3-stored-file.ts';
 import { fetchObject } from '../sources/s3/s3-fetch.ts';
 import { listDeletedObjects } from '../sources/s3/s3-listing.ts';
 import { listObjectsBelow, mirrorObjects } from '../sources/s3/s3-mirror.ts';
@@ -27,6 +27,9 @@ import { emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
+import { factsOfFetch, type StoredFile } from '../sources/stored-file.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import type { SplitFile } from '../restore-points/split-file.ts';
 
 interface Taking {
   store: S3Store;
@@ -93,16 +96,12 @@ async function takeObject(
   const { size, etag, versionId, storageClass } = head;
   return {
     facts: { path: at, size, etag, version_id: versionId, storage_class: storageClass },
-    toFetch: size,
-    fetch: async (folder, guarded) => {
+    kind: 'file',
+    open: async (folder, guarded) => {
       const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // Checksum files refer to it by name.
       mkdirSync(dirname(path), { mode: 0o700 });
-      const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
-      const facts = factsOfFetch(bytes - resumedAt, milliseconds);
-      if (resumedAt > 0) facts.resumed_at = resumedAt;
-      const { proof, sha256 } = await compareWithStore(path, head, store, guarded);
       for (const suffix of beside) await fetchCompanion(store, head.key, suffix, dirname(path), guarded);
-      return { path, folder: false, proof, sha256, facts };
+      return storedObject(store, head, path);
     },
   };
 }
@@ -122,7 +121,7 @@ async function fetchCompanion(
   }
 }
 
-/** Downloads a folder or the pieces of a split file. */
+/** Takes a folder or the pieces of a split file. */
 async function takeObjects(
   { at, split }: FoundRestorePoint,
   { store, unproven, context }: Taking,
@@ -138,23 +137,29 @@ async function takeObjects(
       { ...unproven, level: 'seen', archive: found.archived.tier },
     );
   const size = objects.reduce((sum, object) => sum + object.size, 0);
+  const facts = { path: at, size, objects: objects.length };
+  if (split !== undefined) return { kind: 'file', facts, open: (folder) => openPieces(store, split, folder) };
   return {
-    facts: { path: at, size, objects: objects.length },
-    toFetch: split === undefined ? size : 2 * size,
-    fetch: async (folder, guarded) => {
+    kind: 'folder',
+    facts,
+    fetch: async (folder, own) => {
       const path = join(folder, basename(at));
       mkdirSync(path, { mode: 0o700 });
       const start = context.clock.uptime();
-      const proof = await mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' });
-      const facts = factsOfFetch(size, context.clock.uptime() - start);
-      if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null, facts };
-      // Valid checksums for the pieces do not rule out a missing last piece.
-      return { ...(await joinPieces(split, folder, guarded.signal, path)), facts };
+      const proof = await withFreeSpace(own, size, (guarded) =>
+        mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' }),
+      );
+      return { path, proof, facts: factsOfFetch(size, context.clock.uptime() - start) };
     },
   };
 }
 
-function factsOfFetch(bytes: number, milliseconds: number): BackupFacts {
-  const took = Math.max(1, Math.round(milliseconds));
-  return { fetch_ms: took, fetch_rate: Math.round((bytes / took) * 1000) };
+/** All pieces are pinned to their versions before the first is read. */
+async function openPieces(store: S3Store, split: SplitFile, folder: string): Promise<StoredFile> {
+  const pieces: StoredFile[] = [];
+  for (const { at, size } of split.pieces) {
+    const head = await headOfListed(store, { key: readS3Address(at).key, size });
+    pieces.push(await storedObject(store, head, join(folder, basename(at))));
+  }
+  return joinPieces(split, pieces, folder);
 }

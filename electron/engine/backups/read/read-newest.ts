@@ -65,7 +65,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
     Object.assign(reading, { levels: {}, facts: { ...placeFacts } });
     const { madeAt, isOlderThanNext } = await readFile(
       task,
-      { ...first, ...taken, name, others, location: { ...source, copy: first, isPart: false } },
+      { ...first, taken, name, others, location: { ...source, copy: first, isPart: false } },
       reader,
       next?.madeAt,
     );

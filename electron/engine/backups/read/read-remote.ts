@@ -1,4 +1,5 @@
-/** Downloads a backup from a remote to a temporary folder, and reads it like a local backup. */
+/** Reads a backup on an SFTP server or another rclone remote. */
+import { mkdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -7,57 +8,86 @@ import { backupFailed } from '../core/fault.ts';
 import type { Format } from '../formats/format.ts';
 import { readLatest } from './read-newest.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
-import { joinPieces, type TakenCopy } from './taken-copy.ts';
+import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './taken-copy.ts';
 import { RemoteLocation } from '../sources/remote/remote-location.ts';
 import { emptyBackupFacts } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
+import type { StoredFile } from '../sources/stored-file.ts';
+import type { ListedFile } from '../sources/location.ts';
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
   const { spec, context, reading } = task;
   const place = new RemoteLocation(spec.credentials, context);
   const found = await findRestorePoints(spec.at, place, spec);
-  const take = (copy: FoundRestorePoint): TakenCopy => takeRemoteCopy(copy, spec.credentials);
+  const take = (copy: FoundRestorePoint): TakenCopy => (copy.folder === undefined ? takeFile : takeFolder)(copy, spec.credentials);
   if (!('repository' in format)) return readLatest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
     return backupFailed('missing', `No backup found at ${spec.at}.`, emptyBackupFacts(spec));
   if (format.repository.readsRemotes === true) return format.repository.read(task);
-  const taken = take(repository);
+  const taken = takeFolder(repository, spec.credentials);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    const { path, facts } = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
+    const { path, facts } = await taken.fetch(folder, context);
     reading.note({ ...facts, path: repository.at });
     const refusal = await format.repository.read({ ...task, spec: { ...spec, at: path } });
     return refusal && { ...refusal, evidence: { ...refusal.evidence, path: repository.at } };
   });
 }
 
-function takeRemoteCopy(copy: FoundRestorePoint, credentials: string | undefined): TakenCopy {
-  const { at, size, split } = copy;
+function takeFolder({ at, size }: FoundRestorePoint, credentials: string | undefined): TakenFolder {
   return {
+    kind: 'folder',
     facts: { path: at, size },
-    toFetch: split === undefined ? size : 2 * size,
     async fetch(folder, context) {
       context.progress('fetching the backup');
       const start = context.clock.uptime();
-      const from = join(folder, 'fetched');
-      await fetchBackup(copy, from, new RemoteLocation(credentials, context));
-      const facts = { fetch_ms: Math.round(context.clock.uptime() - start) };
-      if (split !== undefined) return { ...(await joinPieces(split, folder, context.signal, from)), facts };
-      const path = join(from, posix.basename(at));
-      return { path, folder: copy.folder !== undefined, proof: null, sha256: null, facts };
+      const path = join(folder, 'fetched', posix.basename(at));
+      await withFreeSpace(context, size, (guarded) => new RemoteLocation(credentials, guarded).copyFolder(at, path));
+      return { path, proof: null, facts: { fetch_ms: Math.round(context.clock.uptime() - start) } };
     },
   };
 }
 
-/** Also downloads the file's checksums, journal and other pieces. */
-async function fetchBackup(copy: FoundRestorePoint, folder: string, place: RemoteLocation): Promise<void> {
-  const name = posix.basename(copy.at);
-  if (copy.folder !== undefined) return place.copyFolder(copy.at, join(folder, name));
+function takeFile(copy: FoundRestorePoint, credentials: string | undefined): TakenFile {
+  const { at, size, split } = copy;
+  return {
+    kind: 'file',
+    facts: { path: at, size },
+    async open(parent, context) {
+      const folder = join(parent, 'fetched');
+      mkdirSync(folder, { mode: 0o700 });
+      const toStored = (file: ListedFile): StoredFile => remoteFile(file, folder, credentials);
+      if (split !== undefined) return joinPieces(split, split.pieces.map(toStored), folder);
+      await fetchCompanions(at, folder, new RemoteLocation(credentials, context));
+      return toStored(copy);
+    },
+  };
+}
+
+function remoteFile(file: ListedFile, folder: string, credentials: string | undefined): StoredFile {
+  const name = posix.basename(file.at);
+  let passes = 0;
+  return {
+    name,
+    size: file.size,
+    mtimeMs: file.mtimeMs,
+    path: join(folder, name),
+    isRemote: true,
+    read(context) {
+      passes += 1;
+      return new RemoteLocation(credentials, context).read(file, passes > 1);
+    },
+  };
+}
+
+/** Downloads the file's checksums and journal. */
+async function fetchCompanions(at: string, folder: string, place: RemoteLocation): Promise<void> {
+  const name = posix.basename(at);
   const belongs = (other: string): boolean =>
     isCompanionFile(other) && (other.startsWith(name.replace(/\.[^.]*$/u, '')) || /SUMS|\.sha\d+/u.test(other));
-  const beside = (await place.neighbours(copy.at)).map((other) => posix.basename(other)).filter(belongs);
-  const own = (copy.split?.pieces ?? [copy]).map(({ at }) => posix.basename(at));
-  await place.copyFolder(posix.dirname(copy.at), folder, [...new Set([...own, ...beside])]);
+  const others = (await place.neighbours(at)).map((other) => posix.basename(other));
+  const companions = others.filter((other) => other !== name && belongs(other));
+  if (companions.length > 0) await place.copyFolder(posix.dirname(at), folder, companions);
 }

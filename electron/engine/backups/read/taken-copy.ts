@@ -1,33 +1,41 @@
-/** A backup selected for a restore test, and how to transfer it to this laptop. */
-import { basename, join } from 'node:path';
+/** A backup selected for a restore test, and how to read it from its location. */
+import { join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
-import { type SplitFile, writeJoined } from '../restore-points/split-file.ts';
+import type { SplitFile } from '../restore-points/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { BackupLocation } from '../sources/location.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { localFile, type StoredFile } from '../sources/stored-file.ts';
+import { prefixFault } from '../core/fault.ts';
 
-export interface FetchedBackup {
+export interface FetchedFolder {
   path: string; // Local path.
-  folder: boolean;
-  /** Integrity result from the storage location, such as an object store checksum. */
+  /** Integrity result from the storage location, such as an object store's checksums. */
   proof: LevelResult | null;
-  sha256: string | null;
   /** Transfer statistics. */
   facts?: BackupFacts;
 }
 
-export interface TakenCopy {
+interface Taken {
   facts: BackupFacts;
-  /**
-   * Called at most once, and only if more than an existence check is requested.
-   * @param folder download folder, which is removed afterwards
-   */
-  fetch(folder: string, context: BackupContext): Promise<FetchedBackup>;
-  /** Number of bytes written to disk before reading can start. */
-  toFetch: number;
+  /** True if the backup can be read where it is. Any other needs a temporary folder, which the caller removes. */
+  isInPlace?: boolean;
 }
+
+export interface TakenFile extends Taken {
+  kind: 'file';
+  /** Downloads only the small files that accompany the backup. */
+  open(folder: string, context: BackupContext): Promise<StoredFile>;
+}
+
+export interface TakenFolder extends Taken {
+  kind: 'folder';
+  fetch(folder: string, context: BackupContext): Promise<FetchedFolder>;
+}
+
+export type TakenCopy = TakenFile | TakenFolder;
 
 /** Where a backup was found. Its dependencies are looked up in the same location. */
 export interface CopyLocation {
@@ -40,27 +48,30 @@ export interface CopyLocation {
 }
 
 export function takeLocalCopy({ at, size, folder, split }: FoundRestorePoint): TakenCopy {
-  return {
-    facts: { path: at, size },
-    toFetch: split?.size ?? 0,
-    fetch: async (into, { signal }) =>
-      split === undefined
-        ? { path: at, folder: folder !== undefined, proof: null, sha256: null }
-        : joinPieces(split, into, signal),
-  };
+  const facts = { path: at, size };
+  if (folder !== undefined)
+    return { kind: 'folder', facts, isInPlace: true, fetch: async () => ({ path: at, proof: null }) };
+  if (split === undefined) return { kind: 'file', facts, isInPlace: true, open: async () => localFile(at) };
+  const openPieces = (): StoredFile[] => split.pieces.map((piece) => localFile(piece.at));
+  return { kind: 'file', facts, open: async (into) => joinPieces(split, openPieces(), into) };
 }
 
-/** @param from folder that the pieces were downloaded to, if any */
-export async function joinPieces(
-  split: SplitFile,
-  into: string,
-  signal: AbortSignal,
-  from?: string,
-): Promise<FetchedBackup> {
-  const path = join(into, split.name);
-  const pieces = split.pieces.map((piece) =>
-    from === undefined ? piece : { ...piece, at: join(from, basename(piece.at)) },
-  );
-  await writeJoined({ pieces }, path, signal);
-  return { path, folder: false, proof: split.fault && levelFailed('split file pieces', split.fault), sha256: null };
+/** Valid checksums for the pieces do not rule out a missing last piece, so only a failure counts. */
+export function joinPieces({ name, mtimeMs, fault }: SplitFile, pieces: readonly StoredFile[], folder: string): StoredFile {
+  let failed = fault && levelFailed('split file pieces', fault);
+  return {
+    name,
+    mtimeMs,
+    size: pieces.reduce((sum, { size }) => sum + size, 0),
+    path: join(folder, name),
+    isRemote: pieces.some(({ isRemote }) => isRemote === true),
+    proof: () => failed,
+    async *read(context) {
+      for (const piece of pieces) {
+        yield* piece.read(context);
+        const proof = piece.proof?.();
+        if (proof?.ok === false) failed = levelFailed(proof.by, prefixFault(piece.name, proof));
+      }
+    },
+  };
 }

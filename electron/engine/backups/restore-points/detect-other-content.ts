@@ -6,6 +6,7 @@ import { ContentFault } from '../layers/content-fault.ts';
 import { ByteSource } from '../layers/byte-source.ts';
 import { openContent } from '../layers/open-content.ts';
 import { faultCorrupt, faultEmpty, faultQuotingFile, type FoundFault } from '../core/fault.ts';
+import type { BackupInput } from '../core/backup-input.ts';
 
 const HEAD_BYTES = 4096;
 /** Maximum length of a message that is quoted in a summary. */
@@ -47,11 +48,11 @@ const SEALS: readonly [RegExp, string][] = [
 
 /** Returns null if the file has the expected format or cannot be identified. */
 export async function detectOtherContent(
-  path: string,
+  input: BackupInput,
   engine: BackupEngine,
   context: BackupContext,
 ): Promise<FoundFault | null> {
-  const head = await headOf(path, context);
+  const head = await headOf(input, context);
   if (head === null) return null;
   const { bytes, isAll, isWrapped } = head;
   if (bytes.length === 0)
@@ -73,7 +74,7 @@ export async function detectOtherContent(
       : faultCorrupt(
           `the file is ${kind.name}: set the engine in the check to ${kind.engines[0] ?? engine} instead of ${engine}`,
         );
-  if (!isWrapped && isTextBeforeGzip(path, text))
+  if (!isWrapped && isTextBeforeGzip(typeof input === 'string' ? input : input.name, text))
     return faultCorrupt(
       'the file is corrupt: it starts with text instead of a gzip header. Remove `2>&1` from the backup job to keep messages out of the file',
     );
@@ -85,11 +86,11 @@ export async function detectOtherContent(
 
 /** Returns null if the file cannot be opened. That error has already been reported. */
 async function headOf(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
 ): Promise<{ bytes: Buffer; isAll: boolean; isWrapped: boolean } | null> {
   try {
-    const { content, wrapping } = await openContent(path, { ...context, progress: () => {} });
+    const { content, wrapping } = await openContent(input, { ...context, progress: () => {} });
     const source = new ByteSource(content);
     const bytes = await source.peek(HEAD_BYTES + 1);
     await source.close();

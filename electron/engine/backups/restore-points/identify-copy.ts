@@ -25,6 +25,8 @@ import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
 import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
+/** Enough for most backups. These bytes are fetched again when the backup is read. */
+const FIRST_BYTES = 256 * 1024;
 /** Larger than one block of any supported compression format. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
 
@@ -77,10 +79,18 @@ async function identifyFile(
   secret: string,
 ): Promise<IdentifiedCopy> {
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
+  const first = await identifyBeginning(copy, FIRST_BYTES, place, context, secret);
+  if (copy.size <= FIRST_BYTES || isCertain(first)) return first;
   const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context, secret);
-  // Zip files and ASCII-armored files can only be read in full.
+  // Zip files can only be read in full.
   const mayNeedAll = found.fault !== undefined && copy.size > BEGINNING_BYTES && found.isWrongKey !== true;
   return mayNeedAll ? identifyBeginning(copy, copy.size, place, context, secret) : found;
+}
+
+/** A zip or 7z archive has its index at the end. */
+function isCertain({ engine, needs, fault, layers }: IdentifiedCopy): boolean {
+  if (fault !== undefined || [engine, ...layers].some((name) => name === 'zip' || name === '7z')) return false;
+  return engine !== null || (needs !== undefined && layers.length === 1);
 }
 
 function identifyBeginning(
@@ -101,7 +111,7 @@ function identifyBeginning(
     if (context.secrets.get(secret) === null) return closed;
     for (const answer of answers) {
       rmSync(to, { force: true });
-      const opened = await decryptSealedBackup({ secret, answer }, from, to, context, true).catch((thrown: unknown) => {
+      const opened = await decryptSealedBackup({ secret, answer }, from, to, context).catch((thrown: unknown) => {
         if (thrown instanceof InconclusiveError && thrown.reason === 'not-decrypted') return thrown.message;
         throw thrown;
       });
@@ -117,14 +127,13 @@ function identifyBeginning(
         return { ...inside, layers: [program, ...inside.layers], cipher: answer };
     }
     const otherwise = program === 'openssl' ? ' with the common openssl enc options' : '';
-    const isText = /^(?:-----|U2Fs)/u.test(firstBytes(from).toString('latin1'));
     return {
       ...closed,
       fault: {
         fault: 'wrong-key',
         detail: `the ${needs} does not decrypt the file${otherwise}, or the file is corrupt`,
       },
-      isWrongKey: !isText,
+      isWrongKey: true,
     };
   });
 }

@@ -82,7 +82,7 @@ function digestInWorker(path: string, algorithm: string, total: number, options:
 }
 
 /** @param read called for each worker message; returns null until a message contains the result */
-export function awaitDigest<T>(
+function awaitDigest<T>(
   worker: Worker,
   signal: AbortSignal | undefined,
   read: (message: unknown) => T | null,

@@ -67,8 +67,9 @@ export async function measureBackupDatabase(
 
 /** A dump states its time in whole seconds. The time of its file is more exact, unless that is a later copy. */
 function withExactEnd(period: BackupPeriod, { input }: OpenedContent): BackupPeriod {
-  if (typeof input !== 'string' || period.endedMs % 1000 !== 0) return period;
-  const delay = (statSync(input, { throwIfNoEntry: false })?.mtimeMs ?? 0) - period.endedMs;
+  if (input === null || period.endedMs % 1000 !== 0) return period;
+  const file = typeof input === 'string' ? statSync(input, { throwIfNoEntry: false }) : input;
+  const delay = (file?.mtimeMs ?? 0) - period.endedMs;
   return delay > 0 && delay < 2000 ? { ...period, endedMs: period.endedMs + Math.min(delay, 999) } : period;
 }
 

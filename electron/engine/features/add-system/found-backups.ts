@@ -313,7 +313,7 @@ export class FoundBackups {
         const at = partOf(opened);
         const isUsed = (offer: OfferedBackup): boolean => at === offer.part || isInside(at, offer);
         for (const offer of own.filter(isUsed)) {
-          if (files === undefined && dialect === undefined && typeof opened.input === 'string')
+          if (files === undefined && dialect === undefined && opened.input !== null)
             results.push(await isInDump(text, opened.input, signal));
           if (files !== undefined) results.push(await isInFiles(text, files, at === offer.part ? offer.folder : ''));
           for (const { name, query } of dialect === undefined ? [] : databasesIn(opened))

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
-import { readHead, type RestoredFile } from '../../backups/core/restored-files.ts';
+import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { ArchiveBytes } from '../../backups/formats/postgres-dump/archive-bytes.ts';
 import { readArchiveHead } from '../../backups/formats/postgres-dump/archive-head.ts';
@@ -13,6 +13,7 @@ import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/
 import { type ColumnValues, sampleEncryptedValues } from '../../snapshots/checks/master-key/find-values.ts';
 import { findLayouts, type FoundLayout } from '../../backups/applications/find-layouts.ts';
 import { matchDump, type MatchedDump, type MatchedFolder, matchFolders, type Production } from './match-contents.ts';
+import { headOfInput } from '../../backups/layers/open-content.ts';
 
 /** Files that only their application can import. `root` is their folder in the part, with a trailing slash, or empty. */
 export interface ApplicationExport extends Pick<FoundLayout, 'application' | 'root'> {
@@ -57,7 +58,7 @@ export function databasesIn({ restored }: OpenedContent) {
 
 /** A pg_dump archive names its database in its header, but is restored under any name. */
 async function readArchivedName({ engine, input }: OpenedContent): Promise<string | null> {
-  const head = engine === 'postgres-custom' && typeof input === 'string' ? readHead(input) : null;
+  const head = engine === 'postgres-custom' && input !== null ? await headOfInput(input) : null;
   const found = head && (await readArchiveHead(new ArchiveBytes(Readable.from([head]))).catch(() => null));
   return found?.database ?? null;
 }

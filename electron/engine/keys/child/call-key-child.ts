@@ -36,11 +36,7 @@ export async function callKeyChild(
   options: KeyChildOptions = {},
 ): Promise<ChildReply> {
   options.signal?.throwIfAborted();
-  const argv = withoutCoreDumps([
-    options.nodePath ?? process.execPath,
-    '--disable-warning=ExperimentalWarning',
-    program,
-  ]);
+  const argv = keyChildCommand(program, options.nodePath);
   const child = spawn(argv[0] ?? '', argv.slice(1), {
     stdio: ['pipe', 'pipe', 'pipe'],
     env: emptyEnvironment(),
@@ -79,7 +75,7 @@ function readReply(exitCode: number | null, output: readonly Buffer[], stderrTex
   return { header, payload };
 }
 
-function noResultError(exitCode: number | null, stderrText: string): EngineError {
+export function noResultError(exitCode: number | null, stderrText: string): EngineError {
   if (stderrText.startsWith('ENOSPC') || stderrText.startsWith('EDQUOT'))
     return new EngineError('disk', 'Not enough disk space on this laptop for the decrypted backup.', {
       hint: 'Free up space on the disk that contains the data folder.',
@@ -94,12 +90,13 @@ function noResultError(exitCode: number | null, stderrText: string): EngineError
  * The child inherits no variables, except that Windows needs SystemRoot to start a process. Huge pages halve the scrypt
  * time.
  */
-function emptyEnvironment(): Record<string, string> {
+export function emptyEnvironment(): Record<string, string> {
   const root = process.env['SystemRoot'];
   if (process.platform === 'win32') return root === undefined ? {} : { SystemRoot: root };
   return { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 }
 
-function withoutCoreDumps(argv: readonly string[]): string[] {
-  return process.platform === 'win32' ? [...argv] : ['/bin/sh', '-c', 'ulimit -c 0; exec "$0" "$@"', ...argv];
+export function keyChildCommand(program: string, nodePath = process.execPath): string[] {
+  const argv = [nodePath, '--disable-warning=ExperimentalWarning', program];
+  return process.platform === 'win32' ? argv : ['/bin/sh', '-c', 'ulimit -c 0; exec "$0" "$@"', ...argv];
 }

@@ -48,15 +48,19 @@ export async function serveOneRequest(work: (question: DecodedFrame) => Promise<
     for (const bytes of encodeFrame(header, payload === undefined ? [] : [payload])) writeAll(bytes);
     payload?.fill(0);
   } catch (thrown) {
-    // Report only the error code, because the message could contain secret input.
-    writeSync(2, thrown instanceof Error && 'code' in thrown ? String(thrown.code) : 'fault');
-    process.exitCode = 1;
+    reportChildError(thrown);
   } finally {
     input.fill(0);
   }
 }
 
+/** Reports only the error code, because the message could contain secret input. */
+export function reportChildError(thrown: unknown): void {
+  writeSync(2, thrown instanceof Error && 'code' in thrown ? String(thrown.code) : 'fault');
+  process.exitCode = 1;
+}
+
 /** Writes to a pipe can be partial. */
-function writeAll(bytes: Uint8Array): void {
+export function writeAll(bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += writeSync(1, bytes, at);
 }

@@ -2,28 +2,21 @@
 import { z } from 'zod';
 import { KnownAnswer, KeyProof } from '../../../contract/known-answer.ts';
 
-const KeyTask = z.discriminatedUnion('do', [
-  z.object({
-    do: z.literal('prove'),
-    now: z.number(),
-    samples: z.array(z.object({ head: z.int(), tail: z.int(), size: z.int() })),
-  }),
-  /**
-   * Decrypts a file. The output at `to` is kept only if authentication or padding is valid, or if `from` is just the
-   * start of a file.
-   */
-  z.object({ do: z.literal('unseal'), from: z.string(), to: z.string(), isBeginning: z.boolean().optional() }),
-]);
+export const DecryptionRequest = z.object({ answer: KnownAnswer, secret: z.int() });
 
-export const KnownAnswerRequest = z.object({ answer: KnownAnswer, secret: z.int(), work: KeyTask });
+export const KnownAnswerRequest = DecryptionRequest.extend({
+  now: z.number(),
+  samples: z.array(z.object({ head: z.int(), tail: z.int(), size: z.int() })),
+});
 export type KnownAnswerRequest = z.infer<typeof KnownAnswerRequest>;
+
+export const KnownAnswerReply = KeyProof.omit({ sample_sha256: true });
+export type KnownAnswerReply = z.infer<typeof KnownAnswerReply>;
 
 /** A string means that the key or the backup is at fault. `undecided` means that the result is inconclusive. */
 const DecryptionFault = z.union([z.string(), z.object({ undecided: z.string() })]);
 export type DecryptionFault = z.infer<typeof DecryptionFault>;
 
-export const KnownAnswerReply = z.discriminatedUnion('do', [
-  z.object({ do: z.literal('prove'), proof: KeyProof.omit({ sample_sha256: true }) }),
-  z.object({ do: z.literal('unseal'), fault: DecryptionFault.nullable(), bytes: z.int() }),
-]);
-export type KnownAnswerReply = z.infer<typeof KnownAnswerReply>;
+export const DecryptionReply = z.object({ fault: DecryptionFault.nullable() });
+
+export const NOT_DECRYPTED = 'the key does not decrypt the backup, or the backup is corrupt or truncated';

@@ -1,9 +1,8 @@
 /** Verifies that a key is the one that encrypted a sample, without exposing the key. */
 import { fileURLToPath } from 'node:url';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
-import { EngineError } from '../../../contract/errors.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
-import { type DecryptionFault, type KnownAnswerRequest, KnownAnswerReply } from './known-answer-protocol.ts';
+import { type KnownAnswerRequest, KnownAnswerReply } from './known-answer-protocol.ts';
 import { type EncryptedSample, sampleDigest } from './sample.ts';
 
 export { readSample, toSample } from './sample.ts';
@@ -27,35 +26,11 @@ export async function proveKnownAnswer(request: RestoreTestRequest, options: Key
   const shapes = samples.map((sample) => ({ head: sample.head.length, tail: sample.tail.length, size: sample.size }));
   const payloads = [secret, ...samples.flatMap((sample) => [sample.head, sample.tail])];
   const reply = await callKnownAnswerChild(
-    { answer, secret: secret.length, work: { do: 'prove', now: request.now, samples: shapes } },
+    { answer, secret: secret.length, now: request.now, samples: shapes },
     payloads,
     options,
   );
-  if (reply.do !== 'prove')
-    throw new EngineError('internal', 'The key verification process returned an unexpected response.');
-  return { ...reply.proof, sample_sha256: samples[0] === undefined ? null : sampleDigest(samples[0]) };
-}
-
-/**
- * Decrypts a backup file to `to`, which is created with mode 0600 and removed on failure.
- * @returns the reason for failure, or null on success
- */
-export async function decryptBackupFile(
-  request: { answer: KnownAnswer; secret: Uint8Array; from: string; to: string; isBeginning?: boolean },
-  options: KeyChildOptions = {},
-): Promise<DecryptionFault | null> {
-  const { answer, secret, from, to, isBeginning = false } = request;
-  const reply = await callKnownAnswerChild(
-    { answer, secret: secret.length, work: { do: 'unseal', from, to, isBeginning } },
-    [secret],
-    {
-      timeoutMs: 6 * 3_600_000,
-      ...options,
-    },
-  );
-  if (reply.do !== 'unseal')
-    throw new EngineError('internal', 'The key verification process returned an unexpected response.');
-  return reply.fault;
+  return { ...reply, sample_sha256: samples[0] === undefined ? null : sampleDigest(samples[0]) };
 }
 
 /** Resolves to the source file in a checkout and to a bundle in the packaged app. */

@@ -1,14 +1,14 @@
 /** Tests a key against AES-GCM and ChaCha20-Poly1305 samples using the authentication tag. */
-import { createDecipheriv } from 'node:crypto';
+import { createDecipheriv, type DecipherChaCha20Poly1305, type DecipherGCM } from 'node:crypto';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { decodeStrictly, layoutProblem, splitLayout } from './decode.ts';
 import { deriveKey } from './derive-key.ts';
 import { type SampleVerdict, judgePlaintext, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
 import type { EncryptedSample } from './sample.ts';
 
-type Aead = Extract<KnownAnswer, { kind: 'aead' }>;
+export type Aead = Extract<KnownAnswer, { kind: 'aead' }>;
 
-const KEY_BYTES = { 'aes-128-gcm': 16, 'aes-192-gcm': 24, 'aes-256-gcm': 32, 'chacha20-poly1305': 32 } as const;
+export const KEY_BYTES = { 'aes-128-gcm': 16, 'aes-192-gcm': 24, 'aes-256-gcm': 32, 'chacha20-poly1305': 32 } as const;
 /** NIST SP 800-38D requires at least 96 bits for general use. */
 const STRONG_TAG_BYTES = 12;
 
@@ -47,7 +47,7 @@ interface AeadParts {
 }
 
 /** Splits the sample into its fields, or returns an error message. */
-function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
+export function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   let value = stored;
   if (answer.prefix !== undefined) {
     const prefix = Buffer.from(answer.prefix, 'utf8');
@@ -68,16 +68,20 @@ function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   return { nonce, ct, tag, salt: parts?.get('salt') };
 }
 
+export function createAeadDecipher(answer: Aead, key: Buffer, parts: AeadParts): DecipherGCM | DecipherChaCha20Poly1305 {
+  const decipher =
+    answer.alg === 'chacha20-poly1305'
+      ? createDecipheriv(answer.alg, key, parts.nonce, { authTagLength: parts.tag.length })
+      : createDecipheriv(answer.alg, key, parts.nonce, { authTagLength: parts.tag.length });
+  if (answer.aad !== undefined) decipher.setAAD(Buffer.from(answer.aad, 'utf8'), { plaintextLength: parts.ct.length });
+  return decipher;
+}
+
 /** Returns null if the tag does not match. */
 function openAead(answer: Aead, key: Buffer, parts: AeadParts): Buffer | null {
   try {
-    const decipher =
-      answer.alg === 'chacha20-poly1305'
-        ? createDecipheriv(answer.alg, key, parts.nonce, { authTagLength: parts.tag.length })
-        : createDecipheriv(answer.alg, key, parts.nonce, { authTagLength: parts.tag.length });
+    const decipher = createAeadDecipher(answer, key, parts);
     decipher.setAuthTag(parts.tag);
-    if (answer.aad !== undefined)
-      decipher.setAAD(Buffer.from(answer.aad, 'utf8'), { plaintextLength: parts.ct.length });
     return Buffer.concat([decipher.update(parts.ct), decipher.final()]);
   } catch {
     return null; // node:crypto only reports a tag mismatch by throwing.

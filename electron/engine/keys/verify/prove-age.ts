@@ -11,8 +11,8 @@ export type AgeAnswer = Extract<KnownAnswer, { kind: 'age' }>;
 
 /** Real headers are much smaller, so input with no header in this range is not an age file. */
 const HEADER_BYTES = 64 * 1024;
-const ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----';
-const ARMOR_END = '-----END AGE ENCRYPTED FILE-----';
+export const ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----';
+export const ARMOR_END = '-----END AGE ENCRYPTED FILE-----';
 const SMALLEST_BODY = 16 + 16; // The nonce plus the tag of an empty final chunk.
 
 /**

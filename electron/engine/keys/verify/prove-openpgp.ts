@@ -33,9 +33,9 @@ export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: P
   }
 }
 
-/** If `to` is omitted, the plaintext is discarded. On Windows that requires a temporary file in `folder`. */
-export function gpgDecryptArguments(message: string, folder: string, to?: string): string[] {
-  const output = to ?? (process.platform === 'win32' ? join(folder, 'plain') : '/dev/null');
+/** The plaintext is discarded. On Windows that requires a temporary file in `folder`. */
+export function gpgDecryptArguments(message: string, folder: string): string[] {
+  const output = process.platform === 'win32' ? join(folder, 'plain') : '/dev/null';
   return ['--pinentry-mode', 'loopback', '--status-fd', '1', '--yes', '--output', output, '--decrypt', message];
 }
 

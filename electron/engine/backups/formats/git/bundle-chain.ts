@@ -8,8 +8,9 @@ import { RestoreFailed } from '../../core/restored.ts';
 import { detectCompression } from '../../layers/compression.ts';
 import { firstBytes } from '../../layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { brokenLink, type Chain, type ChainSource, type EarlierBackup, missingLink } from '../chain.ts';
+import { brokenLink, type Chain, type ChainSource, type EarlierBackup, isUnreadable, missingLink } from '../chain.ts';
 import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from './scratch-repository.ts';
+import { pathOfInput } from '../../core/backup-input.ts';
 
 const MAX_HEADER_BYTES = 64 * 1024 * 1024;
 const HEAD_REF = 'refs/bundle-head';
@@ -121,7 +122,9 @@ async function openBundle(
   source: ChainSource,
   context: BackupContext,
 ): Promise<Bundle | FoundFault> {
-  const opened = await backup.open();
+  const input = await backup.open();
+  if (isUnreadable(input)) return input;
+  const opened = await readOrDescribeFault(() => pathOfInput(input, context), context.signal, 'bundle');
   if (typeof opened !== 'string') return opened;
   const path = detectCompression(firstBytes(opened)) === null ? opened : join(source.createFolder(), 'bundle');
   if (path !== opened) {

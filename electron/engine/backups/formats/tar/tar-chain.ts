@@ -103,6 +103,7 @@ async function traceBack(
       if (supplies.size > 0 || [...rest.keys()].some((name) => !wanted.has(name))) {
         links.unshift({ backup, input, supplies });
         length = archives.length;
+        await backup.suspend();
         continue;
       }
     }

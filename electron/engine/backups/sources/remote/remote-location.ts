@@ -1,8 +1,6 @@
 /** Read-only access to backups on an SFTP server or another remote, through rclone. */
-import { createWriteStream } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { aborted } from 'node:util';
 import { z } from 'zod';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
@@ -12,6 +10,8 @@ import { isPattern } from '../../names/series.ts';
 import { type BackupLocation, type ListedFile, NO_BACKUPS, DEEPEST } from '../location.ts';
 import { readRemoteAddress } from './remote-address.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { readResuming } from '../read-resuming.ts';
+import { changedWhileRead } from '../stored-file.ts';
 
 const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
 const LISTING_BYTES = 256 * 1024 * 1024;
@@ -45,9 +45,8 @@ export class RemoteLocation implements BackupLocation {
         [pattern, `${pattern}/**`].some((one) => posix.matchesGlob(file.at.slice(base.length + 1), one)),
       );
     }
-    const answer = await this.#run('lsjson', at, ['--stat', '--no-mimetype']);
-    if (answer === null) return [];
-    const entry = Entry.parse(JSON.parse(answer));
+    const entry = await this.#stat(at);
+    if (entry === null) return [];
     return entry.IsDir ? this.#below(at, depth) : [toPlaced(at, entry)];
   }
 
@@ -58,19 +57,43 @@ export class RemoteLocation implements BackupLocation {
   }
 
   async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
-    const program = this.#program;
-    const context = this.#context;
-    const { target, env } = readRemoteAddress(at, this.#credentials, context);
-    const args = ['cat', `--head=${bytes}`, target];
-    const run = { cwd: context.scratchDir, env, host: context };
-    async function* read(): AsyncGenerator<Buffer> {
-      const end = yield* pipeThroughProgram({ next: async () => null }, program, args, run);
-      if (end.exitCode !== 0) throw explain(end.words);
-    }
-    const copied = pipeline(read, createWriteStream(to, { mode: 0o600 }));
-    // A cancelled test does not wait for an unresponsive server. rclone exits on its own timeout.
-    await Promise.race([copied, aborted(context.signal, copied)]);
-    context.signal.throwIfAborted();
+    await writeFile(to, this.#cat(at, [`--head=${bytes}`]), { mode: 0o600 });
+  }
+
+  /**
+   * A remote has no versions, so the file's size and time are compared with the listing after each transfer.
+   * @param isRepeated Also compares them first, because a later pass may stop before the end.
+   */
+  async *read(file: ListedFile, isRepeated: boolean): AsyncGenerator<Buffer> {
+    const { at, size } = file;
+    if (size < 0) throw new InconclusiveError('unsupported', `The remote does not report the size of ${at}.`);
+    const readFrom = (offset: number) => this.#readFrom(file, offset, isRepeated || offset > 0);
+    yield* readResuming({ at, start: 0, end: size, readFrom }, this.#context);
+  }
+
+  async *#readFrom(file: ListedFile, offset: number, comparesFirst: boolean): AsyncGenerator<Buffer> {
+    if (comparesFirst) await this.#requireUnchanged(file);
+    if (offset < file.size) yield* this.#cat(file.at, [`--offset=${offset}`, `--count=${file.size - offset}`]);
+    await this.#requireUnchanged(file);
+  }
+
+  async #requireUnchanged({ at, size, mtimeMs }: ListedFile): Promise<void> {
+    const entry = await this.#stat(at);
+    // Some remotes list a file with a more precise time than they report for it alone.
+    if (entry?.Size !== size || Math.abs(toPlaced(at, entry).mtimeMs - mtimeMs) >= 1000) throw changedWhileRead(at);
+  }
+
+  async #stat(at: string): Promise<z.infer<typeof Entry> | null> {
+    const answer = await this.#run('lsjson', at, ['--stat', '--no-mimetype']);
+    return answer === null ? null : Entry.parse(JSON.parse(answer));
+  }
+
+  async *#cat(at: string, options: readonly string[]): AsyncGenerator<Buffer> {
+    const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
+    const run = { cwd: this.#context.scratchDir, env, host: this.#context };
+    const end = yield* pipeThroughProgram({ next: async () => null }, this.#program, ['cat', ...options, target], run);
+    if (NOT_THERE.includes(end.exitCode ?? 0)) throw changedWhileRead(at);
+    if (end.exitCode !== 0) throw explain(end.words);
   }
 
   /**

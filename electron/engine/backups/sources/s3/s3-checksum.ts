@@ -1,45 +1,34 @@
-/** Verifies a downloaded file against the checksums stored with its object. */
-import { Worker } from 'node:worker_threads';
-import { awaitDigest } from '../../../base/files/hash-file.ts';
+/** Verifies an object's bytes against the checksums stored with it. */
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
-import type { BackupContext } from '../../core/context.ts';
-import { computeS3Digests } from './s3-digest.ts';
-import { type Digests, type DigestRequest, DigestMessage } from './s3-digest-protocol.ts';
+import { type Algorithm, type Digests, startS3Digests } from './s3-digest.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
 import { faultCorrupt } from '../../core/fault.ts';
 
 const MIB = 1024 * 1024;
-/** Below this size, starting a worker thread takes longer than hashing inline. */
-const IN_PLACE_BYTES = MIB;
 /** Default multipart sizes of common tools, in MiB. */
 const USUAL_PARTS = [5, 6, 8, 10, 15, 16, 20, 25, 32, 50, 64, 100, 128, 200, 256, 512, 1024];
 
-/** Returns the verification result and the file's SHA-256 in hex. */
-export async function compareWithStore(
-  path: string,
-  head: ObjectHead,
-  store: S3Store,
-  context: BackupContext,
-): Promise<{ proof: LevelResult; sha256: string }> {
-  const multipart = /^[0-9a-f]{32}-(\d+)$/iu.exec(head.etag);
+interface Comparison {
+  update(bytes: Uint8Array): void;
+  judge(): LevelResult;
+}
+
+/** Returns a function that starts the comparison for one pass. It computes only the digests that decide. */
+export async function prepareComparison(head: ObjectHead, store: S3Store): Promise<() => Comparison> {
+  const algorithms: Algorithm[] = head.checksums.map(({ algorithm }) => algorithm);
+  const multipart = algorithms.length === 0 ? /^[0-9a-f]{32}-(\d+)$/iu.exec(head.etag) : null;
   const parts = multipart === null ? null : await partSizes(head, Number(multipart[1]), store);
-  const recorded = head.checksums.map(({ algorithm }) => algorithm).filter((one) => one !== 'SHA256');
-  const question: DigestRequest = { path, algorithms: ['SHA256', 'MD5', ...recorded], parts: parts?.sizes ?? [] };
-  const digests = await digest(question, head.size, context);
-  return { proof: judge(head, digests, parts?.certain ?? false), sha256: digests.whole['SHA256'] ?? '' };
+  if (algorithms.length === 0 && multipart === null) algorithms.push('MD5');
+  return () => {
+    const digests = startS3Digests(algorithms, parts?.sizes ?? []);
+    return { update: digests.update, judge: () => judge(head, digests.end(), parts?.certain ?? false) };
+  };
 }
 
 function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
-  if (digests.size !== head.size)
-    return levelFailed('size', faultCorrupt(`expected ${head.size} bytes but downloaded ${digests.size}`));
   const [first] = head.checksums;
   if (first !== undefined) {
-    const wrong = head.checksums.find(
-      ({ algorithm, value }) =>
-        (algorithm === 'SHA256'
-          ? Buffer.from(digests.whole['SHA256'] ?? '', 'hex').toString('base64')
-          : digests.whole[algorithm]) !== value,
-    );
+    const wrong = head.checksums.find(({ algorithm, value }) => digests.whole[algorithm] !== value);
     return wrong === undefined
       ? levelVerified(`S3 ${first.algorithm}`, 'the object matches the checksum recorded at upload')
       : levelFailed(
@@ -57,7 +46,7 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
   if (head.encryption !== null && head.encryption !== 'AES256')
     return mismatch(`the store has no content checksum (encryption ${head.encryption})`);
   if (etag.includes('-')) {
-    if (digests.etags.some((one) => one.etag === etag))
+    if (digests.etags.includes(etag))
       return levelVerified('S3 etag', 'the MD5 of the parts matches the ETag');
     return certain && head.encryption === null
       ? levelFailed('S3 etag', faultCorrupt('the object is corrupt: the MD5 of its parts does not match the ETag'))
@@ -89,16 +78,4 @@ async function partSizes(
       .slice(0, 4),
     certain: false,
   };
-}
-
-async function digest(question: DigestRequest, total: number, context: BackupContext): Promise<Digests> {
-  if (total <= IN_PLACE_BYTES) return computeS3Digests(question, () => {});
-  context.signal.throwIfAborted();
-  const worker = new Worker(new URL('./s3-digest-worker.ts', import.meta.url), { workerData: question });
-  return awaitDigest(worker, context.signal, (value) => {
-    const message = DigestMessage.parse(value);
-    if ('whole' in message) return message;
-    context.progress('verifying the object checksum', message.done, total, 'bytes');
-    return null;
-  });
 }

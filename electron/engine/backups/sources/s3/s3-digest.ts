@@ -1,19 +1,25 @@
 /** Computes all digests that a store may have recorded for a file in a single pass. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { readChunks } from '../../../base/files/file-access.ts';
 import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from '../../core/crc.ts';
-import type { DigestRequest, Digests } from './s3-digest-protocol.ts';
+import type { StoredChecksum } from './s3-store.ts';
 
-const TELL_BYTES = 64 * 1024 * 1024;
+export type Algorithm = StoredChecksum['algorithm'] | 'MD5';
+
+export interface Digests {
+  /** MD5 is in hex. All others are in base64, as in S3. */
+  whole: Record<string, string>;
+  /** The multipart ETag (`MD5-COUNT`) for each part size. */
+  etags: string[];
+}
 
 interface Digest {
   update(bytes: Uint8Array): void;
   end(): string;
 }
 
-const DIGESTS: Readonly<Record<DigestRequest['algorithms'][number], () => Digest>> = {
-  SHA256: () => ofNode('sha256', 'hex'),
+const DIGESTS: Readonly<Record<Algorithm, () => Digest>> = {
+  SHA256: () => ofNode('sha256', 'base64'),
   SHA1: () => ofNode('sha1', 'base64'),
   MD5: () => ofNode('md5', 'hex'),
   CRC32: ofCrc32,
@@ -67,26 +73,19 @@ function ofParts(size: number): Digest {
   };
 }
 
-/**
- * Blocks the calling thread.
- * @param tell Progress callback that receives the number of bytes read.
- */
-export function computeS3Digests(question: DigestRequest, tell: (done: number) => void): Digests {
-  const whole = question.algorithms.map((algorithm) => ({ algorithm, digest: DIGESTS[algorithm]() }));
-  const parts = question.parts.map((size) => ({ size, digest: ofParts(size) }));
-  let done = 0;
-  let reportedAt = 0;
-  for (const bytes of readChunks(question.path)) {
-    for (const { digest } of [...whole, ...parts]) digest.update(bytes);
-    done += bytes.length;
-    if (done - reportedAt >= TELL_BYTES) {
-      reportedAt = done;
-      tell(done);
-    }
-  }
+export function startS3Digests(
+  algorithms: readonly Algorithm[],
+  partSizes: readonly number[],
+): { update: (bytes: Uint8Array) => void; end(): Digests } {
+  const whole = new Map(algorithms.map((algorithm) => [algorithm, DIGESTS[algorithm]()]));
+  const parts = partSizes.map(ofParts);
   return {
-    size: done,
-    whole: Object.fromEntries(whole.map(({ algorithm, digest }) => [algorithm, digest.end()])),
-    etags: parts.map(({ size, digest }) => ({ size, etag: digest.end() })),
+    update(bytes) {
+      for (const digest of [...whole.values(), ...parts]) digest.update(bytes);
+    },
+    end: () => ({
+      whole: Object.fromEntries([...whole].map(([algorithm, digest]) => [algorithm, digest.end()])),
+      etags: parts.map((digest) => digest.end()),
+    }),
   };
 }

@@ -3,12 +3,13 @@ import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { compareWithStore } from './s3-checksum.ts';
+import { prepareComparison } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';
 import type { S3Store, StoredObject } from './s3-store.ts';
 import { requireStorableName } from '../../core/system-limits.ts';
 import { prefixFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { localFile } from '../stored-file.ts';
 
 /** Downloads run concurrently, because latency dominates for small files. */
 const AT_ONCE = 8;
@@ -87,7 +88,10 @@ async function fetchOne(
   if (head === null)
     throw new InconclusiveError('changed', `${object.key} was deleted during the download. Try again.`);
   await fetchObject(store, head, path, { ...context, progress: () => {} });
-  return (await compareWithStore(path, head, store, { ...context, progress: () => {} })).proof;
+  const startComparison = await prepareComparison(head, store);
+  const comparison = startComparison();
+  for await (const chunk of localFile(path).read(context)) comparison.update(chunk);
+  return comparison.judge();
 }
 
 /** A key can contain sequences that are unsafe in a file path. */

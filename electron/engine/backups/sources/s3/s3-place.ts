@@ -1,11 +1,11 @@
 /** Exposes a bucket as a backup location. */
-import { createWriteStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
+import { writeFile } from 'node:fs/promises';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { BackupLocation, ListedFile } from '../location.ts';
 import { listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s3-address.ts';
 import type { S3Store } from './s3-store.ts';
+import { readObject } from './s3-read.ts';
 
 export function placeInStore(store: S3Store, context: BackupContext): BackupLocation {
   /** @param alone Stops the listing at this key, because an exact match excludes all others. */
@@ -37,18 +37,8 @@ export function placeInStore(store: S3Store, context: BackupContext): BackupLoca
       const head = await store.head(readS3Address(at).key);
       if (head === null)
         throw new EngineError('not-found', `No backup was found at ${at}.`, { hint: 'Check the address.' });
-      const body: AsyncIterable<Buffer> = await store.read(head, 0, context.signal);
-      await pipeline(
-        async function* () {
-          let taken = 0;
-          for await (const chunk of body) {
-            yield chunk;
-            taken += chunk.length;
-            if (taken >= bytes) return;
-          }
-        },
-        createWriteStream(to, { mode: 0o600 }),
-      );
+      const range = { start: 0, end: Math.min(bytes, head.size) };
+      await writeFile(to, readObject(store, head, context, range), { mode: 0o600 });
     },
   };
 }

@@ -22,6 +22,12 @@ export interface StoredObject {
   storageClass: string;
 }
 
+export interface ByteRange {
+  start: number;
+  /** Exclusive. */
+  end: number;
+}
+
 export interface StoredVersion {
   key: string;
   versionId: string;
@@ -266,19 +272,29 @@ export class S3Store {
     }
   }
 
-  /** Reads from the given offset. Fails if the object's ETag has changed. */
-  async read({ key, etag }: { key: string; etag: string }, from: number, signal: AbortSignal): Promise<Readable> {
-    const { Body } = await this.#client.send(
+  /** Fails if the object's ETag has changed. */
+  async read(
+    { key, etag, size }: StoredObject,
+    signal: AbortSignal,
+    { start, end }: ByteRange = { start: 0, end: size },
+    versionId?: string,
+  ): Promise<Readable> {
+    const isAll = start === 0 && end === size;
+    const { Body, ContentRange } = await this.#client.send(
       new this.#sdk.GetObjectCommand({
         Bucket: this.bucket,
         Key: key,
         ...(etag === '' ? {} : { IfMatch: `"${etag}"` }),
-        ...(from === 0 ? {} : { Range: `bytes=${from}-` }),
+        ...(isAll ? {} : { Range: `bytes=${start}-${end - 1}` }),
+        VersionId: versionId,
       }),
       { abortSignal: signal },
     );
-    if (Body instanceof Readable) return Body;
-    throw new InconclusiveError('not-understood', `${this.where} returned no content for s3://${this.bucket}/${key}.`);
+    if (!(Body instanceof Readable))
+      throw new InconclusiveError('not-understood', `${this.where} returned no content for s3://${this.bucket}/${key}.`);
+    if (isAll || Number(/\d+/u.exec(ContentRange ?? '')?.[0]) === start) return Body;
+    Body.destroy();
+    throw new InconclusiveError('not-understood', `${this.where} does not support range requests.`);
   }
 
   close(): void {

@@ -178,7 +178,7 @@ async function readThrough(store: S3Store, head: ObjectHead, context: ProbeConte
   const hash = createHash('sha256');
   let done = 0;
   try {
-    for await (const chunk of await store.read(head, 0, context.signal)) {
+    for await (const chunk of await store.read(head, context.signal)) {
       const bytes = Buffer.from(chunk);
       hash.update(bytes);
       done += bytes.length;
