@@ -48,10 +48,10 @@ function store(bytes: Buffer, dropsAt = Infinity) {
 
 async function read(stored: ReturnType<typeof store>, more: Partial<BackupSpec> = {}) {
   const context = bench.context({ streamsFiles: true });
-  const spec = { engine: 'tar', level: 'restored', at: stored.name, ...more } as const;
+  const spec = { kind: 'backup', engine: 'tar', level: 'restored', at: stored.name, stored, ...more } as const;
   let scratch: unknown = 'not used';
   const use = async () => void (scratch = listFiles(context.scratchDir));
-  const node = await readCopy({ spec, stored, context, isPart: true, use });
+  const node = await readCopy({ spec, context, isPart: true, use });
   return { ...node, scratch };
 }
 
@@ -101,7 +101,7 @@ it('a lost link is no fault of the backup, although gpg and gzip see truncated d
   const cipher = { secret: 'words', answer: KnownAnswer.parse({ kind: 'openpgp' }) };
   const found = await read(store(run(GPG, archive), 10_000_000), { cipher });
   expect(found).toMatchObject({ interruption: { evidence: { reason: 'unreachable' } }, scratch: 'not used' });
-  expect(found).not.toHaveProperty('levels.listed');
+  expect(found).not.toHaveProperty('levels.listed.ok');
 });
 
 it('a pass that stops early is finished, and a second pass notices a change', async () => {

@@ -51,6 +51,8 @@ export interface ReadTask {
   isRestore?: boolean;
   /** Set by a restore of files. They are then streamed if the format has a pass, and never extracted instead. */
   tap?: FileTap | undefined;
+  /** True if each pass fetches or decrypts the backup again. */
+  isCostlyToRead?: boolean | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
   use(copy: OpenCopy): Promise<void>;
 }

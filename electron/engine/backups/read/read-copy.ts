@@ -27,12 +27,10 @@ export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
-  /** The bytes of a nested backup that is one file. They are read instead of `spec.at`, which need not exist. */
-  stored?: StoredBytes | undefined;
 }
 
 /** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
-export async function readCopy({ isPart, stored, ...request }: ReadRequest): Promise<BackupNode> {
+export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
   const reading = new Reading(spec, context);
@@ -44,7 +42,7 @@ export async function readCopy({ isPart, stored, ...request }: ReadRequest): Pro
       await request.use(copy, reading);
     };
     const task: ReadTask = { ...request, reading, use };
-    const refusal = findRefusal(spec) ?? (await (stored === undefined ? readOnce(task, isPart) : readNested(task, stored)));
+    const refusal = findRefusal(spec) ?? (await readOnce(task, isPart));
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
   } catch (thrown) {
@@ -69,6 +67,7 @@ function readOnce(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
 /** Returns a verdict if there is nothing to read, or null otherwise. */
 async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
   const { spec, context } = task;
+  if (spec.stored !== undefined) return readNested(task, spec.stored);
   const format = FORMATS[spec.engine];
   if (isRemoteAddress(spec.at)) return readRemote(task, format);
   if ('repository' in format) return format.repository.read(task);

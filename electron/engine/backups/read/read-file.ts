@@ -129,9 +129,12 @@ function readStored(task: FileTask, file: StoredFile): Promise<void> {
   const hasOwnPassword = spec.cipher?.answer === undefined && reader.tryPassword !== undefined;
   return withVerifiedStream(task, file, hasOwnPassword ? undefined : spec.cipher, async (verified) => {
     reading.begin('listed');
-    const input = reader.isSequential === true ? verified : await verified.onDisk(context);
+    const own = { ...task, isCostlyToRead: verified.localPath === undefined };
+    // An extraction by the format's own program takes several passes.
+    const isExtracted = reader.stream !== undefined && reading.wants('restored') && !shouldStream(own);
+    const input = reader.isSequential === true && !isExtracted ? verified : await verified.onDisk(context);
     reading.note(verified.facts);
-    await addWal({ ...task, input, sources: [verified], outside: () => verified.proof });
+    await addWal({ ...own, input, sources: [verified], outside: () => verified.proof });
   });
 }
 
@@ -193,6 +196,9 @@ async function settle({ reading, sources, outside }: LocalTask): Promise<void> {
   if (proof !== null && intact?.ok !== false) reading.levels.intact = { ...proof, ms: intact?.ms ?? 0 };
 }
 
+/** The time spent waiting for the store is reported as `fetch_ms`, not as restore time. */
+const waitedMs = ({ sources }: LocalTask): number => sources[0]?.waitedMs ?? 0;
+
 /** A preview saves one pass, but only a successful restore confirms it. Otherwise the backup is inspected in full. */
 async function inspect(task: LocalTask): Promise<void> {
   const { reader, input, context, reading } = task;
@@ -231,9 +237,11 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
 async function stream(task: LocalTask): Promise<boolean> {
   const pass = task.reader.stream?.(task.input);
   if (pass === undefined) return false;
+  const waitedBefore = waitedMs(task);
   return withStreamedFiles(pass, task, async (files, inspection) => {
-    if (noteInspection(task, await nameOtherContent(task, inspection)))
-      await useStreamed(task, files, 'streaming read');
+    if (!noteInspection(task, await nameOtherContent(task, inspection))) return;
+    await settle(task);
+    await useStreamed(task, files, 'streaming read', waitedMs(task) - waitedBefore);
   });
 }
 
@@ -276,9 +284,7 @@ async function nameOtherContent(
 async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
   const { spec, reader, input, context, reading } = task;
   reading.begin('restored');
-  // The time spent waiting for the store is reported as `fetch_ms`.
-  const waited = (): number => task.sources[0]?.waitedMs ?? 0;
-  const start = context.clock.uptime() - waited();
+  const start = context.clock.uptime() - waitedMs(task);
   const restored = await reader
     .restore(input, context, { database: spec.database, dumpedFrom })
     .catch((thrown: unknown) => {
@@ -293,7 +299,7 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
     reading.noteServer(restored);
     if (unproven === undefined) {
       delete reading.facts.judged;
-      reading.noteRestoreRate(start + waited(), bytes);
+      reading.noteRestoreRate(start + waitedMs(task), bytes);
       await recordDatabaseRoom(task, restored, bytes);
       reading.set('restored', { ...levelVerified('restore', detail), warning });
     } else reading.set('restored', levelUnverified('restore', detail));

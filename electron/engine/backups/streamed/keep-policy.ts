@@ -34,12 +34,12 @@ let bytesOfRestores = 0;
 
 export const diskBytesOf = (size: number): number => Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES;
 
-/** A shared read is the only one of its backup, so it must also give the restore time. */
-export const extractsOnTheWay = ({ context, isRestore }: ReadTask): boolean =>
-  context.reads !== undefined && context.streamsFiles !== true && isRestore !== true;
+/** The only read of a backup must also give the restore time. */
+export const extractsOnTheWay = (task: ReadTask): boolean =>
+  readsOnce(task) && task.context.streamsFiles !== true && task.isRestore !== true;
 
 /** Elsewhere, a rare second pass costs less than preparing for it each time. */
-export const readsOnce = ({ context, isRestore }: ReadTask): boolean => isRestore === true || context.reads !== undefined;
+export const readsOnce = ({ context, isRestore, isCostlyToRead }: ReadTask): boolean => isRestore === true || isCostlyToRead === true || context.reads !== undefined;
 
 export class KeepPolicy {
   bytes = 0;

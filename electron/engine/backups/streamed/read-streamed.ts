@@ -61,14 +61,15 @@ export async function withStreamedFiles<Result>(
 /**
  * A restore time is only recorded if every file was written.
  * @param by the method used to read the files
+ * @param fetchMs time that the pass has waited for the store, which is reported separately
  */
-export async function useStreamed(task: ReadTask, files: StreamedFiles, by: string): Promise<void> {
+export async function useStreamed(task: ReadTask, files: StreamedFiles, by: string, fetchMs = 0): Promise<void> {
   const { reading } = task;
   const { list, streamed, startedAt } = files;
   const count = countOf(list.length, 'file', 'files');
   if (extractsOnTheWay(task) && list.every(({ name }) => streamed.isOnDisk(name))) {
     const bytes = list.reduce((sum, { name, storedAs, stored }) => sum + (name === storedAs ? stored : 0), 0);
-    reading.noteRestoreRate(startedAt, bytes);
+    reading.noteRestoreRate(startedAt + fetchMs, bytes);
     reading.set('restored', levelVerified('restore', `${count} (${formatBytes(bytes)}) into a folder`));
   } else {
     reading.note({ streamed: true });
