@@ -132,9 +132,10 @@ describe('a folder', () => {
 
   it('is untouched if the archive is truncated, and the second location does not mask the error', async () => {
     sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday backups/*');
+    sh('mkdir live; echo old > live/old');
     write({ or_at: bench.at('second.tar') }, { folder: bench.at('live') });
     expect((await bench.run('live')).events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
-    expect(sh('ls -d live* || true')).toBe('');
+    expect(sh('find live*')).toBe('live\nlive/old');
   });
 
   it('is restored from the second location if the first is empty or marked as down', async () => {

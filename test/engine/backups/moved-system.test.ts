@@ -1,7 +1,7 @@
 // @needs restic, borg
 /** A system moves from the host "shop" to others, whose jobs write to the same storage. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stageRequestOf } from '../../../electron/contract/step.ts';
@@ -9,10 +9,10 @@ import { HOUR_MS, iso } from '../../../electron/contract/wording.ts';
 import { stageForStep } from '../../../electron/engine/backups/restore/for-step/stage-for-step.ts';
 import { createSecretStore } from '../../../electron/engine/base/secrets/secret-store.ts';
 import { recogniseOwnBackup } from '../../../electron/engine/data-folder/open/list-copies.ts';
-import { STAGED } from '../../../electron/engine/databases/core/load-target.ts';
 import { findFirstNewBackup } from '../../../electron/engine/features/status/first-new-backup.ts';
 import { hostsOfSystem } from '../../../electron/engine/snapshots/store/catalog.ts';
 import { CheckedSystem, hoursAgo } from '../../support/checked-system.ts';
+import { FolderReceiver } from '../../support/folder-receiver.ts';
 import { resticInitStandIn } from '../../support/restic.ts';
 import { sampleReading } from '../../support/snapshots.ts';
 import { isLongRun } from '../../support/property-seed.ts';
@@ -91,17 +91,18 @@ async function movingShop(tool: keyof typeof JOBS, stanza?: string) {
     restore(copy: string) {
       const hosts = hostsOfSystem(folder.dataDir, runbook.system?.definition);
       return folder.proofs.withContext({ at }, { secrets, hosts }, async (context) => {
-        const extracted: string[] = [];
+        const read = new Set<string | undefined>();
+        const live = mkdtempSync(join(folder.dataDir, 'live-'));
+        const receiver = new FolderReceiver(live);
         const staged = await stageForStep({ ...request, copy }, false, {
           ...context,
-          onOpened: async ({ restored }) =>
-            void extracted.push(...readdirSync((await restored?.files?.onDisk([])) ?? '')),
+          receiver,
+          onOpened: async ({ restored }) => restored?.files?.list.forEach(({ name }) => read.add(name.split('/')[0])),
         });
         if ('outcome' in staged) throw new Error(staged.summary);
-        const archive = join(context.scratchDir, STAGED.data);
-        const text = execFileSync('tar', ['-xOf', archive], { encoding: 'utf8' });
-        rmSync(archive);
-        return { text, extracted };
+        receiver.swap(staged.facts);
+        const text = execFileSync('sh', ['-c', 'cat *'], { cwd: live, encoding: 'utf8' });
+        return { text, extracted: [...read] };
       });
     },
   };

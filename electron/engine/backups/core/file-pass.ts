@@ -17,7 +17,9 @@ export interface PassedEntry {
   /** Bytes stored in the backup. For a sparse file, this excludes holes but may include the sparse map. */
   stored: number;
   mtimeMs: number;
-  owner?: FileOwner;
+  owner?: FileOwner | undefined;
+  /** The permissions, if there is no `owner`. */
+  mode?: number | undefined;
   /** The pax records of a tar member. Each character of an attribute or ACL is one byte. */
   records?: ReadonlyMap<string, string>;
 }
@@ -61,3 +63,8 @@ export interface FilePass<Result = void> {
  * owners and attributes too.
  */
 export type FileTap = <Result>(pass: FilePass<Result>, facts: BackupFacts) => FilePass<Result>;
+
+/** A tapped pass throws this if only an extraction restores the backup faithfully. */
+export class NeedsExtraction extends Error {
+  override readonly name = 'NeedsExtraction';
+}

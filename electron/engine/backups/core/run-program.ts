@@ -27,6 +27,7 @@ export interface ProgramRequest {
   okExitCodes?: readonly number[];
   keepBytes?: number;
   onStdout?: (bytes: Uint8Array) => void;
+  takeStdout?: (bytes: Uint8Array) => void;
 }
 
 /** Returns the outcome even if the tool failed. Throws the abort reason if the host's signal is aborted. */
@@ -40,6 +41,7 @@ export async function runProgram(host: ProgramHost, run: ProgramRequest): Promis
     okExitCodes: run.okExitCodes ?? [0],
     redactor: host.redactor,
     output: countingSink(),
+    takeStdout: run.takeStdout,
     ...(run.stdin === undefined ? {} : { stdin: run.stdin }),
     ...(run.timeoutMs === undefined ? {} : { timeoutMs: run.timeoutMs }),
     ...(run.keepBytes === undefined ? {} : { keepBytes: run.keepBytes }),

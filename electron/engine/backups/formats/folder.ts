@@ -2,28 +2,24 @@
  * The `folder` format: plain files, as written by rsync or rsnapshot. They are read in place, and a restore copies
  * them.
  */
-import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { relative } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
-import { type FoundFile, isFolder, listFiles } from '../../base/files/file-access.ts';
+import { isFolder, listFiles } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
-import { ownersWithAttributes } from './tar/folder-attributes.ts';
+import { readAttributes } from './tar/folder-attributes.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { faultCorrupt } from '../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from './format.ts';
 import { levelVerified, levelUnverified } from '../core/ladder.ts';
 import { copyFolder } from '../commands/stock-command.ts';
-import { copyTree } from '../contents/copy-tree.ts';
-import { NotStreamable } from '../streamed/entry-tree.ts';
-import type { FilePass } from '../core/file-pass.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { FilePass, PassedEntry } from '../core/file-pass.ts';
 import { outlineOnDisk } from '../core/restored-files.ts';
+import { listTree, readEntries, topEntry } from '../transfer/pass-over-tree.ts';
 
-const CHUNK_BYTES = 1024 * 1024;
-/** Reads are synchronous, so yield to the event loop at this interval to handle signals and timers. */
-const PAUSE_EVERY_MS = 50;
+const NOT_A_FOLDER = faultCorrupt('expected a folder but found a file');
 
 export const folder: FileFormat = {
   title: () => 'folder',
@@ -32,23 +28,19 @@ export const folder: FileFormat = {
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
   async inspect(path) {
-    if (!isFolder(path)) return notListed(faultCorrupt('expected a folder but found a file'));
+    if (!isFolder(path)) return notListed(NOT_A_FOLDER);
     return inspectFiles(listFiles(path));
   },
   stream: (path) => Object.assign(passOverFolder(path), { outline: () => outlineOnDisk(path) }),
   async restore(path, context) {
-    const restored = await restoreIntoFolder(
-      context,
-      (target) => (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
-      () => ownersWithAttributes(path, context),
-    );
+    const restored = await restoreIntoFolder(context, (target) => copyFiles(path, target, context.signal));
     // The copy for a restore test has neither links nor empty folders.
     if (restored.files !== undefined) restored.files.outline = () => outlineOnDisk(path);
     return restored;
   },
 };
 
-function inspectFiles(files: readonly FoundFile[]): BackupInspection {
+function inspectFiles(files: readonly { size: number }[]): BackupInspection {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return {
     listed: levelVerified('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
@@ -62,38 +54,30 @@ function inspectFiles(files: readonly FoundFile[]): BackupInspection {
 
 /** The first pass caches the file list for all later passes. */
 function passOverFolder(top: string): FilePass<BackupInspection> {
-  let files: FoundFile[] | null = null;
-  return async (visit, { signal, clock, progress }, isRepeated) => {
-    files ??= listFiles(top);
-    const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-    let pausedAt = clock.uptime();
-    for (const [index, { path, size, mtimeMs }] of files.entries()) {
-      const sink = visit({
-        name: toSlashes(relative(top, path)),
-        type: 'file',
-        target: '',
-        size,
-        stored: size,
-        mtimeMs,
-      });
-      if (isRepeated && sink === null) continue;
-      const handle = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-      try {
-        for (let at = 0; at < size;) {
-          const read = readSync(handle, buffer, 0, Math.min(CHUNK_BYTES, size - at), at);
-          if (read === 0) throw new NotStreamable('A file was truncated while it was being read.');
-          sink?.(buffer.subarray(0, read), at);
-          at += read;
-          if (clock.uptime() - pausedAt < PAUSE_EVERY_MS) continue;
-          progress('reading all files', index, files.length, 'items');
-          await setImmediate();
-          signal.throwIfAborted();
-          pausedAt = clock.uptime();
-        }
-      } finally {
-        closeSync(handle);
-      }
-    }
-    return inspectFiles(files);
+  let entries: PassedEntry[] | null = null;
+  const listForRestore = async (context: BackupContext): Promise<PassedEntry[]> => {
+    const all = listTree(top, false);
+    // Only a step can restore attributes.
+    if (context.receiver === undefined) return all;
+    const attributed = await readAttributes(top, context);
+    pass.hasUnreadAttributes = attributed.hasUnreadAttributes === true;
+    for (const entry of all) entry.owner = attributed.get(entry.name) ?? entry.owner;
+    return [topEntry(attributed.get('')), ...all];
   };
+  const pass: FilePass<BackupInspection> = async (visit, context, isRepeated) => {
+    if (!isRepeated && !isFolder(top)) return notListed(NOT_A_FOLDER);
+    const isRestore = context.keepsFiles === true;
+    entries ??= isRestore ? await listForRestore(context) : listRegularFiles(top);
+    await readEntries({ top, entries, readsAll: !isRepeated && !isRestore }, visit, context);
+    return inspectFiles(entries.filter(({ type }) => type === 'file'));
+  };
+  pass.listing = () => entries ?? [];
+  return pass;
+}
+
+function listRegularFiles(top: string): PassedEntry[] {
+  return listFiles(top).map(({ path, size, mtimeMs }) => {
+    const name = toSlashes(relative(top, path));
+    return { name, type: 'file', target: '', size, stored: size, mtimeMs };
+  });
 }

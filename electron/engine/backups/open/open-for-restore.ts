@@ -20,16 +20,18 @@ import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 
-interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only'> {
+interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only' | 'tap'> {
   enclosure: Enclosure | undefined;
   replacesData?: boolean;
+  /** Called before any file is examined. Throwing RestoreFailed marks the backup as failed. */
+  accept?: () => Promise<void>;
   /** If set, only faults in these paths are reported. */
   paths?: readonly string[];
 }
 
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
-  { replacesData = false, paths = [], enclosure, ...request }: RestoreOpening,
+  { replacesData = false, paths = [], enclosure, accept, ...request }: RestoreOpening,
   extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
@@ -37,6 +39,12 @@ export async function openForRestore(
     ...request,
     isRestore: true,
     async use(copy, reading) {
+      const fail = (thrown: unknown): false => {
+        if (!(thrown instanceof RestoreFailed)) throw thrown;
+        reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));
+        return false;
+      };
+      if ((await accept?.().catch(fail)) === false) return;
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
       const { fault, warnings = [] } =
@@ -57,10 +65,7 @@ export async function openForRestore(
         madeMs,
         dumpedFrom: reading.facts.dumped_from,
       });
-      await extract(copy, origin).catch((thrown: unknown) => {
-        if (!(thrown instanceof RestoreFailed)) throw thrown;
-        reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));
-      });
+      await extract(copy, origin).catch(fail);
     },
   });
   if (node.state !== 'opened' || node.levels.restored === undefined || firstFailed(node.levels) !== undefined)

@@ -9,12 +9,13 @@ import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
 import { listWholeBackup, type RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
-import { moveTree } from '../contents/copy-tree.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
 import { chooseParts, contentOf, type InnerBackup, listParts } from './choose-parts.ts';
-import { matchesPath } from '../names/selection.ts';
+import { FileDelivery } from './file-delivery.ts';
+import { localDestination } from './local-destination.ts';
+import { pathPattern } from '../names/selection.ts';
 import { stageDump, stagePlain } from './stage-dump.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
@@ -70,6 +71,8 @@ interface LevelInWork {
   work: Work;
   way: readonly Level[];
   folder: string;
+  /** Null unless the target is a folder. */
+  delivery: FileDelivery | null;
   keep(content: StagedContent, folder?: string): void;
 }
 
@@ -117,7 +120,8 @@ async function stageLevel(
   const before = work.staged.length;
   const folder = createTemporaryFolder(context.scratchDir);
   const keep: LevelInWork['keep'] = (content, at = folder) => void work.staged.push({ ...content, folder: at, way });
-  const inWork = { work, way, folder, keep };
+  const delivery = deliveryOf(work, way, folder);
+  const inWork = { work, way, folder, delivery, keep };
   const format = FORMATS[level.engine];
   const isCopied = format.content !== FILES && order.target.kind === 'folder' && order.only === null;
   const dataFolderTo = isCopied ? join(folder, 'data') : undefined;
@@ -128,13 +132,19 @@ async function stageLevel(
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
   const paths = order.step === undefined || order.only === null ? [] : [order.only];
   const only = work.extractsAll ? undefined : paths[0];
-  const node = await openForRestore({ ...request, replacesData, paths, only, enclosure }, async (copy, origin) => {
+  // A repository's own program writes straight to a local folder, and unlike Node it can set extended attributes.
+  const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));
+  const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
+  level.isFolder ||= level.engine === 'folder';
+  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure };
+  const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;
     if (input !== null) level.isFolder = folderOfInput(input) !== null;
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
     else if (isCopied) await stagePlain(inWork, level, copy);
     else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));
   });
+  await delivery?.close();
   const found = judge(node);
   if (dataFolderTo !== undefined && isFolder(dataFolderTo) && mayDeliverDataFolder(found, spec))
     keep({ kind: 'plain', file: null }, dataFolderTo);
@@ -142,6 +152,14 @@ async function stageLevel(
   level.evidence = found.evidence;
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
   return node;
+}
+
+function deliveryOf({ order, context }: Work, way: readonly Level[], folder: string): FileDelivery | null {
+  if (order.target.kind !== 'folder') return null;
+  const part = partOf(way);
+  const pattern = order.only === null ? null : pathPattern(order.only);
+  const isWanted = (path: string): boolean => pattern?.test(part === '' ? path : `${part}/${path}`) ?? true;
+  return new FileDelivery(order.destination ?? localDestination, { part, folder, isWanted }, context);
 }
 
 /**
@@ -154,13 +172,12 @@ function mayDeliverDataFolder({ outcome, evidence }: Verdict, { restore }: Backu
 
 /** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
 async function stageFiles(
-  { work, way, folder, keep }: LevelInWork,
+  { work, way, delivery, keep }: LevelInWork,
   files: RestoredFiles,
   outer: ContentOrigin,
 ): Promise<void> {
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
-  const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
   work.isPartial ||= files.omitted !== undefined;
   const parts = await listParts(files, way, order, context);
   order.step?.wanted.see(listWholeBackup(files), above);
@@ -169,7 +186,8 @@ async function stageFiles(
   if (way.length > 1) work.archivesLeft -= 1;
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
     void work.nodes.push({ part: `${above}${found.name}`, node });
-  if (order.target.kind === 'folder') {
+  if (delivery !== null) {
+    const { isWanted } = delivery;
     // A dump can be corrupt even if the enclosing archive is intact.
     const needed = parts.filter(({ found }) => isEssential(found) && isWanted(found.name));
     // As in a restore test, an older dump does not make a step fail if the latest is restored with it.
@@ -187,10 +205,8 @@ async function stageFiles(
             enclosure: { outer, found: part.found },
           }),
         );
-    const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
-    const owners = isAny ? await files.owners?.() : undefined;
-    const paths = moveTree(await files.onDisk(files.list.map(({ name }) => name)), folder, isWanted);
-    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, owners });
+    const { paths, finish } = await delivery.complete(files, outer.savedPaths);
+    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, finish });
   }
   const before = work.staged.length;
   for (const group of chooseParts(parts, above, order)) {

@@ -3,12 +3,12 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { ENGINES } from '../../databases/registry.ts';
 import type { Content } from '../contents/content.ts';
-import type { FileOwners } from '../core/restored-files.ts';
 import type { OwnedDump } from '../formats/format.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
+import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { LatestRow } from './latest-row.ts';
 
 export interface BackupRestoreRequest {
@@ -19,6 +19,8 @@ export interface BackupRestoreRequest {
   database: string | undefined;
   /** Returns true if the dump can be loaded into the target with its owners and privileges. */
   takesOwners(dump: OwnedDump): boolean;
+  /** Where the files for a folder target go. By default, they are staged on this laptop. */
+  destination?: CreateDestination;
   step?: { newest: string; wanted: WantedPaths };
 }
 
@@ -53,7 +55,7 @@ export interface StagedDatabase extends TakenDatabase {
   newest?: LatestRow | undefined;
 }
 
-export type StagedContent = (Exclude<Taken, TakenDatabase> & { owners?: FileOwners | undefined }) | StagedDatabase;
+export type StagedContent = (Exclude<Taken, TakenDatabase> & Pick<DeliveredFiles, 'finish'>) | StagedDatabase;
 
 export type Staged = StagedContent & {
   /** Temporary folder that contains the staged data. */

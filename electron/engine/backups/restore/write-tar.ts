@@ -27,7 +27,7 @@ export interface Packing {
   ownerOf(name: string, staged: { mode: number; isFolder: boolean }): FileOwner;
 }
 
-interface Entry extends FileOwner {
+export interface Entry extends FileOwner {
   name: Buffer;
   flag: string;
   size: number;
@@ -50,12 +50,12 @@ export async function writeTar(
     const path = Buffer.concat([Buffer.from(packing.top), SLASH, name]);
     const state = lstatSync(path);
     const entry = describe(name, state, packing);
-    if (state.isSymbolicLink()) return yield headers({ ...entry, flag: '2', target: readlinkSync(path, 'buffer') });
+    if (state.isSymbolicLink()) return yield tarHeaders({ ...entry, flag: '2', target: readlinkSync(path, 'buffer') });
     if (!state.isFile() && !state.isDirectory()) return;
     const readable = state.mode | (state.isFile() ? 0o400 : 0o700);
     if (readable !== state.mode) chmodSync(path, readable);
     if (state.isDirectory()) {
-      yield headers({ ...entry, flag: '5', name: Buffer.concat([name, SLASH]) });
+      yield tarHeaders({ ...entry, flag: '5', name: Buffer.concat([name, SLASH]) });
       const named = name.length === 1 ? packing.names?.map((one) => Buffer.from(one)) : undefined;
       for (const inner of named ?? readdirSync(path, 'buffer')) yield* pack(Buffer.concat([name, SLASH, inner]));
       return;
@@ -63,12 +63,12 @@ export async function writeTar(
     total.files += 1;
     total.bytes += state.size;
     const first = firstNames.get(state.ino);
-    if (first !== undefined) return yield headers({ ...entry, flag: '1', target: first });
+    if (first !== undefined) return yield tarHeaders({ ...entry, flag: '1', target: first });
     if (state.nlink > 1) firstNames.set(state.ino, name);
-    yield headers({ ...entry, size: state.size });
+    yield tarHeaders({ ...entry, size: state.size });
     const content: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: Math.min(state.size + 1, 1 << 20) });
     yield* content;
-    yield padding(state.size);
+    yield tarPadding(state.size);
   }
   async function* whole(): AsyncGenerator<Buffer, void, void> {
     yield* pack(Buffer.from('.'));
@@ -88,9 +88,9 @@ export interface TarFile {
 export function* tarOfFiles(files: Iterable<TarFile>, { isEnded = true } = {}): Generator<Buffer> {
   const common = { uid: 0, gid: 0, mode: 0o644, flag: '0', mtime: 0, target: Buffer.alloc(0) };
   for (const { name, size, content } of files) {
-    yield headers({ ...common, name: Buffer.from(name), size });
+    yield tarHeaders({ ...common, name: Buffer.from(name), size });
     yield* content;
-    yield padding(size);
+    yield tarPadding(size);
   }
   if (isEnded) yield END;
 }
@@ -107,14 +107,16 @@ function describe(name: Buffer, state: Stats, packing: Packing): Entry {
   };
 }
 
-const padding = (size: number): Buffer => Buffer.alloc((BLOCK - (size % BLOCK)) % BLOCK);
+export const tarPadding = (size: number): Buffer => END.subarray(0, (BLOCK - (size % BLOCK)) % BLOCK);
 
-function headers(entry: Entry): Buffer {
+export function tarHeaders(entry: Entry): Buffer {
+  const isShort = Math.max(entry.name.length, entry.target.length) < NAME_BYTES;
+  if (isShort && entry.attributes === undefined) return header(entry);
   const long = (flag: string, text: Buffer): Buffer[] => {
     if (text.length < NAME_BYTES) return [];
     const size = text.length + 1;
     const name = Buffer.from('././@LongLink');
-    return [header({ ...entry, name, flag, size, target: Buffer.alloc(0) }), text, Buffer.alloc(1), padding(size)];
+    return [header({ ...entry, name, flag, size, target: Buffer.alloc(0) }), text, Buffer.alloc(1), tarPadding(size)];
   };
   return Buffer.concat([...paxHeader(entry), ...long('K', entry.target), ...long('L', entry.name), header(entry)]);
 }
@@ -123,7 +125,7 @@ function paxHeader(entry: Entry): Buffer[] {
   if (entry.attributes === undefined) return [];
   const records = Buffer.concat(Array.from(entry.attributes, ([key, value]) => paxRecord(key, value)));
   const size = records.length;
-  return [header({ ...entry, name: Buffer.from('././@PaxHeader'), flag: 'x', size }), records, padding(size)];
+  return [header({ ...entry, name: Buffer.from('././@PaxHeader'), flag: 'x', size }), records, tarPadding(size)];
 }
 
 /** The length at the start of a record includes its own digits. */
@@ -134,7 +136,7 @@ function paxRecord(key: string, value: string): Buffer {
 }
 
 function header({ name, mode, uid, gid, size, mtime, flag, target }: Entry): Buffer {
-  const block = Buffer.alloc(BLOCK);
+  const block = Buffer.allocUnsafe(BLOCK).fill(0);
   name.copy(block, 0, 0, NAME_BYTES - 1);
   for (const [value, at, length] of [
     [mode, 100, 8],
@@ -147,10 +149,9 @@ function header({ name, mode, uid, gid, size, mtime, flag, target }: Entry): Buf
   block.write(`        ${flag}`, 148);
   target.copy(block, 157, 0, NAME_BYTES - 1);
   block.write('ustar  ', 257);
-  writeNumber(
-    block.subarray(148, 155),
-    block.reduce((sum, byte) => sum + byte, 0),
-  );
+  let sum = 0;
+  for (let at = 0; at < BLOCK; at++) sum += block[at] ?? 0;
+  writeNumber(block.subarray(148, 155), sum);
   return block;
 }
 

@@ -5,7 +5,7 @@
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { queryFolder } from '../contents/folder-query.ts';
-import type { FilePass } from '../core/file-pass.ts';
+import { type FilePass, NeedsExtraction } from '../core/file-pass.ts';
 import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
@@ -45,6 +45,7 @@ export async function withStreamedFiles<Result>(
         return { result };
       } catch (thrown) {
         context.signal.throwIfAborted();
+        if (thrown instanceof NeedsExtraction) return null;
         // A repository's program has already told what is wrong.
         if (task.tap !== undefined || pass.select !== undefined) throw thrown;
         return null;

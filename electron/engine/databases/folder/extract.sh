@@ -1,8 +1,9 @@
 #!/bin/sh
-# Extracts stdin with its extended attributes and ACLs, if the target can take them. Arguments: the staging folder, and
-# the tar option that reads the archive's ACLs, which is acls for text and xattrs for the kernel's form.
+# Extracts stdin with its extended attributes and ACLs, if the target can take them. Arguments: the staging folder,
+# the tar option that reads the archive's ACLs, which is acls for text and xattrs for the kernel's form, and the name
+# of the transfer if it has several archives. The file "lost" then carries the outcome from one to the next.
 set -e
-outcome=restored
+outcome=restored transfer=$3
 if tar --version 2>/dev/null | grep -q 'GNU tar'; then
   set -- "$1" "--$2" --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*' --warning=no-timestamp
 else
@@ -15,6 +16,12 @@ messages=$(tar -x -p --numeric-owner -f - -C "$@" 2>&1) || status=$?
 if [ -n "$messages" ]; then
   printf '%s\n' "$messages" | tail -n 20 >&2
   outcome=lost
+fi
+if [ -n "$transfer" ]; then
+  case $status:$outcome:$messages in
+    0:lost:* | *acl_* | *setxattr*) touch "$1/lost" ;;
+  esac
+  [ ! -e "$1/lost" ] || outcome=lost
 fi
 echo "Attributes: $outcome"
 exit "$status"

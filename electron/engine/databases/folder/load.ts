@@ -7,6 +7,7 @@ import { ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
 
 export const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const CARRY_OVER = scriptFile(new URL('./carry-over.sh', import.meta.url));
+const CREATE_STAGING = scriptFile(new URL('./create-staging.sh', import.meta.url));
 const EXTRACT = scriptFile(new URL('./extract.sh', import.meta.url));
 const TOP_ATTRIBUTES = scriptFile(new URL('./top-attributes.sh', import.meta.url));
 const ADOPT_FILES = scriptFile(new URL('./adopt-files.sh', import.meta.url));
@@ -37,8 +38,8 @@ const OWN_THE_FOLDER = [
 const KEEP_NAMESAKES =
   'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
 
-/** Creates the folder with mode 700 if it is missing. */
-const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', 'ls -A "$1/." | wc -l'];
+/** Creates the folder with mode 700 if it is missing. An interrupted transfer does not count. */
+const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', `ls -A "$1/." | sed '/^[.]blackstart-new_/d' | wc -l`];
 
 /** Moves the contents rather than the folder, which may be a mount point or be mounted into a container. */
 export function intoFolder(target: LoadTarget): StepAction[] {
@@ -48,7 +49,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
   const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
   const ifAttributes = (is: boolean): StepAction['only_if'] => ({ name: named('attributes'), is: String(is) });
   const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
-  const remove = there(['rm', '-rf', fresh]);
+  const remove = there(['rm', '-rf', fresh, `${fresh}-rest`]);
   const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still exist. Delete it.` };
   const halfMoved = {
     left: `The folder ${path} may be incomplete. The previous files are in ${kept}, and the restored files are in ${fresh}.`,
@@ -60,9 +61,12 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       run: there(script(FIND_ROOM, path)),
       capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
     },
-    { title: 'Remove files left by an earlier attempt', run: remove },
     ...onFailure(incomplete, [
-      { title: 'Create the staging folder', run: there(['mkdir', '-m', '700', fresh]) },
+      {
+        title: 'Create the staging folder',
+        run: there(script([CREATE_STAGING], fresh, fact('transfer'))),
+        capture: { [named('staging')]: { regex: '^Staging folder: (.+)$', type: 'string' } },
+      },
       {
         title: 'Extract the files (if they have no extended attributes or ACLs)',
         only_if: ifAttributes(false),
@@ -72,7 +76,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       {
         title: 'Extract the files with their extended attributes and ACLs (if they have any)',
         only_if: ifAttributes(true),
-        run: there(script([EXTRACT], fresh, fact('acl_option')), true),
+        run: there(script([EXTRACT], fresh, fact('acl_option'), fact('transfer')), true),
         stdin: stagedFile(target, 'data'),
         capture: { [named(ATTRIBUTES_OUTCOME)]: { regex: '^Attributes: (.+)$', type: 'string' } },
       },

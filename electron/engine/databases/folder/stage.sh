@@ -32,6 +32,9 @@ else
   fact owners present
 fi
 
+# An interrupted transfer starts over.
+fact transfer ''
+
 # With --acls, tar would write the account names of this computer instead of ids.
 fact acl_option xattrs
 options=(--numeric-owner --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*')

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { unshiftOwners } from '../../../../electron/engine/backups/restore/for-step/unshift-owners.ts';
+import { findUnshift } from '../../../../electron/engine/backups/restore/for-step/unshift-owners.ts';
 import { ENTER_ROOTLESS } from '../../../../electron/engine/base/shell/enter-rootless.ts';
 import {
   parseNamespaceIds,
@@ -30,9 +30,10 @@ it.each([
   ['on an earlier host', [1000, 100_999], [0, 1000]],
   ['in a container', [0, 1000, 33], [0, 1000, 33]],
 ])('finds the owners in a backup that was made %s', (_, recorded, expected) => {
-  const ownersOf = (ids: number[]) => new Map(ids.map((id, index) => [`f${index}`, { uid: id, gid: id, mode: 0o600 }]));
+  const ownersOf = (ids: number[]) => ids.map((id) => ({ uid: id, gid: id, mode: 0o600 }));
   const namespaces = [300_000, 100_000].flatMap((first) => parseNamespaceIds(outputFor(first)) ?? []);
-  expect(unshiftOwners(ownersOf(recorded), namespaces)).toEqual(ownersOf(expected));
+  const unshift = findUnshift(ownersOf(recorded), namespaces);
+  expect(ownersOf(recorded).map(unshift)).toEqual(ownersOf(expected));
 });
 
 it('warns of owners that a rebuild cannot restore', () => {

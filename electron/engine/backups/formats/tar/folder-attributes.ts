@@ -12,10 +12,16 @@ const ENV = { LC_ALL: 'C', TAR_OPTIONS: '' };
 const ATTRIBUTE_LINE = '\n  x: ';
 
 export async function ownersWithAttributes(top: string, context: BackupContext): Promise<FileOwners> {
-  const owners = ownersOnDisk(top);
+  const attributed = await readAttributes(top, context);
+  const owners = new Map([...ownersOnDisk(top), ...attributed]);
+  return Object.assign(owners, { hasUnreadAttributes: attributed.hasUnreadAttributes === true });
+}
+
+/** Returns only the paths that have attributes. */
+export async function readAttributes(top: string, context: BackupContext): Promise<FileOwners> {
   const attributed = await readAttributed(top, context).catch(() => null);
   context.signal.throwIfAborted();
-  for (const [path, owner] of attributed ?? []) if (owner.attributes !== undefined) owners.set(path, owner);
+  const owners = new Map([...(attributed ?? [])].filter(([, owner]) => owner.attributes !== undefined));
   return Object.assign(owners, { hasUnreadAttributes: attributed === null || attributed.hasUnreadAttributes === true });
 }
 

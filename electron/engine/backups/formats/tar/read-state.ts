@@ -3,6 +3,7 @@ import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
 import type { EntryVisitor } from '../../core/file-pass.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
+import { bytesOfName, nameOfBytes } from '../../transfer/exact-names.ts';
 import { brokenLink } from '../chain.ts';
 import { describeTarFault, readTarOrFault, type TarReading } from './read-tar.ts';
 import type { TarLink } from './tar-chain.ts';
@@ -44,8 +45,19 @@ function onlySupplied({ supplies }: TarLink, visit: EntryVisitor): EntryVisitor 
   const visitSupplied: EntryVisitor = (entry) => {
     const name = entry.type === 'folder' ? undefined : latestName(entry.name);
     if (name === undefined) return null;
-    return visit({ ...entry, name, target: (entry.type === 'link' ? latestName(entry.target) : null) ?? entry.target });
+    const target = entry.type === 'link' ? latestName(entry.target) : undefined;
+    const rawName = entry.rawName && renamedBytes(entry.rawName, name);
+    if (target === undefined) return visit({ ...entry, name, rawName });
+    return visit({ ...entry, name, rawName, target, rawTarget: entry.rawTarget && renamedBytes(entry.rawTarget, target) });
   };
   visitSupplied.ready = visit.ready;
   return visitSupplied;
+}
+
+/** The listings are decoded as UTF-8, so each segment that was not renamed gets its bytes back from the member. */
+function renamedBytes(raw: Buffer, latest: string): Buffer {
+  const segments = nameOfBytes(raw).split('/');
+  const exact = new Map(segments.map((segment) => [bytesOfName(segment).toString(), segment]));
+  const renamed = latest.split('/').map((segment) => exact.get(segment) ?? segment);
+  return bytesOfName(renamed.join('/'));
 }

@@ -5,6 +5,7 @@
  */
 import type { ByteSource } from '../../layers/byte-source.ts';
 import type { ContentSink, EntryVisitor, PassedEntry } from '../../core/file-pass.ts';
+import { nameOfBytes, namesOf } from '../../transfer/exact-names.ts';
 import { placeSparseContent } from './sparse-content.ts';
 import { TarFault } from './tar-fault.ts';
 
@@ -31,6 +32,7 @@ export interface TarEnd {
 
 type Records = ReadonlyMap<string, string>;
 const NO_RECORDS: Records = new Map();
+const NAME_KEYS = new Set(['path', 'linkpath', 'GNU.sparse.name']);
 const SPARSE_MAP = 'GNU.sparse.map';
 
 /**
@@ -103,7 +105,8 @@ function readHeader(block: Buffer): Header {
 
 function describe(header: Header, block: Buffer, records: Records): Member {
   const { flag } = header;
-  const name = records.get('GNU.sparse.name') ?? records.get('path') ?? header.name;
+  const path = records.get('GNU.sparse.name') ?? records.get('path') ?? header.name;
+  const { name, target, rawName, rawTarget } = namesOf(path, records.get('linkpath') ?? header.target);
   const type = typeOf(flag, name);
   // Only files have content, regardless of the size field.
   const stored = type === 'file' || type === 'other' || flag === 'D' ? Number(records.get('size') ?? header.size) : 0;
@@ -115,7 +118,9 @@ function describe(header: Header, block: Buffer, records: Records): Member {
   return {
     name,
     type,
-    target: records.get('linkpath') ?? header.target,
+    target,
+    rawName,
+    rawTarget,
     size,
     mtimeMs: Number(records.get('mtime') ?? header.mtime) * 1000,
     stored,
@@ -231,7 +236,8 @@ function numberIn(block: Buffer, at: number, length: number): number {
 function untilZero(bytes: Buffer, from = 0, to = bytes.length): string {
   let end = from;
   while (end < to && bytes[end] !== 0) end += 1;
-  return bytes.toString('utf8', from, end);
+  const text = bytes.toString('utf8', from, end);
+  return text.includes('\ufffd') ? nameOfBytes(bytes.subarray(from, end)) : text;
 }
 
 /** Each record is `LENGTH KEY=VALUE\n`, where LENGTH is the size of the whole record in bytes. */
@@ -244,7 +250,8 @@ function paxRecords(bytes: Buffer): Map<string, string> {
     if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
       throw new TarFault('a pax record is malformed');
     const key = bytes.toString('utf8', space + 1, equals);
-    const value = bytes.toString(key.startsWith('SCHILY.') ? 'latin1' : 'utf8', equals + 1, at + length - 1);
+    const raw = bytes.subarray(equals + 1, at + length - 1);
+    const value = NAME_KEYS.has(key) ? nameOfBytes(raw) : raw.toString(key.startsWith('SCHILY.') ? 'latin1' : 'utf8');
     // Sparse format 0.0 repeats two keys, whereas 0.1 uses a single list.
     if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
       records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);

@@ -24,10 +24,12 @@ export async function streamSevenZipOutput(
   try {
     for (const entry of entries) {
       const sink = visit(entry);
+      await visit.ready?.();
       for (let at = 0; at < entry.size;) {
         const chunk = await source.next();
         if (chunk === null) throw new NotStreamable('7-Zip output less data than it listed.');
         sink?.(chunk.subarray(0, entry.size - at), at);
+        await visit.ready?.();
         source.giveBack(chunk.subarray(entry.size - at));
         at += chunk.length;
       }

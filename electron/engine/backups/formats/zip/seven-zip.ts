@@ -42,7 +42,7 @@ export function runSevenZip(
   archive: Archive,
   command: readonly string[],
   context: BackupContext,
-  { members = [], ...limits }: Pick<ProgramRequest, 'timeoutMs' | 'keepBytes'> & { members?: string[] } = {},
+  { members = [], ...limits }: Pick<ProgramRequest, 'timeoutMs' | 'takeStdout'> & { members?: string[] } = {},
 ): Promise<ToolOutcome> {
   const { program, words, line, ...place } = sevenZipCall(archive, command, context);
   return runProgram(context, {
@@ -76,11 +76,18 @@ export function sevenZipCall(
 }
 
 export async function listArchive(archive: Archive, context: BackupContext): Promise<ArchiveListing | FoundFault> {
-  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MAX_LISTED_BYTES });
-  if (!outcome.ok) return faultOfSevenZip(outcome);
-  if (outcome.stdout.truncated)
+  const chunks: Buffer[] = [];
+  let length = 0;
+  // A restore needs the names unmasked, even if one contains a password.
+  const takeStdout = (bytes: Uint8Array): void => {
+    length += bytes.length;
+    if (length <= MAX_LISTED_BYTES) chunks.push(Buffer.from(bytes));
+  };
+  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { takeStdout });
+  const text = Buffer.concat(chunks).toString().replaceAll('\r\n', '\n');
+  if (!outcome.ok) return faultOfSevenZip({ ...outcome, stdout: { text, truncated: false } });
+  if (length > MAX_LISTED_BYTES)
     throw new InconclusiveError('unsupported', 'The archive contains too many files to list. Test it with: 7zz t');
-  const text = outcome.stdout.text.replaceAll('\r\n', '\n');
   const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
   // A name can contain other line terminators, such as a carriage return.
   for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/(?<=\n)Path = [^\n]*(?:\n[^\n]+)*/gu)) {
@@ -108,9 +115,18 @@ function readEntry(member: string): PassedEntry {
     target: '',
     size,
     stored: size,
+    mode: modeOf(member),
     // 7-Zip prints all times with the current local UTC offset.
     mtimeMs: Date.parse(`${day}T${time}Z`) + new Date().getTimezoneOffset() * 60_000,
   };
+}
+
+/** As when 7-Zip extracts with the usual umask, only the owner may write, and setuid and setgid are dropped. */
+function modeOf(member: string): number | undefined {
+  const [, rights] = /\nAttributes = .* [-d0]([-rwxsStT]{9})(?: \w+)?$/mu.exec(member) ?? [];
+  if (rights === undefined) return undefined;
+  const bits = rights.replace(/[-ST]/gu, '0').replace(/[^0]/gu, '1');
+  return Number.parseInt(bits, 2) & 0o755 || undefined;
 }
 
 /** The fault never includes file names, because they may be sensitive. Throws InconclusiveError for a local problem. */

@@ -7,7 +7,8 @@ import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
-import { NotStreamable } from '../../streamed/entry-tree.ts';
+import { NeedsExtraction } from '../../core/file-pass.ts';
+import { NotStreamable, plainPath } from '../../streamed/entry-tree.ts';
 import { streamSevenZipOutput } from './printed-files.ts';
 import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
@@ -48,10 +49,20 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     },
     stream(path) {
       let listing: ArchiveListing | FoundFault | null = null;
-      return async (visit, context) => {
-        listing ??= await listArchive(archiveAt(path, context), context);
-        if ('fault' in listing) throw new NotStreamable(listing.detail);
-        await streamSevenZipOutput(archiveAt(path, context), listing.entries, visit, context);
+      return async (visit, context, isRepeated) => {
+        const archive = archiveAt(path, context);
+        listing ??= await listArchive(archive, context);
+        if ('fault' in listing) throw new NeedsExtraction(listing.detail);
+        const isRestore = context.keepsFiles === true && !isRepeated;
+        if (isRestore && !canRestoreFrom(listing, archive)) throw new NeedsExtraction('The listing is not exact.');
+        try {
+          await streamSevenZipOutput(archive, listing.entries, visit, context);
+        } catch (thrown) {
+          if (!isRestore || !(thrown instanceof NotStreamable)) throw thrown;
+          const outcome = await runSevenZip(archive, ['t'], context);
+          if (outcome.ok) throw new NeedsExtraction(thrown.message);
+          return notListed(faultOfSevenZip(outcome));
+        }
         return inspectListing(type, listing);
       };
     },
@@ -63,6 +74,15 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
         throw new RestoreFailed(detail, fault);
       }),
   };
+}
+
+/**
+ * The listing is text, which loses the bytes of a legacy encoding. 7-Zip also changes unsafe names when it extracts them.
+ */
+function canRestoreFrom({ entries, firstLocked }: ArchiveListing, { password }: Archive): boolean {
+  const isExact = (name: string): boolean => Boolean(plainPath(name)) && !/[\ufffd\p{Co}]/u.test(name);
+  const names = new Set(entries.map(({ name }) => name));
+  return (firstLocked === null || password !== undefined) && names.size === entries.length && [...names].every(isExact);
 }
 
 /** Returns the inspection result that applies if 7-Zip then reads all files without errors. */

@@ -21,7 +21,7 @@ import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
 import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, takes } from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
-import { prepareFiles } from './prepare-files.ts';
+import { destinationOfStep, finishFiles } from './send-files.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
@@ -66,6 +66,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     database,
     takesOwners: () => true,
     step,
+    destination: destinationOfStep(order, `${copy.name}\n${copy.made_at}`),
   };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
@@ -88,7 +89,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const input =
       staged.kind === 'database' && into !== 'folder'
         ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
-        : await prepareFiles(staged, order, context);
+        : await finishFiles(staged, order, context);
     return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
     await removeRestoredFolder(scratchDir);

@@ -1,7 +1,7 @@
 /** Gives the files of a rootless engine the owners that its containers see, if the backup has the host's ids. */
 import type { NamespaceIds } from '../../../../contract/snapshot.ts';
 import { withAclIds } from '../../core/file-attributes.ts';
-import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
+import type { FileOwner } from '../../core/restored-files.ts';
 
 type Ranges = NamespaceIds['users'];
 
@@ -15,18 +15,17 @@ const isOnlyOuter = (ranges: Ranges, id: number): boolean =>
   toInner(ranges, id) !== id && !ranges.some(({ inner, count }) => id >= inner && id < inner + count);
 
 /** @param namespaces Those that production has had, the most likely first. */
-export function unshiftOwners(owners: FileOwners, namespaces: readonly NamespaceIds[] = []): FileOwners {
+export function findUnshift(owners: readonly FileOwner[], namespaces: readonly NamespaceIds[] = []): (owner: FileOwner) => FileOwner {
   const namespace = namespaces.find(({ users, groups }) =>
-    [...owners.values()].some(({ uid, gid }) => isOnlyOuter(users, uid) || isOnlyOuter(groups, gid)),
+    owners.some(({ uid, gid }) => isOnlyOuter(users, uid) || isOnlyOuter(groups, gid)),
   );
-  if (namespace === undefined) return owners;
+  if (namespace === undefined) return (owner) => owner;
   const userOf = (id: number): number => toInner(namespace.users, id);
   const groupOf = (id: number): number => toInner(namespace.groups, id);
-  const unshift = (owner: FileOwner): FileOwner => {
+  return (owner) => {
     const uid = userOf(owner.uid);
     const gid = groupOf(owner.gid);
     const attributes = owner.attributes && withAclIds(owner.attributes, userOf, groupOf);
     return { ...owner, uid, gid, ...(attributes && { attributes }) };
   };
-  return new Map([...owners].map(([path, owner]) => [path, unshift(owner)]));
 }

@@ -205,6 +205,7 @@ const PENDING_VALUES = {
   encoding: 'encoding of the backup',
   form: 'folder or files',
   mode: 'mode in the backup',
+  transfer: 'name of the transfer',
   acl_option: 'form of the ACLs',
 };
 

@@ -26,7 +26,8 @@ export function listOpenWarnings(runState: RunState): string[] {
 function listLostAttributes({ order }: RunState): string[] {
   return order.flatMap(({ plan, captures }) => {
     const request = stageRequestOf(plan.block);
-    const isLost = request !== undefined && captures[`${request.prefix}_${ATTRIBUTES_OUTCOME}`] === 'lost';
+    if (request === undefined || captures[`${request.prefix}_attributes`] !== 'true') return [];
+    const isLost = captures[`${request.prefix}_${ATTRIBUTES_OUTCOME}`] === 'lost';
     return isLost ? `Step ${plan.number}: ${ATTRIBUTES_LOST}` : [];
   });
 }

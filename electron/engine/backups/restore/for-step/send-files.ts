@@ -1,0 +1,110 @@
+/** Sends the files of a `restore` step to the staging folder on its target. */
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { DataReceiver } from '../../core/data-receiver.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { savedPathsOf } from '../../open/origin-of.ts';
+import { FileTransfer } from '../../transfer/file-transfer.ts';
+import { passOverExtracted } from '../../transfer/pass-over-tree.ts';
+import type { CreateDestination, DeliveredFiles, StartedTransfer } from '../file-delivery.ts';
+import type { PreparedInput } from '../prepared-input.ts';
+import type { Staged } from '../staged.ts';
+import { FrozenFolder } from './frozen-folder.ts';
+import { ContentGuess } from './guess-content.ts';
+import { type ContentRules, planContent } from './plan-content.ts';
+import { TargetFolder } from './target-folder.ts';
+
+/** @param source Identifies the restore point. */
+export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
+  return ({ part, isWanted }, context) => {
+    const production = request.owner === '' ? context.productionOwners?.() : null;
+    const rules = { request, isWanted, production, namespaces: context.namespaces };
+    const ofPart = `${source}\n${part}`;
+    return {
+      start: (pass, facts) => startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, ofPart, context),
+      async takeExtracted(files, savedPaths) {
+        const names = files.list.map(({ name }) => name);
+        const owners = names.some(isWanted) ? await files.owners?.() : undefined;
+        const pass = passOverExtracted(await files.onDisk(names), owners);
+        return sendAll(pass, { ...rules, savedPaths }, ofPart, context);
+      },
+    };
+  };
+}
+
+/** Call this once the backup has been verified. A dump or a data folder is only sent now. */
+export async function finishFiles(staged: Staged, request: StageRequest, context: BackupContext): Promise<PreparedInput> {
+  const { finish } = staged.kind === 'files' ? staged : await sendPlain(staged, request, context);
+  if (finish === undefined) throw new Error('no files were sent');
+  const { facts, notes } = await finish();
+  // PostgreSQL rejects a world-readable data folder.
+  return { facts: staged.kind === 'plain' && staged.file === null ? { ...facts, mode: '700' } : facts, notes };
+}
+
+function sendPlain(
+  { folder, file, way }: Exclude<Staged, { kind: 'files' }>,
+  request: StageRequest,
+  context: BackupContext,
+): Promise<DeliveredFiles> {
+  const selected = { top: '', names: file === null ? null : [file] };
+  const isWanted = (path: string): boolean => file === null || path.split('/')[0] === file;
+  const source = way.map(({ name }) => name).join('\n');
+  return sendAll(passOverExtracted(folder), { request, isWanted, savedPaths: [], selected }, source, context);
+}
+
+async function sendAll(pass: FilePass, rules: ContentRules, source: string, context: BackupContext): Promise<DeliveredFiles> {
+  const started = startTransfer(pass, rules, source, context);
+  const { transfer } = started;
+  try {
+    await transfer.read(context);
+    await transfer.accept();
+    const paths = transfer.listing.matches(rules.isWanted);
+    return paths.length === 0 ? { paths } : await started.settle(paths);
+  } finally {
+    await transfer.close();
+  }
+}
+
+function startTransfer<Result>(
+  pass: FilePass<Result>,
+  rules: ContentRules,
+  source: string,
+  context: BackupContext,
+): StartedTransfer<Result> {
+  if (context.receiver === undefined) throw new Error('a step restores files without a receiver');
+  if (context.receiver.run === undefined) return startWithoutShell(pass, rules, context.receiver, context);
+  const folder = new TargetFolder(context.receiver, source, context.clock.now());
+  const guess = new ContentGuess(rules, pass);
+  const transfer = new FileTransfer(pass, folder, (path, file, soFar) => guess.ownerOf(path, file, soFar));
+  return {
+    transfer,
+    async settle(paths) {
+      const { top, plan, input } = planContent(transfer.listing, rules);
+      await transfer.settle(plan, context);
+      const finish = async (): Promise<PreparedInput> => {
+        await folder.promote(top);
+        return input;
+      };
+      return { paths, finish };
+    },
+  };
+}
+
+function startWithoutShell<Result>(
+  pass: FilePass<Result>,
+  rules: ContentRules,
+  receiver: DataReceiver,
+  context: BackupContext,
+): StartedTransfer<Result> {
+  const folder = new FrozenFolder();
+  const transfer = new FileTransfer(pass, folder, () => null);
+  return {
+    transfer,
+    async settle(paths) {
+      const planned = planContent(transfer.listing, rules);
+      await folder.begin(receiver, planned, context.clock.now());
+      await transfer.settle(planned.plan, context);
+      return { paths, finish: async () => planned.input };
+    },
+  };
+}
