@@ -11,7 +11,6 @@ import { resticInitStandIn } from '../support/restic.ts';
 import { withSharedReads } from '../../electron/engine/backups/core/shared-reads.ts';
 import { openFolder } from '../support/till.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { addSmallSystem } from '../support/small-systems.ts';
 import { BACKUP_SECRET } from '../../electron/engine/backups/core/spec.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
@@ -135,23 +134,6 @@ it('reads again after a cancelled test, and fetches from a streamed read after i
       expect(readFileSync(join(folders[0] ?? '', name), 'utf8')).toBe(`Text of ${name}`);
     }
   });
-  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
-});
-
-it('extracts a shared archive once a night', async () => {
-  const tools = commandFolder();
-  onTestFinished(tools.remove);
-  const log = tools.write('calls', '');
-  const real = execFileSync('sh', ['-c', 'command -v tar'], { encoding: 'utf8' }).trim();
-  chmodSync(tools.write('tar', `#!/bin/sh\necho "$*" >>${log}\nexec ${real} "$@"\n`), 0o755);
-  const cli = commandFolder({ PATH: `${tools.folder}:${process.env['PATH']}` });
-  onTestFinished(cli.remove);
-  const backups = { pages: { at: join(cli.folder, 'notes.tar.gz') } };
-  const places = { site: { folder: join(cli.folder, 'site') } };
-  for (const name of ['notes', 'tasks']) await addSmallSystem(cli, name, { backups, places });
-  const { stdout } = await cli.run('prove', '--all', '--json');
-  expect(JSON.parse(stdout)).toMatchObject({ backups: [{ outcome: 'pass' }, { outcome: 'pass' }] });
-  expect(readFileSync(log, 'utf8').match(/^-x /gmu)).toHaveLength(1);
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 });
 

@@ -9,7 +9,7 @@ export interface KeptRead {
   readonly users: number;
   readonly diskBytes: number;
   /** Frees the disk space that it can do without. */
-  trim(): void;
+  trim?(): void;
   /** Stops its programs and removes its files. Never rejects. */
   release(): Promise<void>;
 }
@@ -36,7 +36,7 @@ export class SharedReads {
   /** If the disk is filling up, trims the reads that no test is using, and then releases the largest. */
   async makeRoom(): Promise<void> {
     const bySize = [...this.#kept].toSorted(([, a], [, b]) => b.diskBytes - a.diskBytes);
-    for (const [, read] of bySize) if (read.users === 0 && !this.hasRoomFor(0)) read.trim();
+    for (const [, read] of bySize) if (read.users === 0 && !this.hasRoomFor(0)) read.trim?.();
     for (const [key, read] of bySize.toSorted(([, a], [, b]) => b.diskBytes - a.diskBytes)) {
       if (read.users > 0 || this.hasRoomFor(0)) continue;
       this.#kept.delete(key);

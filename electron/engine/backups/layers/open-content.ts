@@ -19,6 +19,7 @@ import { SIGNATURE_BYTES } from './detect-encryption.ts';
 
 /** A gzipped dump inside a zip has two layers. The limit stops a file that decompresses to itself. */
 const MAX_LAYERS = 4;
+const START_BYTES = 1024 * 1024;
 
 export interface UnpackedContent {
   content: Readable;
@@ -137,11 +138,16 @@ function unpacked(
   }
 }
 
+/** Most callers only identify the file, so its start is read in small chunks. */
+async function* readChunks(path: string): AsyncGenerator<Buffer> {
+  yield* createReadStream(path, { end: START_BYTES - 1, highWaterMark: 32 * 1024 });
+  yield* createReadStream(path, { start: START_BYTES, highWaterMark: 1024 * 1024 });
+}
+
 async function* readFile(path: string, context: BackupContext): AsyncGenerator<Buffer> {
   const total = (await stat(path)).size;
   let done = 0;
-  for await (const chunk of createReadStream(path, { highWaterMark: 1024 * 1024 })) {
-    if (!Buffer.isBuffer(chunk)) continue;
+  for await (const chunk of readChunks(path)) {
     context.signal.throwIfAborted();
     done += chunk.length;
     context.progress('reading the backup', done, total, 'bytes');

@@ -59,9 +59,9 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
 }
 
 function readOnce(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
-  const { reads } = task.context;
-  if (reads === undefined || isPart) return readByLocation(task, isPart);
-  return readShared(task, reads, (shared) => readByLocation(shared, false));
+  // A file is shared once it has been selected from its series.
+  if (isPart || !('repository' in FORMATS[task.spec.engine])) return readByLocation(task, isPart);
+  return readShared(task, (shared) => readByLocation(shared, false));
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */

@@ -17,7 +17,7 @@ import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
 import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-copy.ts';
-import { readSharedArchive } from './read-shared.ts';
+import { readShared, withSharedDump } from './read-shared.ts';
 import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-input.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
@@ -78,12 +78,13 @@ export async function readFile(
     return task.dating;
   }
   reading.set('seen', levelVerified('size and time', `${found.size} bytes`));
-  await readSharedArchive(task, found.location, async (shared) => {
+  const read = async (shared: ReadTask): Promise<null> => {
     // A shared read has its own facts, and needs the size for its restore rate.
     shared.reading.note({ size: reading.facts.size ?? found.size });
     await fetchAndRead({ ...task, ...shared });
     return null;
-  });
+  };
+  await readShared(task, read, found.location);
   return task.dating;
 }
 
@@ -92,7 +93,7 @@ async function fetchAndRead(task: FileTask): Promise<void> {
   const { taken } = found;
   const read = async (folder: string): Promise<void> =>
     taken.kind === 'file'
-      ? readStored(task, await taken.open(folder, context))
+      ? withSharedDump(task, found.location, await taken.open(folder, context), (file) => readStored(task, file))
       : readFolder(task, await taken.fetch(folder, context));
   if (taken.isInPlace === true) await read('');
   else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)

@@ -1,39 +1,24 @@
-/** Decides which tests can share one read of a file repository's restore point, or of an archive. */
+/** Decides which tests can share one read of a file repository's restore point, an archive or a dump. */
 import { createHmac, randomBytes } from 'node:crypto';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { SharedReads } from '../core/shared-reads.ts';
 import { BACKUP_SECRET, isListed } from '../core/spec.ts';
-import { isFileRepository } from '../formats/formats.ts';
+import { FORMATS, isFileRepository } from '../formats/formats.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
 import type { CopyLocation } from './taken-copy.ts';
+import { hasRoom } from '../core/with-free-space.ts';
+import type { StoredFile } from '../sources/stored-file.ts';
+import { CopiedDump } from './copied-dump.ts';
 
-const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z']);
+const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
+const MIN_COPIED_BYTES = 1024 ** 2;
 const SALT = randomBytes(32);
 
 function findOpen(reads: SharedReads, key: string): SuspendedRead | undefined {
   const kept = reads.find(key);
   return kept instanceof SuspendedRead && !kept.isReleased ? kept : undefined;
-}
-
-async function serve(task: ReadTask, reads: SharedReads, key: string, read: Read): Promise<Verdict | null> {
-  if (findOpen(reads, key) === undefined) await reads.makeRoom();
-  const kept = findOpen(reads, key) ?? new SuspendedRead(task, read);
-  reads.keep(key, kept);
-  return kept.serve(task);
-}
-
-/** Returns a verdict if there is nothing to read, or null otherwise. */
-export async function readShared(task: ReadTask, reads: SharedReads, read: Read): Promise<Verdict | null> {
-  const { spec, reading } = task;
-  const key = JSON.stringify([spec.at, spec.endpoint, spec.restore?.set, spec.full_size]);
-  // The listing has shown that this test's own key opens the repository.
-  if (isFileRepository(spec.engine) && isListed(spec) && reading.wants('restored'))
-    return serve(task, reads, key, read);
-  // Which archive of a series is needed is only known in `readSharedArchive`.
-  if (!ARCHIVES.has(spec.engine) && reads.find(key) === undefined) await reads.makeRoom();
-  return read(task);
 }
 
 /** A listing does not test the key of an archive, so only tests with the same key may share it. */
@@ -46,16 +31,63 @@ function digestSecrets({ spec: { engine, cipher }, context }: ReadTask): (string
   });
 }
 
-/** Each test lists and dates the series itself. `read` fetches, verifies and opens the file that it has selected. */
-export async function readSharedArchive(task: ReadTask, { copy, isPart }: CopyLocation, read: Read): Promise<unknown> {
+/** Returns null if the read cannot be shared. */
+function keyOf(task: ReadTask, reads: SharedReads, location: CopyLocation | undefined): string | null {
+  const { spec, context, reading } = task;
+  if (!reading.wants('restored')) return null;
+  // The listing has shown that this test's own key opens the repository.
+  if (isFileRepository(spec.engine) && isListed(spec))
+    return JSON.stringify([spec.at, spec.endpoint, spec.restore?.set, spec.full_size]);
+  if (location === undefined || !ARCHIVES.has(spec.engine)) return null;
+  const sums = [spec.sha256, spec.sums && context.resolve(spec.sums)];
+  const timed = JSON.stringify([fileKeyOf(task, location), spec.full_size, sums, spec.cipher?.answer, digestSecrets(task)]);
+  // A read without a restore time cannot serve a test that needs one.
+  return context.streamsFiles === true && findOpen(reads, timed) === undefined ? `${timed} untimed` : timed;
+}
+
+const fileKeyOf = ({ spec }: ReadTask, { copy }: CopyLocation): string =>
+  JSON.stringify([copy.at, copy.size, copy.mtimeMs, spec.engine, spec.endpoint, spec.credentials]);
+
+/**
+ * Returns a verdict if there is nothing to read, or null otherwise.
+ * @param location The file that the test has selected from its series. A repository has none.
+ */
+export async function readShared(task: ReadTask, read: Read, location?: CopyLocation): Promise<Verdict | null> {
+  const { reads } = task.context;
+  if (reads === undefined || location?.isPart === true) return read(task);
+  const key = keyOf(task, reads, location);
+  if (key === null || findOpen(reads, key) === undefined) await reads.makeRoom();
+  if (key === null) return read(task);
+  const kept = findOpen(reads, key) ?? new SuspendedRead(task, read);
+  reads.keep(key, kept);
+  return kept.serve(task);
+}
+
+/** Gives `work` a shared copy of a dump if there is room for one, or else the file itself. */
+export async function withSharedDump(
+  task: ReadTask,
+  location: CopyLocation,
+  file: StoredFile,
+  work: (file: StoredFile) => Promise<void>,
+): Promise<void> {
   const { spec, context, reading } = task;
   const { reads } = context;
-  if (reads === undefined || isPart || !ARCHIVES.has(spec.engine) || !reading.wants('restored')) return read(task);
-  const extracted = JSON.stringify([
-    [copy.at, copy.size, copy.mtimeMs, spec.engine, spec.endpoint, spec.credentials, spec.full_size],
-    [spec.sha256, spec.sums && context.resolve(spec.sums), spec.cipher?.answer, digestSecrets(task)],
-  ]);
-  // A streamed read has no restore time, so it cannot serve a test that needs one.
-  const isStreamed = context.streamsFiles === true && findOpen(reads, extracted) === undefined;
-  return serve(task, reads, isStreamed ? `${extracted} streamed` : extracted, read);
+  // Other formats also read the files next to theirs.
+  const isDump = 'isSequential' in FORMATS[spec.engine] && !ARCHIVES.has(spec.engine);
+  if (reads === undefined || location.isPart || !isDump || !reading.wants('restored')) return work(file);
+  const key = fileKeyOf(task, location);
+  const isFirst = reads.find(key) === undefined;
+  if (isFirst && file.size >= MIN_COPIED_BYTES && reads.hasRoomFor(file.size) && hasRoom(context, 2 * file.size))
+    reads.keep(key, new CopiedDump(file, context));
+  const copy = reads.find(key);
+  if (!(copy instanceof CopiedDump)) return work(file);
+  copy.users += 1;
+  try {
+    const [copied] = await Promise.allSettled([copy.copied]);
+    if (copied.status === 'fulfilled') reading.note(copied.value);
+    else if (isFirst) throw copied.reason;
+    await work(copied.status === 'fulfilled' ? copy.replace(file) : file);
+  } finally {
+    copy.users -= 1;
+  }
 }

@@ -18,16 +18,19 @@ export class SuspendedRead implements KeptRead {
   readonly #released = Promise.withResolvers<null>();
   readonly #opened = Promise.withResolvers<OpenCopy>();
   readonly #ended: Promise<Verdict | null>;
+  readonly #isDownloadedFirst: boolean;
   #streamed: StreamedAccess | undefined;
 
   constructor(task: ReadTask, read: Read) {
     this.#reading = new Reading(task.spec, task.context);
+    this.#isDownloadedFirst = ['zip', '7z', 'borg'].includes(task.spec.engine);
     this.#ended = this.#run(task, read);
   }
 
   get diskBytes(): number {
-    const { size = 0, restored_bytes: restored = 0 } = this.#reading.facts;
-    return this.#streamed?.diskBytes() ?? Math.max(size, restored);
+    const { size = 0, restored_bytes: restored = 0, fetch_ms: fetchMs } = this.#reading.facts;
+    if (this.#streamed === undefined) return Math.max(size, restored);
+    return this.#streamed.diskBytes() + (this.#isDownloadedFirst && fetchMs !== undefined ? size : 0);
   }
 
   trim(): void {
