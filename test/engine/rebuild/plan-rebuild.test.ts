@@ -12,6 +12,8 @@ import { runbookForMode } from '../../../electron/engine/runbooks/system-file/fo
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { type PlannedStage, planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
+import { SystemPlan } from '../../../electron/engine/features/system-plan/system-plan.ts';
+import { writePlan } from '../../../electron/engine/features/system-plan/write-plan.ts';
 import { sampleShop, sampleShopFiles } from './sample-shop.ts';
 import { formatStages, replaceStages } from '../../../electron/engine/features/system-plan/format-stages.ts';
 
@@ -48,6 +50,29 @@ describe('the planned runbooks', () => {
       expect.arrayContaining(['restore-db', 'restore-uploads', 'restore-media', 'verify-data', 'load-images']),
     );
     for (const id of ['restore-db', 'restore-uploads']) expect(before(id)).not.toContain('load-images');
+  });
+
+  it.each(['rebuild', 'restore'])('transfer independent data in parallel in a %s', (verb) => {
+    const runbook = sound(undefined, verb);
+    const before = (id: string): string[] => [...ancestorsOf(runbook.steps, stepOf(runbook, id))];
+    const restores = ['restore-db', 'restore-uploads', 'restore-media'];
+    for (const id of restores) {
+      expect(before(id).filter((one) => restores.includes(one))).toEqual([]);
+      expect(before(id)).toContain(verb === 'rebuild' ? 'install' : 'stop');
+      expect(before('start')).toContain(id);
+    }
+    if (verb === 'rebuild') expect(stepOf(runbook, 'load-images').needs).toEqual(['overwrite']);
+  });
+
+  it.each(['rebuild', 'restore'])('take a further restore between the parallel ones and the start of a %s', (verb) => {
+    const files = sampleShopFiles(deployment);
+    const plan = new SystemPlan('shop', `shop-${verb}`, { owner: 'Kim', now: new Date(0) });
+    for (const [name, text] of Object.entries(files)) plan.beside.set(name, text);
+    plan.runbook = files[plan.path] ?? '';
+    plan.addStep({ title: 'Restore more', id: 'restore-more', kind: 'manual', confirm: 'Done.' });
+    const runbook = sound({ ...files, [plan.path]: writePlan(plan).runbook }, verb);
+    expect(stepOf(runbook, 'restore-more').needs).toEqual(expect.arrayContaining(['restore-uploads', 'restore-media']));
+    expect(ancestorsOf(runbook.steps, stepOf(runbook, 'start'))).toContain('restore-more');
   });
 
   it('do not replace a folder while a database server runs from it', () => {

@@ -8,6 +8,7 @@ import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.t
 import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { RebuildTargets } from './rebuild-targets.ts';
+import { arrangeInLanes, type GroupedStep, type Lanes, MAX_LANES, unlessImplied } from './restore-lanes.ts';
 import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { planImports, type PlannedRestore } from './plan-imports.ts';
@@ -37,6 +38,8 @@ export interface RebuildPlan {
   placeOfItem: Record<string, string>;
   /** The runbook SYSTEM-rebuild. */
   stages: PlannedStage[];
+  /** The same steps in the order of earlier releases, by which their unedited runbooks are recognised. */
+  serialStages: PlannedStage[];
   imports: SystemFile['imports'];
   /** The runbook SYSTEM-restore. */
   inPlace: PlannedStep[];
@@ -49,6 +52,9 @@ interface RestoreOrder {
   files: Restore[];
   /** A restored folder contains files of a database server, so the server must not run during that restore. */
   isFilesFirst: boolean;
+  /** Keyed by the id of the step. */
+  groups: ReadonlyMap<string, GroupedStep['group']>;
+  lanes: number;
 }
 
 export function planRebuild(request: RebuildRequest): RebuildPlan {
@@ -81,22 +87,43 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const servers = deployment.database_servers.filter(({ id }) => restores.some(({ item }) => isOn(item, id)));
   const loaded = { ...deployment, database_servers: servers };
   const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(loaded, item));
-  const order = { databases, files, isFilesFirst };
-  const inPlace = planInPlace(request, places.application, restores, order);
+  const items = restores.map(({ item }) => item);
+  const groups = new Map(restores.map(({ item, step }) => [step.id, groupOf(item, items, deployment)]));
+  const order = { databases, files, isFilesFirst, groups, lanes: MAX_LANES };
+  const inPlace = withParallelRestores(planInPlace(request, places.application, restores, order), order);
+    const stagesWith = (lanes: number): PlannedStage[] => [
+      { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
+      ...buildStages(loaded, { ...order, lanes }),
+      ...importStages,
+      { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
+      { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },
+    ];
   return {
     places: places.added,
     secrets: places.secrets,
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
-    stages: [
-      { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
-      ...buildStages(loaded, order),
-      ...importStages,
-      { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
-      { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },
-    ],
+    stages: stagesWith(MAX_LANES),
+    serialStages: stagesWith(1),
     imports,
     inPlace,
   };
+}
+
+/**
+ * The databases of a server share its roles, and a folder replaces those inside it. A database file can be in any folder.
+ * Each claim needs a temporary pod, and only one is known to fit the cluster's quota.
+ * @param items Outer folders come first.
+ */
+function groupOf(item: DataItem, items: readonly DataItem[], deployment: Deployment): GroupedStep['group'] {
+  if (item.file !== undefined) return null;
+  if (item.kind === 'database') return serverOf(deployment, item)?.id ?? null;
+  if (modelOf(deployment).site !== 'server') return null;
+  return (items.find((outer) => contains(outer, item.path)) ?? item).id;
+}
+
+function arrange({ groups, lanes }: RestoreOrder, steps: readonly Restore[], start: string[]): Lanes {
+  const grouped = steps.map(({ id }) => ({ id, group: groups.get(id) ?? null }));
+  return arrangeInLanes(grouped, start, lanes);
 }
 
 function listChecks({ deployment, hasHealthCheck }: RebuildRequest): ListedStep[] {
@@ -112,33 +139,34 @@ function titleOf({ kind, name }: DataItem): string {
   return `Restore the ${kind} ${asTitle(name)}`;
 }
 
-/** A step without `needs` follows the step before it. */
-function buildStages(deployment: Deployment, { databases, files, isFilesFirst }: RestoreOrder): PlannedStage[] {
+function buildStages(deployment: Deployment, order: RestoreOrder): PlannedStage[] {
+  const { databases, files, isFilesFirst } = order;
   const hasDatabase = databases.length > 0;
   const preparation = platformOf(deployment).planning.prepare(deployment, hasDatabase);
   const { title, steps: loads, install, beforeDatabase, beforeVerifying } = preparation;
-  const ids = (steps: readonly Restore[]): string[] => steps.map(({ id }) => id);
+  const fileLanes = arrange(order, files, ['install']);
+  const databaseLanes = arrange(order, databases, ['start-database']);
   const start: ListedStep[] = hasDatabase
-    ? [{ do: preparation.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
+    ? [{ do: preparation.start, needs: [...(isFilesFirst ? fileLanes.ends : ['install']), ...beforeDatabase] }]
     : [];
-  const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
-    steps.map(({ title, backup, on, only, database }, index) => ({
+  const listed = (steps: Restore[], { needs }: Lanes, before?: string): ListedStep[] =>
+    steps.map(({ id, title, backup, on, only, database }, index) => ({
       title,
       backup,
       on,
       only,
       database,
-      needs: index === 0 ? needs : undefined,
+      needs: unlessImplied(needs.get(id), steps[index - 1]?.id ?? before),
     }));
-  const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
-  const ofDatabases = [...start, ...listed(databases, undefined)];
-  const ofFiles = listed(files, ['install']);
+  const ends = [...databaseLanes.ends, ...fileLanes.ends];
+  const ofDatabases = [...start, ...listed(databases, databaseLanes, 'start-database')];
+  const ofFiles = listed(files, fileLanes);
   const verify: ListedStep = {
     do: 'verify-data',
     needs: [...(ends.length === 0 ? ['install'] : ends), ...beforeVerifying],
   };
   const stages: PlannedStage[] = [
-    { title, steps: loads },
+    { title, steps: order.lanes === 1 ? loads : loads.map(startedAtOnce) },
     { title: 'Install config and secrets', steps: install },
     {
       title: 'Restore data',
@@ -146,6 +174,29 @@ function buildStages(deployment: Deployment, { databases, files, isFilesFirst }:
     },
   ];
   return stages.filter(({ steps }) => steps.length > 0);
+}
+
+/** The application's images are usually the longest transfer, so they do not wait for the database's. */
+const startedAtOnce = (step: ListedStep, index: number): ListedStep =>
+  step === 'load-images' && index > 0 ? { do: step, needs: ['overwrite'] } : step;
+
+/** Lets each series of restore steps run in parallel, and the step after it wait for all of them. */
+function withParallelRestores(steps: readonly PlannedStep[], order: RestoreOrder): PlannedStep[] {
+  const needs = new Map<string, string[]>();
+  let start: string[] = [];
+  let series: string[] = [];
+  for (const { id, kind } of steps) {
+    if (kind === 'restore') {
+      series.push(id);
+      continue;
+    }
+    const all = [order.databases, order.files].map((restores) => arrange(order, restores.filter((one) => series.includes(one.id)), start));
+    for (const [restore, waitsFor] of all.flatMap((lanes) => [...lanes.needs])) needs.set(restore, waitsFor);
+    if (series.length > 0) needs.set(id, all.flatMap(({ ends }) => ends));
+    start = [id];
+    series = [];
+  }
+  return steps.map((step, index) => ({ ...step, needs: unlessImplied(needs.get(step.id), steps[index - 1]?.id) }));
 }
 
 /** A database server keeps running if a dump is loaded into it, unless its files are replaced too. */

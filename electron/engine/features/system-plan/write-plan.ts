@@ -1,5 +1,6 @@
 /** Turns a plan into the text of its files. */
 import { EngineError } from '../../../contract/errors.ts';
+import type { Step } from '../../../contract/runbook.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { withEntries, withStepsAt, withTopField } from '../../runbooks/authoring/extend-text.ts';
 import {
@@ -12,6 +13,8 @@ import {
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
 import { type PlannedRunbook, SECTIONS, type SystemPlan } from './system-plan.ts';
+
+const NEEDS_LIST = /\bneeds:(?:\s*\[[^\]]*\]|(?:\n *- [\w-]+$)+)/gmu;
 
 /** The planned steps that have not succeeded in a rehearsal, and the reason. */
 export interface Untried {
@@ -75,12 +78,37 @@ function formatBody(body: PlannedRunbook['body'], untried: Untried | null = null
 }
 
 /**
+ * Inserts the new steps between parallel restores and the step that waits for them. A new folder may be inside any
+ * restored one, so it follows them all. Returns null if the list of that step cannot be extended.
+ */
+function withStepsAtJoin(
+  plan: SystemPlan,
+  texts: PlanTexts,
+  { last, join }: { last: Step; join: Step },
+  untried: Untried | null,
+): string | null {
+  const added = plan.steps.at(-1)?.id ?? '';
+  const extended = texts.runbook.replace(NEEDS_LIST, (list) => {
+    if (!list.split(/[^\w-]+/u).includes(last.id)) return list;
+    return list.replace(/\[\s*|\n *- /u, (start) => `${start}${added}${start.startsWith('[') ? ', ' : start}`);
+  });
+  const steps = plan.steps.map((step, index) => (index === 0 ? { ...step, needs: join.needs } : step));
+  const text = withStepsAt(extended, 'after', last.id, formatBody(steps, untried));
+  const parsed = text === null ? null : parsePlanned(plan.path, { ...texts, runbook: text }).runbook;
+  return parsed?.steps.find(({ id }) => id === join.id)?.needs.includes(added) === true ? text : null;
+}
+
+/**
  * Inserts the new steps next to the last restore step, so a later step depends on them and they count towards the
  * recovery time.
  */
 function withSteps(plan: SystemPlan, texts: PlanTexts, untried: Untried | null): string {
   const steps = parsePlanned(plan.path, { ...texts, beside: plan.beside }).runbook?.steps ?? [];
   const last = steps.findLast(({ id, block }) => stageRequestOf(block) !== undefined || id.startsWith('restore'));
+  const join = steps.find(({ block }) => last !== undefined && block.needs?.includes(last.id) === true);
+  const isJoined = join !== undefined && last !== undefined && last.block.restores_service !== true;
+  const joined = isJoined && last.block.when === undefined ? withStepsAtJoin(plan, texts, { last, join }, untried) : null;
+  if (joined !== null) return joined;
   const ways = last?.block.restores_service === true ? (['before'] as const) : (['after', 'before'] as const);
   for (const where of last?.block.when === undefined ? ways : []) {
     const text = withStepsAt(texts.runbook, where, last?.id ?? '', formatBody(plan.steps, untried));
