@@ -1,24 +1,40 @@
 /** The progress line of a transfer. It is part of a step's output, from which the window draws a progress bar. */
-import { formatBytes, formatRoughDuration } from './wording.ts';
+import { formatBytes } from './wording.ts';
 
-/** @param seconds The time since the transfer began. */
-export function formatTransfer(sent: number, total: number, seconds: number): string {
+const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3_600 };
+
+/**
+ * @param rate In bytes per second.
+ * @param isSteady If false, the rate is too young for a forecast.
+ */
+export function formatTransfer(sent: number, total: number, rate: number, isSteady = true): string {
   const done = Math.min(sent, total);
-  const rate = done / seconds;
   const percent = total === 0 ? 100 : Math.floor((100 * done) / total);
-  // Below 1%, the rate mostly measures the time to connect.
-  const left =
-    percent === 100 || percent === 0 ? '' : `, ${formatRoughDuration(Math.ceil((total - done) / rate))} left`;
+  const left = isSteady && percent < 100 && rate > 0 ? `, ${formatLeft((total - done) / rate)} left` : '';
   return `[${percent}%] ${formatBytes(done)} of ${formatBytes(total)}${left} (${formatBytes(Math.round(rate))}/s)`;
 }
 
-const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3_600, d: 86_400 };
+/** Has a second unit where rounding to one would be off by more than 5%. */
+function formatLeft(seconds: number): string {
+  const inTwo = (count: number, large: string, small: string): string =>
+    `${Math.floor(count / 60)} ${large}${count % 60 === 0 ? '' : ` ${count % 60} ${small}`}`;
+  if (seconds <= 59) return `${Math.ceil(seconds)} s`;
+  if (seconds < 600) return inTwo(5 * Math.round(seconds / 5), 'min', 's');
+  const minutes = Math.round(seconds / 60);
+  if (minutes < 60) return `${minutes} min`;
+  return minutes < 600 ? inTwo(5 * Math.round(minutes / 5), 'h', 'min') : `${Math.round(minutes / 60)} h`;
+}
 
 /** Returns the time left that a progress line states, or null if it states none. */
 export function secondsLeftIn(progress: string): number | null {
-  const [, count, unit = ''] = /, (\d+) (s|min|h|d) left/u.exec(progress) ?? [];
-  return count === undefined ? null : Number(count) * (UNIT_SECONDS[unit] ?? 1);
+  const [, left] = /, ([\w ]+) left/u.exec(progress) ?? [];
+  if (left === undefined) return null;
+  const parts = [...left.matchAll(/(\d+) (\w+)/gu)];
+  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_SECONDS[unit] ?? 0), 0);
 }
 
-/** Captures the percentage, and the sizes with the time left. */
-export const TRANSFER_LINE = /^\[(\d{1,3})%\] (\S+ \w+ of [^(]+) \(/u;
+/** Captures the percentage, and the sizes with the time left and the rate. */
+export const TRANSFER_LINE = /^\[(\d{1,3})%\] (\S+ \w+ of [^(\n]+ \(\S+ \w+\/s\))$/u;
+
+/** Printed while a step waits for its host. */
+export const WAITING_FOR_HOST = 'The host does not answer. Waiting for the connection…';

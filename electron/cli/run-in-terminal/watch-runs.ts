@@ -13,6 +13,7 @@ import type { Session } from '../session.ts';
 import { isInteractiveSession, type Terminal } from '../terminal.ts';
 import type { Questions } from './questions.ts';
 import { StageProgress } from './stage-progress.ts';
+import { TransferLines } from './transfer-lines.ts';
 
 export interface WatchOptions {
   jsonLines?: boolean;
@@ -44,9 +45,14 @@ export function watchRuns(
   const progress = new StageProgress({ terminal, questions, isBrief });
   const warned = new Set<string>();
   const keyOf = (run: string, step: string): string => (namesSystems ? `${run} ${step}` : step);
+  const transfers = new TransferLines(questions);
+  const titles = new Map<string, string>();
+  const showOutput = (key: string, bytes: Uint8Array): void => {
+    const isTransfer = transfers.show(key, bytes, titles.get(key) ?? key);
+    if (!isTransfer && (isVerbose || !namesSystems)) progress.showOutput(key, bytes);
+  };
   return folder.runs.subscribe((news) => {
-    if (news.kind === 'output' && (isVerbose || !namesSystems))
-      progress.showOutput(keyOf(news.run, news.step), news.bytes);
+    if (news.kind === 'output') showOutput(keyOf(news.run, news.step), news.bytes);
     if (news.kind === 'fault') questions.say(news.message);
     if (news.kind !== 'event' || !(news.event.type.startsWith('step.') || news.event.type === 'comms.sent')) return;
     const step = news.event.data['step'];
@@ -60,6 +66,7 @@ export function watchRuns(
       warned.add(warning);
     }
     const changed = { ...own, id: keyOf(news.run, own.id), title: `${prefix}${own.title}` };
+    titles.set(changed.id, changed.title);
     // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.
     const withCommands = isVerbose || !(namesSystems || isRebuild(run.plan));
     if (isBrief || isVerbose || namesSystems || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);

@@ -277,6 +277,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     attempt: z.int(),
     survivors: z.array(Survivor),
     output: Blob.optional(),
+    is_link_lost: z.literal(true).optional(),
     ...reason,
   }),
   defineEvent('step.survivors', { ...step, killed: z.array(z.int()), gone: z.boolean() }),

@@ -47,6 +47,13 @@ export interface ToolRequest {
    * dropped before anything was started. By default it fails at once.
    */
   startWithinMs?: number;
+  /** If set, `startWithinMs` also covers a host that does not answer. It is called when that wait begins. */
+  onHostAway?: (() => void) | undefined;
+  /**
+   * A host may never notice that a link was cut, and a transfer there would wait for its input forever. So the next
+   * command with the same `exclusive` name and the same owner stops it.
+   */
+  owner?: { name: string; isTransfer: boolean };
   cwd: string;
   /** The complete environment. Nothing is inherited, but `BLACKSTART_STEP` is set to `marker`. */
   env: Readonly<Record<string, string>>;
@@ -112,6 +119,8 @@ export interface ToolOutcome {
  * it did not start.
  */
 export type SshProblem = { kind: 'unreachable' | 'busy' | 'lost' } | { kind: 'host-key'; key: HostKey };
+
+export const OUTCOME_UNKNOWN = 'The outcome is unknown, and the program may still be running on the host.';
 
 /** Masked output kept in memory for assertions. `truncated` is true if it exceeded `keepBytes`. */
 export interface CapturedText {

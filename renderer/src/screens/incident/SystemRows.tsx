@@ -8,8 +8,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { systemName } from '../../wording.ts';
-import { isWorking } from '../run/lines/line-steps.ts';
-import { usePrintedProgress } from '../run/lines/use-printed-progress.ts';
+import { useSlowestProgress } from '../run/lines/use-printed-progress.ts';
 import { hasFailed, listHeld } from './members.ts';
 import { readMemberRto } from './readings.ts';
 import { describeHeld, describeMember, describeTarget, memberStatusLabel, ROWS } from './texts.ts';
@@ -43,8 +42,8 @@ function StepCount({ view }: { view: RunView }) {
 
 /** Shows what the running command reports about its own progress. */
 function PrintedProgress({ view }: { view: RunView }) {
-  const progress = usePrintedProgress(view.id, view.steps.find(isWorking));
-  return progress === null ? null : <span className="t3"> · {progress.words}</span>;
+  const progress = useSlowestProgress(view);
+  return progress === undefined ? null : <span className="t3"> · {progress.words}</span>;
 }
 
 function Row({ incident, runs, member, shown, onSelect }: SystemRowsProps & { member: IncidentMember }) {

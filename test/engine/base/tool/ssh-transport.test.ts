@@ -176,6 +176,35 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(existsSync(inHome('commits'))).toBe(false);
   });
 
+  it.each(['here', 'there'])('kills a program %s before EOF if its stream throws', async (place) => {
+    const words = ['sh', '-c', 'touch "$0"; cat >/dev/null; touch "$0.commits"', inHome(place)];
+    const corrupt = new Error('corrupt');
+    async function* stream(): AsyncGenerator<Buffer> {
+      yield Buffer.alloc(100);
+      await appears(place);
+      throw corrupt;
+    }
+    const stages = [place === 'here' ? words : there(...words)];
+    await expect(run([], { stages, stdin: { stream: stream() } })).rejects.toBe(corrupt);
+    expect(existsSync(inHome(`${place}.commits`))).toBe(false);
+  });
+
+  it("stops its owner's transfer that has not noticed a cut, but nobody else's", async () => {
+    const of = (name: string) => ({ exclusive: `${lab.folder}/transfer`, owner: { name, isTransfer: true } });
+    const running = run(['sh', '-c', 'touch ~/waits; sleep 600'], of('a'));
+    await appears('waits');
+    host.dropConnections();
+    await running;
+    expect(await run(['true'], of('b'))).toMatchObject({ ssh: { kind: 'busy' } });
+    expect(await run(['true'], of('a'))).toMatchObject({ ok: true });
+  });
+
+  it("runs more commands at once than the server's MaxSessions", async () => {
+    const meet = 'mkdir -p ~/met/$0; until [ "$(ls ~/met | wc -l)" = 11 ]; do sleep 0.5; done';
+    const all = await Promise.all(Array.from({ length: 11 }, (_, index) => run(['sh', '-c', meet, String(index)])));
+    expect(all.filter(({ ok, stderr }) => !ok || stderr.text !== '')).toEqual([]);
+  });
+
   it('answers a program on a terminal', async () => {
     const outcome = await run(['sh', '-c', 'test -t 0 && read -r word && echo "got $word"'], {
       tty: { columns: 80, rows: 24 },

@@ -15,9 +15,9 @@ const health = (part: Partial<StepView> = {}): StepView =>
   stepView({ id: 'health', number: 3, verb: 'health-check', captures: { health_url: SITE }, ...part });
 
 it('reads the bytes and the time left from the output of a transfer', () => {
-  const output = `web:1.5: 3.2 GB\n${formatTransfer(2.5e9, 3.2e9, 900)}\n`;
-  expect(readProgress(output)).toEqual({ done: 78, total: 100, words: '2.5 GB of 3.2 GB, 4 min left' });
-  expect(readProgress(formatTransfer(3.3e9, 3.2e9, 900))).toEqual({ done: 100, total: 100, words: '3.2 GB of 3.2 GB' });
+  const output = `web:1.5: 3.2 GB\n${formatTransfer(2.5e9, 3.2e9, 2.8e6)}\n`;
+  expect(readProgress(output)).toMatchObject({ done: 78, words: '2.5 GB of 3.2 GB, 4 min 10 s left (2.8 MB/s)' });
+  expect(readProgress(formatTransfer(3.3e9, 3.2e9, 2.8e6))).toMatchObject({ done: 100, words: '3.2 GB of 3.2 GB (2.8 MB/s)' });
 });
 
 it('expects the next input after the transfer has ended', () => {
@@ -31,7 +31,7 @@ it('expects the next input after the transfer has ended', () => {
     step('cutover', ['verify'], 17, 32),
   ];
   const cutoverWith = (transferred: number): string | undefined => {
-    const left = secondsLeftIn(formatTransfer(transferred, 41e9, 60)) ?? expect.fail('no time left');
+    const left = secondsLeftIn(formatTransfer(transferred, 41e9, transferred / 60)) ?? expect.fail('no time left');
     return withTransferEnd(runView({ steps }), 'load', left * 1000, 0).steps.at(-1)?.forecast?.start;
   };
   expect(cutoverWith(1e9)).toBe(at(42));

@@ -9,6 +9,8 @@ import type { SshProblem } from '../tool.ts';
 export interface ConnectFailure {
   problem: SshProblem;
   reason: string;
+  /** The network is at fault rather than the login, so a later attempt may succeed. */
+  isAway?: boolean;
 }
 
 interface FailedConnection {
@@ -33,6 +35,7 @@ export function explainFailure(failed: FailedConnection): ConnectFailure {
     : '';
   return {
     problem: { kind: 'unreachable' },
+    isAway: !/Permission denied|Host key verification failed|Bad configuration|authentication failures/u.test(failed.stderr),
     reason: `Could not connect to ${failed.destination}: ${why}. Nothing was started on the host.${hint}`,
   };
 }

@@ -21,7 +21,8 @@ first_writable() {
   echo none
 }
 
-# `report_ready KEY` cleans up after killed commands. It prints `busy PID...` if a command with this key is running.
+# `report_ready KEY OWNER` cleans up after killed commands, and stops the transfer that OWNER has left with this key.
+# It prints `busy PID...` if a command with this key is running.
 # Otherwise it prints `ready`, a folder for secrets (preferably in memory) and a folder for state. The state folder is
 # preferably on disk, because systemd clears a user's shared memory when their last session ends.
 report_ready() {
@@ -29,6 +30,12 @@ report_ready() {
     is_own_folder "$state" || continue
     [ ! -h "$state" ] || continue
     [ ! -e "$state/255" ] || continue
+    case $state in
+      */blackstart."$1"."$2"*) stop "$state" ;;
+      */blackstart."$1".*) ;;
+      # Reading the process table for each parallel command would delay every start.
+      *) kill -s 0 "${state##*.}" 2>/dev/null && continue ;;
+    esac
     known=
     look "$state"
     case $found:$state in

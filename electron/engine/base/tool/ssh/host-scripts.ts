@@ -33,7 +33,7 @@ export function openingScript(connection: string): string {
 }
 
 // `control-shell.sh` defines these three functions, and describes what they print.
-export const readyScript = (key: string): string => `report_ready ${key}`;
+export const readyScript = (key: string, owner: string): string => `report_ready ${key} ${owner}`;
 export const endScript = ({ id, file }: HostCommand): string => `report_end ${id} ${file}`;
 export const stopScript = ({ id, file, input }: HostCommand): string => `stop_command ${id} ${file} ${input}`;
 

@@ -1,6 +1,6 @@
 /** Runs one pipeline stage on a remote host: uploads it, executes it and queries its outcome. */
 import { createHash } from 'node:crypto';
-import type { SshProblem } from '../tool.ts';
+import { OUTCOME_UNKNOWN, type SshProblem, type ToolInput, type ToolRequest } from '../tool.ts';
 import { scriptFile } from '../../shell/script-file.ts';
 import { type Connection, randomId } from './connection.ts';
 import { endScript, type HostCommand, uploadScript, readyScript, stopScript } from './host-scripts.ts';
@@ -12,6 +12,10 @@ export interface StageProblem {
   reason: string;
 }
 
+type Preparation = Pick<ToolRequest, 'exclusive' | 'owner'> & { input: HostCommand['input']; signal: AbortSignal };
+
+const digestOf = (text: string, length: number): string => createHash('sha256').update(text).digest('hex').slice(0, length);
+
 const ANSWER_MS = 30_000;
 
 const SSH_WRAPPER = scriptFile(new URL('./ssh-wrapper.sh', import.meta.url));
@@ -20,6 +24,7 @@ export class RemoteStage {
   readonly #stage: SshStage;
   readonly #connection: Connection;
   readonly #command: HostCommand;
+  #isMarked = false;
 
   private constructor(stage: SshStage, connection: Connection, command: HostCommand) {
     this.#stage = stage;
@@ -27,21 +32,16 @@ export class RemoteStage {
     this.#command = command;
   }
 
-  /**
-   * Uploads the command without starting it.
-   * @param exclusive see `ToolRequest`
-   */
+  /** Uploads the command without starting it. */
   static async prepare(
     stage: SshStage,
     connection: Connection,
-    { input, exclusive, signal }: { input: HostCommand['input']; exclusive: string | undefined; signal: AbortSignal },
+    { input, exclusive, owner, signal }: Preparation,
   ): Promise<RemoteStage | StageProblem> {
-    const id = randomId();
-    const key = createHash('sha256')
-      .update(exclusive ?? id)
-      .digest('hex')
-      .slice(0, 16);
-    const ready = await connection.ask(readyScript(key), ANSWER_MS, signal);
+    const ofOwner = digestOf(owner?.name ?? randomId(), 8);
+    const id = owner?.isTransfer === true ? `${ofOwner}${randomId().slice(ofOwner.length)}` : randomId();
+    const key = digestOf(exclusive ?? id, 16);
+    const ready = await connection.ask(readyScript(key, ofOwner), ANSWER_MS, signal);
     const [, pids] = /\bbusy ([\d ]+)/u.exec(ready ?? '') ?? [];
     if (pids !== undefined) return stillRuns(stage, pids.trim());
     const [, secretsIn, stateIn] = /\bready (\/[a-z/]+) (\/[a-z/]+)/u.exec(ready ?? '') ?? [];
@@ -53,12 +53,24 @@ export class RemoteStage {
     return left?.trim() === 'left' ? new RemoteStage(stage, connection, command) : notStarted(stage, left);
   }
 
+  /**
+   * Appends the end marker to input that this process writes. The wrapper would also append it after this process was
+   * killed, because that looks like the end of the input.
+   */
+  markInput(stdin: ToolInput | undefined): ToolInput | undefined {
+    const { id, input } = this.#command;
+    if (input !== 'stream' || stdin === undefined || 'file' in stdin) return stdin;
+    this.#isMarked = true;
+    return { stream: withMarker('bytes' in stdin ? [stdin.bytes] : stdin.stream, id) };
+  }
+
   /** @param environment variables that are passed only to `ssh` */
   argv(environment: readonly string[]): string[] {
     const { id, file, input } = this.#command;
     const ssh = this.#connection.command(input === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
     const withEnvironment = ['/usr/bin/env', ...environment, ...ssh];
-    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', SSH_WRAPPER, id, input, ...withEnvironment];
+    const fed = this.#isMarked || input === 'none' ? 'direct' : input;
+    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', SSH_WRAPPER, id, fed, ...withEnvironment];
   }
 
   /** Call this after `ssh` exits with 255 or on a signal. Returns null if 255 was the program's own exit code. */
@@ -68,7 +80,7 @@ export class RemoteStage {
     if (answer === 'not-begun') return notStarted(this.#stage, 'The SSH session could not be opened.');
     return {
       problem: { kind: 'lost' },
-      reason: `The connection to ${this.#stage.destination} was lost. The outcome is unknown, and the program may still be running on the host.`,
+      reason: `The connection to ${this.#stage.destination} was lost. ${OUTCOME_UNKNOWN}`,
     };
   }
 
@@ -84,6 +96,11 @@ export class RemoteStage {
         : `Some processes on ${destination} could not be killed (PID ${pids}).`;
     return { problem: { kind: 'lost' }, reason };
   }
+}
+
+async function* withMarker(chunks: AsyncIterable<Uint8Array> | Uint8Array[], marker: string): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+  yield Buffer.from(marker);
 }
 
 function stillRuns({ destination }: SshStage, pids: string): StageProblem {

@@ -21,13 +21,14 @@ export interface SshDeps {
 
 const SSH_FAILED = 255;
 const RETRY_MS = 1_000;
+const LONGEST_RETRY_MS = 10_000;
 
 /** Remote resources that a tool holds while it runs. */
 interface Held {
   connections: Connection[];
   stages: Map<number, RemoteStage>;
 }
-type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean };
+type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean; isAway?: boolean };
 
 export class SshTransport {
   readonly #deps: SshDeps;
@@ -68,12 +69,18 @@ export class SshTransport {
     const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
     const signal = AbortSignal.any([...(stop === undefined ? [] : [stop]), ...limit]);
     const end = performance.now() + (request.startWithinMs ?? 0);
+    let waits = 0;
     for (const index of request.stages.keys())
       for (;;) {
         const refusal = await this.#prepareStage(request, index, held, signal);
         if (refusal === null) break;
-        if (refusal.isTransient !== true || performance.now() >= end) return refusal;
-        if (await delay(RETRY_MS, false, { signal }).catch(() => true)) return refusal;
+        const isAwaited = refusal.isAway === true && request.onHostAway !== undefined && !signal.aborted;
+        if (!(refusal.isTransient === true || isAwaited) || performance.now() >= end) return refusal;
+        if (isAwaited && waits === 0) request.onHostAway?.();
+        if (isAwaited) waits += 1;
+        // A firewall may block a client that connects too often.
+        const pause = isAwaited ? Math.min(waits * RETRY_MS, LONGEST_RETRY_MS) : RETRY_MS;
+        if (await delay(pause, false, { signal }).catch(() => true)) return refusal;
       }
     return null;
   }
@@ -88,7 +95,7 @@ export class SshTransport {
     held.connections.push(connection);
     if (stage.line === '') return null;
     const input = inputOf(request, index);
-    const prepared = await RemoteStage.prepare(stage, connection, { input, exclusive: request.exclusive, signal });
+    const prepared = await RemoteStage.prepare(stage, connection, { ...request, input, signal });
     if (!(prepared instanceof RemoteStage))
       return { ...prepared, isTransient: prepared.problem.kind === 'busy' || !connection.isUsable };
     held.stages.set(index, prepared);
@@ -110,11 +117,13 @@ export class SshTransport {
     const login = Object.entries(this.#login).flatMap(([name, value]) =>
       name in request.env ? [] : `${name}=${value}`,
     );
+    const stdin = remote.get(0)?.markInput(request.stdin);
+    const marked = stdin === undefined ? {} : { stdin };
     const stages = request.stages.map((argv, index) => remote.get(index)?.argv(login) ?? argv);
     const names = request.stages.map((argv, index) =>
       remote.has(index) ? `ssh ${argv.at(-2) ?? ''}` : basename(argv[0] ?? ''),
     );
-    const outcome = await this.#deps.runTool({ ...request, stages, names }).catch(async (thrown: unknown) => {
+    const outcome = await this.#deps.runTool({ ...request, ...marked, stages, names }).catch(async (thrown: unknown) => {
       await Promise.all([...remote.values()].map((stage) => stage.stop()));
       throw thrown;
     });

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Wraps the local `ssh` and discards login shell output before the command ID ($0). If the ID never appears, the command
 # is not known to have started, which counts as an `ssh` failure. The ID is also appended to stdin as an end marker.
-# Arguments: the kind of input, then the `ssh` command.
+# Arguments: `stream` to append the marker or `direct` not to, then the `ssh` command.
 skip() {
   held=
   while IFS= read -r line; do
@@ -19,9 +19,7 @@ skip() {
 }
 
 feed() {
-  if [ "$input" = stream ]; then
-    command -p cat && printf %s "$0"
-  fi
+  command -p cat && printf %s "$0"
 }
 
 # Writes the command's stderr to stdout, and its stdout to descriptor 3.

@@ -4,7 +4,7 @@ import { formatBytes } from '../../../../contract/wording.ts';
 import type { TaggedImage } from '../../../snapshots/store/images.ts';
 import { storedImageName } from '../../../snapshots/store/paths.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { withProgress } from '../../../rebuild/transfer.ts';
+import { withProgress } from '../../../base/tool/transfer-meter.ts';
 
 const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
 

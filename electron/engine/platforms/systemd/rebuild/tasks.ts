@@ -26,7 +26,7 @@ import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
 import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
-import { withProgress } from '../../../rebuild/transfer.ts';
+import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);

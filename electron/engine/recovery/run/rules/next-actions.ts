@@ -20,6 +20,7 @@ import {
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { hasAttendedLines, isLineRunning, goesByLines } from '../state/line-pace.ts';
 import { waitsForStageStart } from './line-gate.ts';
+import { isTransferring, MAX_TRANSFER_REPEATS } from './interrupted-transfer.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';
 import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
@@ -108,8 +109,7 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   if (step.undoing !== null) return launch(step, 'undo');
   if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);
-  if (repeatsByItself(runState, step))
-    return emit({ type: 'step.retrying', data: { step: step.plan.path, attempt: step.attempts + 1, delay_ms: 1000 } });
+  if (repeatsByItself(runState, step)) return repeat(step);
   if (needsInspection(runState, step)) return launch(step, 'look');
   if (step.state === 'running' && step.plan.block.kind === 'call') return closeCall(runState, step);
   if (step.state !== 'pending') return NOTHING;
@@ -119,12 +119,24 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
 }
 
 const MAX_REPEATS = 3;
+const LONGEST_DELAY_S = 60;
 
-/** The steps of a rebuild are safe to repeat, so nobody has to find out how far an interrupted one got. */
+/**
+ * The steps of a rebuild are safe to repeat, so nobody has to find out how far an interrupted one got. So is any
+ * restore that lost its connection during the transfer.
+ */
 function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean {
-  const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.survivors.length === 0;
+  const isOpen = step.state === 'unknown' && !step.abandonedByGoto && !step.stopped;
   const isOwn = step.there === null && mode !== 'tabletop' && aborted === null;
-  return isOpen && isOwn && !step.stopped && step.automatic < MAX_REPEATS && isPartOfRebuild(step.plan.block);
+  if (!isOpen || !isOwn) return false;
+  const isRebuilding = isPartOfRebuild(step.plan.block);
+  if (isTransferring(step)) return (isRebuilding || step.isLinkLost) && step.automatic < MAX_TRANSFER_REPEATS;
+  return isRebuilding && step.survivors.length === 0 && step.automatic < MAX_REPEATS;
+}
+
+function repeat({ plan, attempts, automatic, isLinkLost }: StepState): NextActions {
+  const seconds = isLinkLost ? Math.min(2 ** automatic, LONGEST_DELAY_S) : 1;
+  return emit({ type: 'step.retrying', data: { step: plan.path, attempt: attempts + 1, delay_ms: seconds * 1000 } });
 }
 
 /**

@@ -68,6 +68,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.unknown':
       close(run, step, run.before); // it is unknown how long the step kept running
       step.survivors = event.data.survivors;
+      step.isLinkLost = event.data.is_link_lost === true;
       step.output = event.data.output ?? step.output;
       step.undoing = null;
       return halts(run, step, 'unknown', event.data.reason, at);
@@ -310,6 +311,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
 
 function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>['data'], at: ClockReading): void {
   step.effect = null;
+  step.isLinkLost = false;
   if (data.purpose === 'undo') {
     const why = step.undoing ?? '';
     step.undoing = null;
@@ -473,6 +475,7 @@ function retried(run: RunState, step: StepState, at: ClockReading): void {
   step.reason = null;
   step.said = null;
   step.automatic = 0;
+  step.isLinkLost = false;
   step.byHand = null;
   step.pasted = null;
   step.unjudged = [];

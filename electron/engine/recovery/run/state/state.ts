@@ -85,6 +85,7 @@ export interface StepState {
   stopped: boolean; // the operator stopped it
   called: Readonly<Record<string, string>> | null; // parameters of a started call
   attempts: number;
+  isLinkLost: boolean; // the last interruption was a lost connection, not a crash
   automatic: number; // automatic retries since the operator's last decision
   effect: ActiveExecution | null;
   retrying: { since: ClockReading; delayMs: number } | null;
@@ -240,6 +241,7 @@ export function newStepState(plan: PlannedStep): StepState {
     stopped: false,
     called: null,
     attempts: 0,
+    isLinkLost: false,
     automatic: 0,
     effect: null,
     retrying: null,

@@ -11,6 +11,7 @@ import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
+import { describeResumable, isTransferring, OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
@@ -73,9 +74,11 @@ function inspectProgress(context: RunContext, step: StepState): Inspection {
   const isAtomic = engineOfKind(order?.into)?.loading.isAtomic ?? true;
   const isSwapping = next.action?.capture?.[`${order?.prefix}_${PREVIOUS}`] !== undefined;
   const isBeforeSwap = later.length > 0 && !isSwapping && names.values[`${order?.prefix}_cron`] !== 'true';
-  const isUntouched = order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap;
+  const isUntouched = isTransferring(step) || (order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap);
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
-  const left = next.action?.on_failure?.left;
+  const isStreaming = order !== undefined && next.action?.stage !== undefined && step.rowsDone.includes(OPENED_ROW);
+  const action = isStreaming ? actionsOf(step.plan.block).find((one) => readsData(one, order)) : next.action;
+  const left = describeResumable(step) ?? action?.on_failure?.left;
   return {
     holds: later.length > 0 ? false : null,
     words: `The step was interrupted at “${next.name}”.${advice}${left === undefined ? '' : ` ${fillForDisplay(left, names)}`}`,

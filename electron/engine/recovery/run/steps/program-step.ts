@@ -6,7 +6,6 @@ import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../con
 import { toEnvelope } from '../../../../contract/errors.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { isPartOfRebuild } from '../../../../contract/step.ts';
 import type { OutputSink, ToolInput, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { findProgram } from '../../../base/tool/find-program.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
@@ -28,7 +27,7 @@ import {
   createFinalEvents,
 } from './step-result.ts';
 import type { ResultData } from '../rules/common-events.ts';
-import { exclusiveName, throwSshProblem } from './ssh-problems.ts';
+import { exclusiveName, patienceOf, throwSshProblem } from './ssh-problems.ts';
 
 /**
  * Everything needed to spawn a command. It is built before the intent is journaled, so that an error here does not
@@ -43,8 +42,6 @@ export interface PreparedProgram {
   alternate: boolean;
   files: SecretFiles;
 }
-/** A rebuild repeats an interrupted step by itself, while the command of that attempt may still run on the host. */
-const EARLIER_ATTEMPT_MS = 10 * 60_000;
 const TTY = { columns: 120, rows: 32 };
 
 /** @throws EngineError if the step's templates cannot be rendered. Nothing has run at that point. */
@@ -196,6 +193,8 @@ export interface ProgramOptions {
   isUnpublished?: boolean;
   /** The command gets a marker of its own, because stopping a tool kills every process with the same marker. */
   isBesideReader?: boolean;
+  /** Adds a notice to the step's output. */
+  print?: (text: string) => void;
   takeStdout?: ToolRequest['takeStdout'];
 }
 
@@ -213,6 +212,7 @@ export async function runPreparedProgram(
     context.fault(thrown);
     unrecorded.abort(thrown);
   };
+  const isTransfer = choices.isBesideReader === true || 'stream' in (prepared.stdin ?? {});
   let offset = 0;
   const timeout =
     choices.timeoutMs ?? (block.timeout === undefined ? undefined : durationSeconds(block.timeout) * 1000);
@@ -224,12 +224,12 @@ export async function runPreparedProgram(
       marker: `${processMarker(context.id, path, attempt)}${choices.isBesideReader === true ? '.target' : ''}`,
       takeStdout: choices.takeStdout,
       exclusive: exclusiveName(context, step),
-      ...(isPartOfRebuild(block) ? { startWithinMs: EARLIER_ATTEMPT_MS } : {}),
+      ...patienceOf(context, path, { isTransfer, print: choices.print }),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
       redactor: choices.redactor ?? context.redactor(),
       output: sink,
       signal: AbortSignal.any([choices.signal ?? signal, unrecorded.signal]),
-      ...(prepared.stdin === undefined ? {} : { stdin: prepared.stdin }),
+      ...(prepared.stdin === undefined ? {} : { stdin: silence.watchInput(prepared.stdin) }),
       ...(block.kind === 'run' && block.tty === true && !prepared.alternate ? { tty: TTY } : {}),
       ...(timeout === undefined ? {} : { timeoutMs: timeout }),
       ...(choices.letGo === undefined ? {} : { letGo: choices.letGo }),

@@ -83,7 +83,7 @@ async function createTaskContext(
     async run(stdin, timeoutMs) {
       const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin } };
       const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
-      const hidden = { sink: discardOutput(), isUnpublished: true, ...limit };
+      const hidden = { sink: discardOutput(), isUnpublished: true, print, ...limit };
       const outcome = await runPreparedProgram(context, execution, withInput, hidden);
       throwSshProblem(outcome);
       return toCommandResult(outcome, mask);

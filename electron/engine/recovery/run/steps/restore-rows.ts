@@ -1,16 +1,24 @@
 /** Runs the actions of a `restore` step, and decides what happens to the data on the target if they fail. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { Verdict } from '../../../backups/core/outcome.ts';
+import { readChunks } from '../../../base/files/file-access.ts';
+import { SentStream } from '../../../base/tool/sent-stream.ts';
+import { OUTCOME_UNKNOWN } from '../../../base/tool/tool.ts';
+import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
+import { describeResumable, isTransferring, MAX_TRANSFER_REPEATS, readsData } from '../rules/interrupted-transfer.ts';
+import { requireStep, type StepState } from '../state/state.ts';
 import { faultOf } from './check-step.ts';
 import { readBackup } from './restore-step.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
+import { ConnectionLost } from './ssh-problems.ts';
 import { captureFacts, StepReceiver } from './step-receiver.ts';
 
+const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;
 
 interface Restore {
@@ -30,11 +38,41 @@ export async function executeRestoreRows(
   if (first === undefined) throw new Error('the restore step has no actions');
   const receiver = new StepReceiver(runner, request, rows);
   const restore = { runner, request, receiver, folder };
+  try {
+    return await runActions(restore, first);
+  } catch (thrown) {
+    const step = stateOf(restore);
+    if (!(thrown instanceof ConnectionLost) || !isTransferring(step)) throw thrown;
+    const cause = thrown.message.replace(` ${OUTCOME_UNKNOWN}`, '');
+    throw new ConnectionLost(`${cause} ${UNCHANGED} ${runner.describe(describeResumable(step) ?? '')}`.trimEnd());
+  }
+}
+
+const stateOf = ({ runner }: Restore): StepState => requireStep(runner.context.runState, runner.execution.step.plan.path);
+
+async function runActions(restore: Restore, first: RowStep): Promise<ResultData> {
+  const { runner, receiver } = restore;
   const read = await runner.perform(first, () => stage(restore));
   const { failure } = receiver;
-  if (failure === null) return read.ok ? runner.runAll(receiver.remainingRows) : read;
+  if (failure === null) return read.ok ? runner.runAll(receiver.remainingRows, (row) => runWithProgress(restore, row)) : read;
   if ('thrown' in failure) throw failure.thrown;
   return withOutcome(failure.data, await leaveTarget(restore, failure.row, isInterruption(failure.data)));
+}
+
+async function runWithProgress({ runner, request, folder }: Restore, row: RowStep): Promise<ResultData> {
+  const path = join(folder, STAGED.data);
+  if (!readsData(row.action, request) || !existsSync(path)) return runner.run(row);
+  const meter = { clock: runner.context.clock, print: (line: string) => runner.print(`${line}\n`) };
+  const stream = new SentStream(withProgress(meter, statSync(path).size, readChunks(path)));
+  return runner.run(row, { stdin: { stream } }).finally(() => stream.close());
+}
+
+/** A cut link often takes the store away too. A store that has never answered fails the step at once. */
+function awaitsStore(restore: Restore, { outcome, evidence }: Verdict): boolean {
+  const step = stateOf(restore);
+  const hasBegun = restore.receiver.opened !== null || step.isLinkLost;
+  const mayRepeat = restore.runner.context.runState.mode === 'live' && step.automatic < MAX_TRANSFER_REPEATS;
+  return outcome === 'unknown' && evidence.reason === 'unreachable' && hasBegun && mayRepeat && isTransferring(step);
 }
 
 async function stage(restore: Restore): Promise<ResultData> {
@@ -51,6 +89,7 @@ async function stage(restore: Restore): Promise<ResultData> {
   if (read === null || receiver.failure !== null) return { ...result, ok: false };
   if ('outcome' in read) {
     const found = { ...read, summary: context.redactor().text(read.summary).slice(0, 1500) };
+    if (!signal.aborted && awaitsStore(restore, found)) throw new ConnectionLost(found.summary);
     const reason = `${found.summary} ${await abandon(restore, found)}`;
     print(`${reason}\n`);
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
@@ -66,19 +105,14 @@ async function abandon(restore: Restore, { outcome, evidence }: Verdict): Promis
   if (opened === null) return 'No changes were made.';
   const isInterrupted = outcome === 'unknown' && ['unreachable', 'timeout'].some((one) => one === evidence.reason);
   const left = await leaveTarget(restore, opened.row, isInterrupted);
-  const unchanged = restore.request.all_databases === true ? null : 'The live data is unchanged.';
+  const unchanged = isTransferring(stateOf(restore)) ? UNCHANGED : null;
   return [unchanged, left].filter((sentence) => sentence !== null).join(' ');
 }
 
 const isInterruption = (data: ResultData): boolean =>
   ['timed-out', 'not-started'].includes(data.how) || DISK_FULL.test(JSON.stringify(data));
 
-/** Only the transfer of a folder can resume. */
 async function leaveTarget(restore: Restore, row: RowStep, isInterrupted: boolean): Promise<string | null> {
-  const { into, shell, prefix } = restore.request;
-  const isKept = isInterrupted && into === 'folder' && shell !== undefined && restore.receiver.opened !== null;
-  if (!isKept) return restore.runner.cleanUp(row);
-  return restore.runner.describe(
-    `The files transferred so far are in {{${prefix}_room}}{{${prefix}_new}}. Retry the step to resume, or delete that folder.`,
-  );
+  const kept = isInterrupted ? describeResumable(stateOf(restore)) : null;
+  return kept === null ? restore.runner.cleanUp(row) : restore.runner.describe(kept);
 }

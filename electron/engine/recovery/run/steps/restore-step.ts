@@ -32,6 +32,7 @@ import { probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
+import { printProgress } from './print-progress.ts';
 import { findNamespaces } from './production-namespaces.ts';
 
 /**
@@ -71,11 +72,7 @@ export async function readBackup(
   { attempt, folder, print, receiverFor }: Staging,
 ): Promise<StageFacts | Verdict> {
   const order = fillOrder(context, step, written);
-  let last = '';
-  const progress = (doing: string): void => {
-    if (doing !== last) print(`… ${doing}\n`);
-    last = doing;
-  };
+  const progress = printProgress(context.clock, print);
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
   const mismatches: string[] = [];

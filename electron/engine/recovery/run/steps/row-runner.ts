@@ -141,11 +141,13 @@ export class RowRunner {
     const options: ProgramOptions = {
       sink: hides === undefined ? this.#rowSink() : discardOutput(),
       isUnpublished: true,
+      print,
       isBesideReader: streams !== undefined,
       takeStdout: streams?.takeStdout,
     };
     const printed = await runPreparedProgram(context, execution, attempt, options);
-    if (streams?.stdin !== undefined && printed.ok) {
+    // The input of a script may only be the instructions for a target that fetches the data itself.
+    if (streams?.stdin !== undefined && action !== undefined && printed.ok) {
       this.sent.bytes += streams.stdin.stream.bytes;
       this.sent.ms += printed.durationMs;
       this.sent.until = context.clock.now();

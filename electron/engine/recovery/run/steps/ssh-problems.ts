@@ -2,15 +2,21 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import { describeHostKey, type HostKey } from '../../../../contract/host-key.ts';
 import type { BlobReference, RunEventBody } from '../../../../contract/run/events.ts';
+import { isPartOfRebuild } from '../../../../contract/step.ts';
+import { WAITING_FOR_HOST } from '../../../../contract/transfer-progress.ts';
+import { loadsBeside } from '../rules/interrupted-transfer.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep } from '../state/state.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
-import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { fillArgv, selectPrograms } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { runHelper } from './run-helper.ts';
+
+/** How long a command waits for its host, or for the command of an interrupted attempt to end there. */
+const PATIENCE_MS = 10 * 60_000;
 
 /** The step waits for the operator and then restarts, so only throw this when a restart cannot repeat any work. */
 export class HostKeyNeeded extends EngineError {
@@ -49,7 +55,7 @@ export function createSshEvent(context: RunContext, path: string, thrown: unknow
   const attempt = effect?.attempt ?? attempts;
   return {
     type: 'step.unknown',
-    data: { step: path, attempt, survivors: [], reason, ...(output === undefined ? {} : { output }) },
+    data: { step: path, attempt, survivors: [], reason, is_link_lost: true, ...(output === undefined ? {} : { output }) },
   };
 }
 
@@ -57,6 +63,23 @@ export function createSshEvent(context: RunContext, path: string, thrown: unknow
 export function exclusiveName({ runState }: RunContext, { plan }: StepExecution['step']): string {
   const { system, id } = runbookOf(runState.plan, plan.scope).front;
   return `${system}/${id}/${plan.block.id}`;
+}
+
+/** Returns how the commands of a step that is safe to repeat get past a cut link. */
+export function patienceOf(
+  { id, runState }: RunContext,
+  path: string,
+  { isTransfer, print }: { isTransfer: boolean; print: ((text: string) => void) | undefined },
+): Pick<ToolRequest, 'startWithinMs' | 'owner' | 'onHostAway'> {
+  const { plan, isLinkLost, effect } = requireStep(runState, path);
+  if (!isPartOfRebuild(plan.block) && !loadsBeside(plan.block)) return {};
+  // A host that has never answered probably has another address, which the operator should learn at once.
+  const isAwaited = runState.mode === 'live' && (isLinkLost || (effect?.processes.length ?? 0) > 0);
+  return {
+    startWithinMs: PATIENCE_MS,
+    owner: { name: id, isTransfer },
+    onHostAway: isAwaited ? () => print?.(`${WAITING_FOR_HOST}\n`) : undefined,
+  };
 }
 
 /**

@@ -9,22 +9,15 @@ import {
   type StageFacts,
 } from '../../../backups/core/data-receiver.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
-import { STAGED } from '../../../databases/core/load-target.ts';
 import { replaceColumns } from '../../../runbooks/format/table-rows.ts';
 import type { ResultData } from '../rules/common-events.ts';
+import { OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
 import type { RowRunner } from './row-runner.ts';
 import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
 
-const OPENED = 'Open the backup';
-
 type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
-
-export function readsData({ action }: RowStep, { prefix }: StageRequest): boolean {
-  const stdin = action?.stdin;
-  return stdin !== undefined && 'file' in stdin && stdin.file === `{{${prefix}_staged}}/${STAGED.data}`;
-}
 
 /** A fact that is not known is empty, so none remains from another backup. */
 export function captureFacts(context: RunContext, { prefix }: StageRequest, facts: StageFacts): Record<string, string> {
@@ -61,7 +54,7 @@ export class StepReceiver {
     const condition = row.action?.only_if?.name;
     // The final facts may select another variant of the action that has already read the data.
     const isVariant = (one: RowStep): boolean =>
-      condition !== undefined && one.action?.only_if?.name === condition && readsData(one, this.#request);
+      condition !== undefined && one.action?.only_if?.name === condition && readsData(one.action, this.#request);
     return this.#rows.slice(this.#rows.indexOf(row) + 1).filter((one) => !isVariant(one));
   }
 
@@ -84,16 +77,16 @@ export class StepReceiver {
   async #open(facts: StageFacts): Promise<Record<string, string>> {
     const runner = this.#runner;
     await this.reset();
-    await runner.recordCaptures(OPENED, captureFacts(runner.context, this.#request, facts));
+    await runner.recordCaptures(OPENED_ROW, captureFacts(runner.context, this.#request, facts));
     for (const row of this.#rows) {
       if (runner.isLeftOut(row)) continue;
-      if (readsData(row, this.#request)) {
+      if (readsData(row.action, this.#request)) {
         this.opened = { row, facts };
         return this.#captured();
       }
       // Without this check, facts that select no such action would let the swap run on an unverified backup.
       const ahead = this.#rows.slice(this.#rows.indexOf(row));
-      if (!ahead.some((one) => readsData(one, this.#request))) break;
+      if (!ahead.some((one) => readsData(one.action, this.#request))) break;
       this.#require(row, await runner.run(row));
     }
     throw new Error('the facts select no action that reads the data');

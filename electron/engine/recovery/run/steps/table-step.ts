@@ -3,6 +3,7 @@
  * row.
  */
 import { stageRequestOf, startsOver } from '../../../../contract/step.ts';
+import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { findRunningAttempt, prepareProgram, recordIntent } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
@@ -15,7 +16,11 @@ import { storeAssertions } from './step-result.ts';
 import { ConnectionLost } from './ssh-problems.ts';
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
-  const copy = findRunningAttempt(context, execution.step.plan.path);
+  const { retrying, survivors, plan } = execution.step;
+  // Only a transfer is repeated while processes of it remain, and their input has been cut off.
+  if (retrying !== null && survivors.length > 0)
+    await killSurvivors(() => findSurvivors({ processes: [], marker: `${context.id}/${plan.path}/` }));
+  const copy = findRunningAttempt(context, plan.path);
   if (copy !== null) return context.record(() => [copy]);
   return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
 }

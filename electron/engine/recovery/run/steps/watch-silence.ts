@@ -1,16 +1,19 @@
 /** Journals a warning when a tool produces no output for too long, once per period of silence. */
 import type { StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
+import type { ToolInput } from '../../../base/tool/tool.ts';
 import type { RunContext } from './run-context.ts';
 
 export interface SilenceWatch {
   noteOutput(): void;
+  /** A tool that takes in a stream is not silent. */
+  watchInput(input: ToolInput): ToolInput;
   end(): void;
 }
 
 export function watchSilence(context: RunContext, step: StepState): SilenceWatch {
   const alarm = step.plan.block.quiet_alarm;
-  if (alarm === undefined) return { noteOutput: () => {}, end: () => {} };
+  if (alarm === undefined) return { noteOutput: () => {}, watchInput: (input) => input, end: () => {} };
   const limit = durationSeconds(alarm) * 1000;
   const stop = new AbortController();
   let last = context.clock.uptime();
@@ -28,11 +31,19 @@ export function watchSilence(context: RunContext, step: StepState): SilenceWatch
     }
   };
   watch().catch((thrown: unknown) => context.fault(thrown));
+  const noteOutput = (): void => {
+    last = context.clock.uptime();
+    reported = false;
+  };
+  async function* watchStream(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of stream) {
+      noteOutput();
+      yield chunk;
+    }
+  }
   return {
-    noteOutput: () => {
-      last = context.clock.uptime();
-      reported = false;
-    },
+    noteOutput,
+    watchInput: (input) => ('stream' in input ? { ...input, stream: watchStream(input.stream) } : input),
     end: () => stop.abort(),
   };
 }

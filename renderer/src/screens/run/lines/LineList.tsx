@@ -21,9 +21,9 @@ import { usePrintedProgress, useTransferForecast } from './use-printed-progress.
 
 /** Shows the progress of a running step's current attempt. No bar is shown if the progress is unknown. */
 function StepProgress({ run, step }: { run: string; step: StepView }) {
-  const printed = usePrintedProgress(run, step);
-  // A transfer takes nearly all the time of its rebuild step, so it says more than the number of finished actions.
-  const isPrinted = step.verb !== undefined && printed !== null;
+  const [printed = null] = usePrintedProgress(run, [step]);
+  // A transfer takes nearly all the time of its step, so it says more than the number of finished actions.
+  const isPrinted = printed?.isTransfer === true || (step.verb !== undefined && printed !== null);
   const progress = step.rows === undefined || isPrinted ? printed : countRows(step.rows);
   if (progress === null) return step.budget_s === null ? null : STEP.budget(formatDuration(step.budget_s));
   return (
@@ -95,14 +95,12 @@ function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: Ru
 
 /** Shows what a collapsed stage is working on. */
 function LineWork({ run, line }: { run: string; line: RunLine }) {
-  const step = line.steps.find(isWorking);
-  if (step === undefined) return null;
-  return (
-    <div className="line-work">
+  return line.steps.filter(isWorking).map((step) => (
+    <div key={`${step.id} ${step.attempts}`} className="line-work">
       <span className="cut">{step.title}</span>
-      <StepProgress key={`${step.id} ${step.attempts}`} run={run} step={step} />
+      <StepProgress run={run} step={step} />
     </div>
-  );
+  ));
 }
 
 interface LineHeadProps {

@@ -7,6 +7,8 @@ export interface Progress {
   done: number;
   total: number;
   words: string;
+  /** Blackstart itself sends the data. */
+  isTransfer?: true;
 }
 
 /** A progress line is stale once this many other lines have followed it. */
@@ -23,7 +25,7 @@ function percent(done: string): Progress {
 
 /** Match only formats known to report overall progress. Other percentages may refer to disk usage or a single file. */
 const PROGRESS_PATTERNS: readonly [pattern: RegExp, read: (done: string, total: string) => Progress][] = [
-  [TRANSFER_LINE, (done, words) => ({ done: Number(done), total: 100, words })],
+  [TRANSFER_LINE, (done, words) => ({ done: Number(done), total: 100, words, isTransfer: true })],
   [/: (?:restore|backup) file .*B, (\d+(?:\.\d+)?)%\)/u, percent], // pgBackRest
   [/\d kB \((\d+)%\), \d+\/\d+ tablespace/u, percent], // pg_basebackup
   [

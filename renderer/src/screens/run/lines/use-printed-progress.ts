@@ -1,34 +1,48 @@
-/** Follows a step's output for the progress that it reports. */
+/** Follows the output of steps for the progress that they report. */
 import { useEffect, useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { secondsLeftIn } from '../../../../../electron/contract/transfer-progress.ts';
-import { useOutput } from '../use-run.ts';
+import { useEngine } from '../../../engine-context.ts';
+import { followOutput } from '../follow-output.ts';
 import { isWorking, withTransferEnd } from './line-steps.ts';
 import { type Progress, readProgress } from './progress.ts';
 
 const TAIL_LENGTH = 2048;
 
-export function usePrintedProgress(run: string, step: StepView | undefined): Progress | null {
-  const source = useOutput(run, step?.id ?? '', step?.attempts ?? 0, step?.output?.size ?? 0);
-  const [last, setLast] = useState<{ source: unknown; progress: Progress | null }>();
-  const hasStep = step !== undefined;
+/** Returns the progress of each step's current attempt, in the order of the steps. */
+export function usePrintedProgress(run: string, steps: readonly StepView[]): (Progress | null)[] {
+  const { client } = useEngine();
+  const [known, setKnown] = useState<Record<string, Progress | null>>({});
+  const keys = steps.map(({ id, attempts }) => `${id} ${attempts} ${run}`);
+  const followed = keys.join('\n');
   useEffect(() => {
-    if (!hasStep) return undefined;
-    const decoder = new TextDecoder();
-    let tail = '';
-    return source.follow((bytes) => {
-      tail = (tail + decoder.decode(bytes.subarray(-TAIL_LENGTH))).slice(-TAIL_LENGTH);
-      setLast({ source, progress: readProgress(tail) });
+    const stops = (followed.match(/.+/gu) ?? []).map((key) => {
+      const [step = ''] = key.split(' ');
+      const decoder = new TextDecoder();
+      let tail = '';
+      return followOutput(client, run, step).follow((bytes) => {
+        tail = (tail + decoder.decode(bytes.subarray(-TAIL_LENGTH))).slice(-TAIL_LENGTH);
+        const progress = readProgress(tail);
+        setKnown((all) => (all[key]?.words === progress?.words ? all : { ...all, [key]: progress }));
+      });
     });
-  }, [source, hasStep]);
-  return last?.source === source ? last.progress : null;
+    return () => stops.forEach((stop) => stop());
+  }, [client, run, followed]);
+  return keys.map((key) => known[key] ?? null);
 }
 
-/** Returns the view with forecasts that count the time left of a running image transfer. */
+/** Of parallel transfers, the one that ends last says the most about the run. */
+export function useSlowestProgress(view: RunView): Progress | undefined {
+  const all = usePrintedProgress(view.id, view.steps.filter(isWorking)).filter((one) => one !== null);
+  return all.toSorted((a, b) => (secondsLeftIn(b.words) ?? 0) - (secondsLeftIn(a.words) ?? 0))[0];
+}
+
+/** Returns the view with forecasts that count the time left of the running transfers. */
 export function useTransferForecast(view: RunView, now: number): RunView {
-  const loading = view.steps.find(
-    (step) => isWorking(step) && (step.verb === 'load-images' || step.verb === 'load-database-images'),
-  );
-  const left = secondsLeftIn(usePrintedProgress(view.id, loading)?.words ?? '');
-  return loading === undefined || left === null ? view : withTransferEnd(view, loading.id, now + left * 1000, now);
+  const steps = view.steps.filter((step) => isWorking(step) && step.rows !== undefined);
+  const printed = usePrintedProgress(view.id, steps);
+  return steps.reduce((expected, { id }, index) => {
+    const left = secondsLeftIn(printed[index]?.words ?? '');
+    return left === null ? expected : withTransferEnd(expected, id, now + left * 1000, now);
+  }, view);
 }
