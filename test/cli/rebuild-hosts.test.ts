@@ -287,7 +287,8 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     expect(stepOf(run, 'restore-db')?.attempts).toBe(2);
     expect(run.rebuild?.comparison).toMatchObject({ measured_at: null, rows: [{ result: 'not-compared' }] });
     expect(await countCuts(fresh)).toBe(3);
-    for (const id of ['load-database-images', 'install', 'start'])
+    expect(run.steps.some(({ id, attempts }) => id.startsWith('load-') && attempts > 1)).toBe(true);
+    for (const id of ['install', 'start'])
       expect(stepOf(run, id)?.attempts, id).toBeGreaterThan(1);
     if (engine === 'docker') {
       const format = '{{range .IPAM.Config}}{{.Subnet}}{{end}} {{range .Containers}}{{.Name}}{{end}}';

@@ -29,8 +29,11 @@ export interface CommandResult {
   error: string;
 }
 
-/** Runs the action's command on the host. Its output is not recorded, because it may contain secrets. The step's own `timeout` overrides `timeoutMs`. */
-export type RunCommand = (input?: ToolInput, timeoutMs?: number) => Promise<CommandResult>;
+/**
+ * Runs the action's command on the host. Its output is not recorded, because it may contain secrets.
+ * The step's own `timeout` overrides `timeoutMs`. Commands that run at once need different lanes.
+ */
+export type RunCommand = (input?: ToolInput, timeoutMs?: number, lane?: number) => Promise<CommandResult>;
 
 export interface TaskContext {
   /** The task's arguments, with values substituted. */

@@ -15,6 +15,8 @@ interface MeterContext {
   print(line: string): void;
 }
 
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
 interface Sample {
   bytes: number;
   ms: number;
@@ -51,6 +53,13 @@ export class TransferMeter {
     if (now - (this.#shownAt ?? this.#begun) >= pause) this.#show(now);
   }
 
+  async *count(stream: Chunks): AsyncGenerator<Uint8Array> {
+    for await (const chunk of stream) {
+      yield chunk;
+      this.report(this.done + chunk.length);
+    }
+  }
+
   #show(now: number): void {
     this.#shownAt = now;
     // The first sample includes the time to connect, and the bytes that only filled buffers.
@@ -82,12 +91,9 @@ function recentRate(samples: readonly Sample[]): number {
 export async function* withProgress(
   context: MeterContext,
   total: number,
-  stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  stream: Chunks,
 ): AsyncGenerator<Uint8Array> {
   const meter = new TransferMeter(context, total);
-  for await (const chunk of stream) {
-    yield chunk;
-    meter.report(meter.done + chunk.length);
-  }
+  yield* meter.count(stream);
   meter.report(total);
 }

@@ -23,7 +23,7 @@ it.each([
   ['a transfer of 11 hours', 500e9, 0],
   ['a resumed transfer', 4e9, 3.2e9],
   ['a long resumed transfer', 500e9, 400e9],
-])('forecasts the end of %s within 20%%, in little output', (_, total, skipped) => {
+])('forecasts the end of %s closely, in little output', (_, total, skipped) => {
   const lines = transfer(total, skipped);
   const settled = lines.filter(({ at, left }) => at > (total > 4e9 ? 20 : 8) && left > 10);
   expect(settled.length).toBeGreaterThan(10);

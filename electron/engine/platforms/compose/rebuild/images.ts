@@ -4,7 +4,8 @@ import { formatBytes } from '../../../../contract/wording.ts';
 import type { TaggedImage } from '../../../snapshots/store/images.ts';
 import { storedImageName } from '../../../snapshots/store/paths.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { withProgress } from '../../../base/tool/transfer-meter.ts';
+import { TransferMeter } from '../../../base/tool/transfer-meter.ts';
+import { splitImages } from './split-images.ts';
 
 const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
 
@@ -57,9 +58,19 @@ export const loadImages: RebuildTask = async (context) => {
   for (const { id, tags } of wanted)
     context.print(`${tags.join(', ')}: ${formatBytes(snapshot.images.find((one) => one.id === id)?.size ?? 0)}`);
   const { images } = context.store;
-  const stream = withProgress(context, images.archiveSize(snapshot, wanted), images.archive(snapshot, wanted));
-  // The engine compares every layer with its digest before it registers an image.
-  return resultOf(await context.run({ stream, isSelfChecking: true }));
+  const sizeOf = (some: readonly TaggedImage[]): number => images.archiveSize(snapshot, some);
+  const parts = splitImages(wanted, sizeOf);
+  const total = parts.reduce((sum, part) => sum + sizeOf(part), 0);
+  const meter = new TransferMeter(context, total);
+  const loads = parts.map((part, lane) => {
+    // The engine compares every layer with its digest before it registers an image.
+    const stdin = { stream: meter.count(images.archive(snapshot, part)), isSelfChecking: true };
+    return context.run(stdin, undefined, lane);
+  });
+  // No load may outlive the attempt.
+  await Promise.allSettled(loads);
+  const failed = (await Promise.all(loads)).find(({ ok }) => !ok);
+  return failed === undefined ? {} : resultOf(failed);
 };
 
 /** An engine reports the digest of the config or, with the containerd store, of the manifest. Podman omits `sha256:`. */

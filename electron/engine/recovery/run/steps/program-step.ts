@@ -193,6 +193,8 @@ export interface ProgramOptions {
   isUnpublished?: boolean;
   /** The command gets a marker of its own, because stopping a tool kills every process with the same marker. */
   isBesideReader?: boolean;
+  /** A host runs one command of a step at a time in each lane. */
+  lane?: number | undefined;
   /** Adds a notice to the step's output. */
   print?: (text: string) => void;
   takeStdout?: ToolRequest['takeStdout'];
@@ -213,6 +215,7 @@ export async function runPreparedProgram(
     unrecorded.abort(thrown);
   };
   const isTransfer = choices.isBesideReader === true || 'stream' in (prepared.stdin ?? {});
+  const { lane = 0 } = choices;
   let offset = 0;
   const timeout =
     choices.timeoutMs ?? (block.timeout === undefined ? undefined : durationSeconds(block.timeout) * 1000);
@@ -223,7 +226,7 @@ export async function runPreparedProgram(
       env: prepared.env,
       marker: `${processMarker(context.id, path, attempt)}${choices.isBesideReader === true ? '.target' : ''}`,
       takeStdout: choices.takeStdout,
-      exclusive: exclusiveName(context, step),
+      exclusive: `${exclusiveName(context, step)}${lane === 0 ? '' : `/${lane}`}`,
       ...patienceOf(context, path, { isTransfer, print: choices.print }),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
       redactor: choices.redactor ?? context.redactor(),

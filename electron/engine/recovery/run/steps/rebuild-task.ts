@@ -80,10 +80,10 @@ async function createTaskContext(
         .toSorted((a, b) => b.length - a.length);
       return opened;
     },
-    async run(stdin, timeoutMs) {
+    async run(stdin, timeoutMs, lane) {
       const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin } };
       const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
-      const hidden = { sink: discardOutput(), isUnpublished: true, print, ...limit };
+      const hidden = { sink: discardOutput(), isUnpublished: true, print, lane, ...limit };
       const outcome = await runPreparedProgram(context, execution, withInput, hidden);
       throwSshProblem(outcome);
       return toCommandResult(outcome, mask);
