@@ -171,11 +171,11 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     const at = (name: string): string => join(host.home, name);
     const sh = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: host.home, encoding: 'utf8' });
     sh('mkdir bin old backups; for n in $(seq 24); do head -c 1M /dev/urandom >old/$n; done; tar -C old -cf backups/a.tar .');
-    // The first tar is slow, and never notices the cut.
-    const slowly = '{ sleep 2.5; head -c 8M; } | /bin/tar "$@"; touch ~/down; sleep 600';
+    // The first tar is slow, and never notices the cut. Then two connections fail.
+    const slowly = '{ sleep 2.5; head -c 8M; } | /bin/tar "$@"; touch ~/away ~/down; sleep 600';
     writeFileSync(at('bin/tar'), `#!/bin/sh\nif [ "$1" = -x ] && mkdir ~/once 2>/dev/null; then ${slowly}; fi\nexec /bin/tar "$@"\n`, { mode: 0o755 });
     writeFileSync(at('.bashrc'), 'PATH=~/bin:$PATH\n');
-    lab.configure(`IdentityFile ${lab.identity}`, `Match exec "rm ${at('down')}"`, 'ProxyCommand false');
+    lab.configure(`IdentityFile ${lab.identity}`, `Match exec "rm ${at('away')} || rm ${at('down')}"`, 'ProxyCommand false');
     const places = { server: direct(host), files: { folder: at('live'), on: 'server' } };
     const step = { id: 'restore', kind: 'restore', backup: 'files', on: 'files', replace: false };
     write({}, [step], { places, backups: { files: { at: at('backups') } } });
@@ -185,7 +185,7 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     host.dropConnections();
     const { run, stderr } = await running;
     expect(run.state, stderr).toBe('succeeded');
-    expect(stderr).toMatch(/: \[\d+%\] .* of 25 MB.*\/s\).*live\s+data\s+is\s+unchanged.*does not answer/su);
+    expect(stderr).toMatch(/: \[\d+%\] .* of 25.2 MB.*\/s\).*live\s+data\s+is\s+unchanged.*does not answer/su);
     expect(sh('diff -r old live')).toBe('');
   });
 

@@ -191,8 +191,8 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
 
   it("stops its owner's transfer that has not noticed a cut, but nobody else's", async () => {
     const of = (name: string) => ({ exclusive: `${lab.folder}/transfer`, owner: { name, isTransfer: true } });
-    const running = run(['sh', '-c', 'touch ~/waits; sleep 600'], of('a'));
-    await appears('waits');
+    const running = run(['sh', '-c', 'touch ~/stalls; sleep 600'], of('a'));
+    await appears('stalls');
     host.dropConnections();
     await running;
     expect(await run(['true'], of('b'))).toMatchObject({ ssh: { kind: 'busy' } });
