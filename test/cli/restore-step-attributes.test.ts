@@ -48,6 +48,22 @@ it.each([
   expect(listAttributes(bench.at('live/media'))).toEqual(portableAttributes(bench.at('media')));
 });
 
+it('restores an attribute that restic cannot write into a tar archive', async () => {
+  resticInitStandIn(bench.at('restic'), KEY);
+  sh(`python3 -c "import os; os.setxattr('media/tool', 'user.a=b', b'c')"`);
+  sh(`RESTIC_PASSWORD=${KEY} restic -q --no-cache -r restic backup media`);
+  await restore('restic', { key: 'key' });
+  expect(listAttributes(bench.at('live/media'))).toEqual(portableAttributes(bench.at('media')));
+});
+
+it('restores them from a large archive inside restic', async () => {
+  resticInitStandIn(bench.at('restic'), KEY);
+  sh('truncate -s 17M media/video; tar --xattrs -C media -cf media.tar .');
+  sh(`RESTIC_PASSWORD=${KEY} restic -q --no-cache -r restic backup media.tar`);
+  await restore('restic', { key: 'key', only: 'media.tar/.' });
+  expect(listAttributes(bench.at('live/media'))).toEqual(portableAttributes(bench.at('media')));
+});
+
 it("reads bsdtar's records, and warns about an ACL that the target rejects", async () => {
   const acl = (entry: string): string => `user::rw-,group::r--,other::r--,${entry},mask::rw-`;
   const records = {

@@ -18,7 +18,6 @@ import { isRoot, ownersOnDisk } from '../streamed/file-owners.ts';
 import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
-import type { FileOwners } from '../core/restored-files.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
 import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
 
@@ -44,8 +43,6 @@ export interface OpenedSnapshot {
   size: number;
   /** Set if the tool can stream files without extracting them. Requires `check`. */
   pass?: FilePass;
-  /** Without it, the owners are only known if root has restored the files. */
-  owners?(context: BackupContext): Promise<FileOwners>;
   /** Set if the tool can stream selected files, and authenticates what it outputs. */
   selectable?(needsAttributes: boolean): Promise<SelectableSnapshot>;
   restore(target: string, context: BackupContext): Promise<void>;
@@ -163,7 +160,7 @@ async function readLatest(
     const restored = await restoreIntoFolder(
       guarded,
       (target) => opened.restore(target, guarded),
-      async (target) => opened.owners?.(guarded) ?? (isRoot() ? ownersOnDisk(target) : new Map()),
+      async (target) => (isRoot() ? ownersOnDisk(target) : new Map()),
     );
     try {
       reading.noteRestoreRate(start, size);

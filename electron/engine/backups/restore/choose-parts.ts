@@ -31,10 +31,13 @@ export async function listParts(
 ): Promise<InnerBackup[]> {
   const parts: InnerBackup[] = [];
   const above = way.length > 1 ? `${partOf(way)}/` : '';
-  const isSent = restoresFiles(files, above, request);
+  const isFiles = restoresFiles(files, above, request);
+  // The command's exit status covers every dump among the files, so only a step saves the second read.
+  const isSent = isFiles && request.step !== undefined;
+  const select = isFiles ? selectRestored : selectCandidates;
   const readsLayouts = !isSent || files.list.every(({ name }) => isAvailable(files, name));
   const layouts = readsLayouts ? await findLayouts(files, way.at(-1)?.name ?? '', context.signal) : [];
-  const selectNeeded = isSent ? null : (found: readonly FoundPart[]) => selectCandidates(found, above, request);
+  const selectNeeded = isSent ? null : (found: readonly FoundPart[]) => select(found, above, request);
   // Only a few of the parts will be opened, so the part limit does not apply.
   const limits = { depth: way.length, opened: { count: -Infinity }, selectNeeded };
   for await (const part of identifyParts(files, layouts, limits, context)) {
@@ -54,6 +57,10 @@ function restoresFiles(files: RestoredFiles, above: string, { target, only }: Ba
   if (only === null) return true;
   const pattern = pathPattern(only);
   return [...files.folders(), ...files.list.map(({ name }) => name)].some((name) => pattern.test(above + name));
+}
+
+function selectRestored(all: readonly FoundPart[], above: string, { only }: BackupRestoreRequest): FoundPart[] {
+  return all.filter((found) => isEssential(found) && (only === null || matchesPath(only, above + found.name)));
 }
 
 /** Returns the parts that `chooseParts` can select. */

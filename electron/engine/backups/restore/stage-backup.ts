@@ -103,8 +103,9 @@ export async function stageBackup(
     return work;
   };
   let work = await stage(false);
+  const hasFailed = work.nodes.some(({ node }) => node.state === 'opened' && judge(node).outcome === 'fail');
   // Some dumps are only recognised by the application's files around them.
-  if (work.isPartial && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
+  if (work.isPartial && !hasFailed && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
   if (work.refusal !== null) throw work.refusal;
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }

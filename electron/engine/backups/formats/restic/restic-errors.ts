@@ -24,7 +24,7 @@ export function classifyResticError({ at, cipher }: BackupSpec, text: string, by
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
   if (
     mayBeNetwork &&
-    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
+    /connection refused|no such host|no route to host|broken pipe|timed out|deadline exceeded|Bad Gateway|Service Unavailable|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
       text,
     )
   )

@@ -94,6 +94,10 @@ export async function isInFiles(text: string, files: RestoredFiles, folder: stri
   const inside = files.list.filter(({ name }) => folder === '' || name.startsWith(`${folder}/`));
   if (inside.some(({ name }) => name.slice(folder.length).includes(text))) return true;
   const names = inside.flatMap(({ name, size }) => (size <= LARGEST_FILE ? name : [])).slice(0, MAX_FILES);
-  const root = await files.onDisk(names);
-  return names.some((name) => readFileSync(join(root, name)).includes(text));
+  const isInOneOf = async (some: readonly string[]): Promise<boolean> => {
+    const root = await files.onDisk(some);
+    return some.some((name) => readFileSync(join(root, name)).includes(text));
+  };
+  // The other files of a streamed backup need another pass.
+  return (await isInOneOf(names.filter((name) => files.streamed?.isOnDisk(name) === true))) || isInOneOf(names);
 }
