@@ -44,7 +44,10 @@ function createShop(hasDatabase: boolean): string {
   if (hasDatabase) write('nas/shop.sql', dumpText());
   const web = { image: 'web:1', volumes: names.map((name) => `${name}:/${name}`) };
   const volumes = Object.fromEntries(names.map((name) => [name, {}]));
-  write('compose.yaml', JSON.stringify({ name: 'shop', services: hasDatabase ? { web, db: DATABASE } : { web }, volumes }));
+  write(
+    'compose.yaml',
+    JSON.stringify({ name: 'shop', services: hasDatabase ? { web, db: DATABASE } : { web }, volumes }),
+  );
   return folder;
 }
 

@@ -40,7 +40,8 @@ export function planExtraction(entries: readonly ListedEntry[], only: string): E
 }
 
 /** Returns the folders above a path, outermost first, and then the path. */
-export const pathsTo = (name: string): string[] => [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
+export const pathsTo = (name: string): string[] =>
+  [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
 
 function findMatches(entries: readonly ListedEntry[], only: string): Set<string> {
   const pattern = pathPattern(only);

@@ -158,7 +158,14 @@ async function identifyPart(
   const specs: BackupSpec[] | Verdict =
     'repository' in format
       ? await specsOfRepository({ source, engine, format, marks: found.folder?.marks ?? [] }, context, secret)
-      : [{ ...specFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher }, stored: stream?.stored }];
+      : [
+          {
+            ...specFor(source, engine),
+            level: 'restored',
+            cipher: cipher && { secret, answer: cipher },
+            stored: stream?.stored,
+          },
+        ];
   const looksLikeDatabase = format.content.isFiles !== true;
   if (!Array.isArray(specs)) return [closedPart(found, specs, title, looksLikeDatabase)];
   return specs.map((spec) => {

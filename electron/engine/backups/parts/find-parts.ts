@@ -5,7 +5,13 @@ import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
-import { commonFolder, isAvailable, listWholeBackup, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
+import {
+  commonFolder,
+  isAvailable,
+  listWholeBackup,
+  type RestoredFile,
+  type RestoredFiles,
+} from '../core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
@@ -45,7 +51,11 @@ type Item = JoinedItem & Pick<FoundPart, 'name' | 'sniffed' | 'named'>;
  * Returns the parts, latest and largest first.
  * @param mayReadAgain If false, a split file is ignored unless its pieces are on disk.
  */
-export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[], mayReadAgain = true): Promise<FoundPart[]> {
+export async function findParts(
+  files: RestoredFiles,
+  layouts: readonly FoundLayout[],
+  mayReadAgain = true,
+): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
   // Pieces of a split file can only be distinguished from numbered backups by their content.
   const pieces = possiblePieces(names);
@@ -68,7 +78,12 @@ export function filesOfParts(parts: readonly FoundPart[], names: readonly string
   return names.filter((name) => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name))));
 }
 
-function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[], unreadable: ReadonlySet<string>): UndatedPart[] {
+function chooseParts(
+  restored: RestoredFiles,
+  root: string,
+  layouts: readonly FoundLayout[],
+  unreadable: ReadonlySet<string>,
+): UndatedPart[] {
   // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
   const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);

@@ -60,7 +60,9 @@ async function verifyChecksumLists(
   { signal }: BackupContext,
   isJudged: PathFilter,
 ): Promise<string[]> {
-  const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name) && isAvailable(files, name));
+  const lists = files.list.filter(
+    ({ name }) => !name.includes('/', common.length) && isChecksumList(name) && isAvailable(files, name),
+  );
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));
   const byName = new Map(files.list.map((file) => [file.name, file]));
@@ -72,7 +74,9 @@ async function verifyChecksumLists(
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;
-    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name) && isAvailable(files, file.name));
+    const others = held.filter(
+      ({ file }) => file.name !== name && isJudged(file.name) && isAvailable(files, file.name),
+    );
     const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;

@@ -50,7 +50,9 @@ export async function scanBelowCompression(
   };
   const compressed = chosen.filter(({ head }) => detectCompression(head) !== null);
   const known = files.streamed?.decompressed;
-  const unread = compressed.map(({ name }) => name).filter((name) => known?.has(name) !== true && isAvailable(files, name));
+  const unread = compressed
+    .map(({ name }) => name)
+    .filter((name) => known?.has(name) !== true && isAvailable(files, name));
   const folder = await files.onDisk(unread).catch(skip);
   const scanKept = async (name: string) =>
     folder !== null && unread.includes(name) ? scanCompressed(join(folder, name), name, context).catch(skip) : null;

@@ -40,7 +40,13 @@ function keyOf(task: ReadTask, reads: SharedReads, location: CopyLocation | unde
     return JSON.stringify([spec.at, spec.endpoint, spec.restore?.set, spec.full_size]);
   if (location === undefined || !ARCHIVES.has(spec.engine)) return null;
   const sums = [spec.sha256, spec.sums && context.resolve(spec.sums)];
-  const timed = JSON.stringify([fileKeyOf(task, location), spec.full_size, sums, spec.cipher?.answer, digestSecrets(task)]);
+  const timed = JSON.stringify([
+    fileKeyOf(task, location),
+    spec.full_size,
+    sums,
+    spec.cipher?.answer,
+    digestSecrets(task),
+  ]);
   // A read without a restore time cannot serve a test that needs one.
   return context.streamsFiles === true && findOpen(reads, timed) === undefined ? `${timed} untimed` : timed;
 }

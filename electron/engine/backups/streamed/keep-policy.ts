@@ -39,7 +39,8 @@ export const extractsOnTheWay = (task: ReadTask): boolean =>
   readsOnce(task) && task.context.streamsFiles !== true && task.isRestore !== true;
 
 /** Elsewhere, a rare second pass costs less than preparing for it each time. */
-export const readsOnce = ({ context, isRestore, isCostlyToRead }: ReadTask): boolean => isRestore === true || isCostlyToRead === true || context.reads !== undefined;
+export const readsOnce = ({ context, isRestore, isCostlyToRead }: ReadTask): boolean =>
+  isRestore === true || isCostlyToRead === true || context.reads !== undefined;
 
 export class KeepPolicy {
   bytes = 0;

@@ -9,7 +9,11 @@ export class PassDigests {
   #running: { name: string; digest: ContentDigest } | null = null;
 
   /** Returns the digest to feed the content to, or null if the entry is not selected. */
-  begin(name: string, { type, size, target }: PassedEntry, { digestsFile, reads }: BackupContext): ContentDigest | null {
+  begin(
+    name: string,
+    { type, size, target }: PassedEntry,
+    { digestsFile, reads }: BackupContext,
+  ): ContentDigest | null {
     if (digestsFile === undefined) return null;
     this.finish();
     const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;

@@ -171,15 +171,7 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.join(''));
       await run(
-        [
-          'extract',
-          '--noflags',
-          '--noacls',
-          '--noxattrs',
-          '--exclude-from',
-          leftOut,
-          archive,
-        ],
+        ['extract', '--noflags', '--noacls', '--noxattrs', '--exclude-from', leftOut, archive],
         context,
         target,
       );

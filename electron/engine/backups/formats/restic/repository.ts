@@ -7,7 +7,11 @@ import { isRemoteAddress, readRemoteAddress } from '../../sources/remote/remote-
 import { isS3Address, readS3Address } from '../../sources/s3/s3-address.ts';
 import type { S3Store } from '../../sources/s3/s3-store.ts';
 import { withS3 } from '../../sources/s3/with-s3.ts';
-import { createPrivateTemporaryFolder, removeRestoredFolder, createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import {
+  createPrivateTemporaryFolder,
+  removeRestoredFolder,
+  createTemporaryFolder,
+} from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
@@ -183,4 +187,3 @@ async function withUnlocked<T>(
     await removeRestoredFolder(scratch);
   }
 }
-

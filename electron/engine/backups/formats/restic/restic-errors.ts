@@ -18,7 +18,10 @@ const errorLine = (text: string): string => findErrorLine(text) ?? 'no error mes
 /** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
 export function classifyResticError({ at, cipher }: BackupSpec, text: string, by = 'restic'): FailedLevel {
   if (/wrong password|no key found/iu.test(text))
-    return levelFailed(by, { fault: 'wrong-key', detail: `the password in secret ${cipher?.secret ?? ''} is incorrect` });
+    return levelFailed(by, {
+      fault: 'wrong-key',
+      detail: `the password in secret ${cipher?.secret ?? ''} is incorrect`,
+    });
   if (saysDiskFull(text)) throw diskFull();
   // A truncated pack also produces an EOF error.
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);

@@ -76,16 +76,21 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   return null;
 }
 
-function noteSnapshot({ context, reading }: ReadTask, newest: Snapshot, snapshots: readonly Snapshot[], size: number): void {
-    reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
-    reading.timing = exactTiming(
-      Date.parse(newest.time),
-      snapshots.map(({ time }) => Date.parse(time)),
-    );
-    reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
-    const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
-    if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
-    else reading.set('listed', levelVerified('restic snapshots', detail));
+function noteSnapshot(
+  { context, reading }: ReadTask,
+  newest: Snapshot,
+  snapshots: readonly Snapshot[],
+  size: number,
+): void {
+  reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
+  reading.timing = exactTiming(
+    Date.parse(newest.time),
+    snapshots.map(({ time }) => Date.parse(time)),
+  );
+  reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
+  const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
+  if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
+  else reading.set('listed', levelVerified('restic snapshots', detail));
 }
 
 /** restic authenticates what it outputs, so a restore does not check the repository. */
@@ -160,10 +165,8 @@ async function check({ call, spec, context, reading }: RepositoryTask): Promise<
   if (context.reads?.intact.has(address) !== true) {
     context.progress('verifying all packs in the repository');
     const outcome = await call(context, 'check', '--read-data');
-    if (!outcome.ok)
-      return classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
+    if (!outcome.ok) return classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
     context.reads?.intact.add(address);
   }
   return levelVerified('restic check --read-data', 'all packs were read and match their checksums');
 }
-

@@ -49,7 +49,12 @@ function toRestorePoint(snapshot: Snapshot): Snapshot & RepositoryRestorePoint {
   };
 }
 
-export function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): BackupFacts {
+export function factsOfSnapshot(
+  newest: Snapshot,
+  snapshots: readonly Snapshot[],
+  size: number,
+  now: number,
+): BackupFacts {
   return {
     snapshot: newest.id,
     host: newest.hostname,
@@ -69,8 +74,7 @@ export async function fetchSnapshots({
 }: Repository): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
-  if (!outcome.ok)
-    return classifyResticError(spec, outputOf(outcome));
+  if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
   const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
   if (!read.success)
     throw new InconclusiveError(
@@ -90,4 +94,3 @@ export async function askStats(
   if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
   return Stats.parse(JSON.parse(outcome.stdout.text));
 }
-

@@ -29,7 +29,10 @@ export async function* printedBy(printer: Printer, context: BackupContext): Asyn
       'unsupported',
       `The program ${basename(program)} was stopped on this laptop. Free up memory and try again.`,
     );
-  if (end.exitCode !== 0) throw printer.classify?.(context.redactor.text(end.words)) ?? new NotStreamable('The program did not output all files.');
+  if (end.exitCode !== 0)
+    throw (
+      printer.classify?.(context.redactor.text(end.words)) ?? new NotStreamable('The program did not output all files.')
+    );
 }
 
 export function streamTarOutput(printer: Printer): FilePass {
