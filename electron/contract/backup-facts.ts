@@ -111,6 +111,8 @@ const RESTORE = {
   restored_bytes: Count,
   /** Disk usage of the restored files, counted in 4 KiB blocks. */
   files_bytes: Count,
+  /** A dump was read and counted, but did not fit on this laptop. */
+  not_loaded: z.boolean(),
   /** Disk usage of a restored PostgreSQL or SQLite database. */
   database_bytes: Count,
   /** What a restore of this dump sends: its size without encryption and outer compression. */

@@ -60,6 +60,7 @@ export const STAGE_FACTS = [
   'main_owner', // the most common owner in the backup
   'writer', // in a rebuild, the UID:GID that writes in the folder in production, if the snapshot shows it
   'encoding',
+  'late_roles', // roles that the load itself has created, in the form of the capture `created`
   'timescale', // `true` if the dump creates the extension timescaledb
   'cron', // the same for pg_cron
   'databases', // names of the databases that the dump creates

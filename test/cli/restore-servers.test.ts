@@ -2,7 +2,10 @@
 /** Tests `restore` into real, persistent PostgreSQL and MariaDB servers. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { FORMATS } from '../../electron/engine/backups/formats/formats.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
@@ -20,7 +23,7 @@ const refusal = async (...words: string[]) => errorOf(await place.run('restore',
 const save = (name: string, bytes: Buffer): void => writeFileSync(join(place.folder, name), bytes);
 
 afterAll(() => {
-  const traces = [ROW, PASSWORD].flatMap((text) => filesWith(place.data, text));
+  const traces = [ROW, PASSWORD].flatMap((secret) => filesWith(place.data, secret));
   place.remove();
   expect(traces).toEqual([]);
 });
@@ -97,6 +100,27 @@ describe('PostgreSQL', () => {
     const { status, notes } = await restore('shop.dump', '--to', address(user).replace('postgres@', `${user}@`));
     expect([status, await ask(user, PRIVILEGES)]).toEqual([0, `${user}\tt`]);
     expect(notes).toContainEqual(expect.stringContaining('Owners and privileges were not restored'));
+  });
+
+  it('streams a large archive, and leaves nothing of one whose checksum is wrong', async () => {
+    await ask('ampora', "CREATE TABLE pages AS SELECT repeat('x', 1000) FROM generate_series(1, 10000)");
+    const archive = gzipSync(source.dump(['-Fc', '-Z0', '--table=pages']));
+    save('large.dump.gz', archive);
+    save('corrupt.dump.gz', Buffer.from(archive).fill(0, archive.length - 8, archive.length - 4));
+    expect(await restore('corrupt.dump.gz', '--to', address('large'))).toMatchObject({ outcome: 'fail', written: 'nothing' });
+    expect(await ask('postgres', "SELECT count(*) FROM pg_database WHERE datname = 'large'")).toBe('0');
+    await ask('postgres', 'CREATE DATABASE large');
+    expect(await restore('large.dump.gz', '--to', address('large'))).toMatchObject({ status: 0, tables: [{ name: 'pages', rows: 10_000 }] });
+  });
+
+  it('commits nothing if the input of psql ends early', async () => {
+    const sent = await FORMATS['postgres-plain'].transfer?.(join(place.folder, 'clean.sql'), bench.context(), async (open) =>
+      text((await open({ kind: 'one', database: 'early' })).data),
+    );
+    await ask('postgres', 'CREATE DATABASE early');
+    place.write('early.sql', sent?.slice(sent.indexOf('\n'), sent.indexOf('COPY ')) ?? '');
+    expect(shellIn(place, `psql -Xq -1 -f early.sql '${address('early')}' 2>&1 || true`)).toContain('the dump is incomplete');
+    expect(await ask('early', "SELECT to_regclass('users') IS NULL")).toBe('t');
   });
 
   it('is left unchanged if it rejects part of the dump', async () => {

@@ -26,6 +26,8 @@ useCheapScryptStandIn();
 
 const ROW = 'keeper.private@example.org';
 const LATEST = '2026-03-01T10:00:00.000Z';
+/** More than a restore reads before it starts the load. */
+const MANY_USERS = Array.from({ length: 8000 }, (_, index) => [index + 2, 'x'.repeat(1000)]);
 const standIns = mkdtempSync(join(tmpdir(), 'stand-ins-'));
 
 /** Like `kubectl exec`, the stub forwards stdin only with --stdin. */
@@ -180,6 +182,23 @@ describe('PostgreSQL', () => {
     const run = await bench.retry();
     expect(run.status, run.why).toBe(0);
     expect(await namesLike('again')).toEqual(['again', expect.stringMatching(/^again_before_/u)]);
+  });
+
+  it('streams a large dump, and blames it for a fault that only its end or the server reveals', async () => {
+    await ask('postgres', "CREATE DATABASE large TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'");
+    const large = dump('plain').toString().replace(ROW, `${ROW}${MANY_USERS.map((row) => `\n${row.join('\t')}`).join('')}`).replaceAll('"Read\'er"', 'latecomer');
+    const failure = (kind: string) => [{ fault: { kind }, reason: expect.stringContaining('data was removed') }];
+    write('large', {});
+    save('shop-1.sql.gz', gzipSync(large.slice(0, large.lastIndexOf('GRANT'))));
+    expect((await bench.run('live')).events('step.result')).toMatchObject(failure('cut-off'));
+    save('shop-1.sql.gz', gzipSync(large.replace('\n2\tx', '\n1\tx')));
+    expect((await bench.retry()).events('step.result').slice(-1)).toMatchObject(failure('damaged'));
+    expect([await namesLike('large'), await ask('large', "SELECT to_regclass('users')")]).toEqual([['large'], '\\N']);
+    save('shop-1.sql.gz', gzipSync(large));
+    const run = await bench.retry();
+    expect(run.events('backup.restored'), run.why).toMatchObject([{ amount: '2 tables with 8,031 rows' }]);
+    expect(await ask('large', "SELECT has_table_privilege('latecomer', 'users', 'SELECT')")).toBe('t');
+    expect(await openAfterOutage()).toContainEqual(expect.stringContaining('the role latecomer with NOLOGIN'));
   });
 
   it('keeps what was written after a swap when the step is tried again', async () => {

@@ -32,6 +32,10 @@ export interface ServerClient {
   ask(options: string[], database: string | null): string[];
   /** SQL that is prepended to row count queries. */
   beforeCounting: string;
+  /** Makes the session read-only, with the time zone and the date format of a temporary server. */
+  beforeQuerying: string;
+  /** Converts the output of such a session to the form that `RestoredContent.query` returns. */
+  readAnswer(printed: string): string;
   countDatabases(name: string): string;
   /** Query that lists tables and any other objects that a restore could overwrite. */
   names: string;

@@ -19,6 +19,8 @@ import type { SharedReads } from './shared-reads.ts';
 import type { HostStay } from '../names/host-stays.ts';
 import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { BackupInput } from './backup-input.ts';
+import type { DumpSummary } from './dump-summary.ts';
+import type { BackupInspection, SentDump } from './inspection.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -30,6 +32,8 @@ export interface OpenedContent {
   /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
   input: BackupInput | null;
   restored: RestoredContent | null;
+  /** Set for a dump that was read without a temporary server. */
+  dump?: DumpSummary | undefined;
   /** The result of a restore test's counting. The tables of all databases but the first have theirs in `part`. */
   counts?: { tables: readonly CountedTable[]; databases: readonly { name: string }[] } | undefined;
   /** Creation time of the outermost backup. */
@@ -37,6 +41,8 @@ export interface OpenedContent {
   /** Server name and version, such as "PostgreSQL 16". */
   dumpedFrom: string | undefined;
 }
+
+export type DumpToLoad = Pick<OpenedContent, 'engine' | 'name' | 'dumpedFrom' | 'restored' | 'dump'>;
 
 /** The paths that a system restores from a backup, as patterns in the form of `only`. */
 export interface RestoreScope {
@@ -95,6 +101,10 @@ export interface BackupContext {
   receiver?: DataReceiver | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
+  /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
+  beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
+  /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */
+  sendDump?: ((input: BackupInput, date: (read: BackupInspection) => number | null) => Promise<SentDump>) | undefined;
   /** Used if this laptop has no server that matches the backup. */
   productionImages?: ProductionImages | undefined;
   /** The variables that locate the user's container engine. */

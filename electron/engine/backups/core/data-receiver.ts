@@ -8,6 +8,8 @@ export interface SentData {
   stream: AsyncIterable<Uint8Array>;
   /** A later action detects input that was cut off, so the transport needs no end marker. */
   isSelfChecking?: boolean;
+  /** Receives the error output if the program fails. If it throws, that counts as an error of the stream. */
+  explain?(printed: string): Promise<void>;
 }
 
 export interface ReceiverCommand {
@@ -39,6 +41,11 @@ export interface DataReceiver {
   open(facts: StageFacts): Promise<Readonly<Record<string, string>>>;
   /** Runs the action that reads the data. It can be repeated. */
   send(data: SentData): Promise<void>;
+  /**
+   * Runs SQL with the client of the action that counts the rows. Nothing is stored, and an error is not final.
+   * @returns `printed` is the error output unless `ok` is true.
+   */
+  query?(sql: string): Promise<{ ok: boolean; printed: string }>;
   /** Absent if the target has no shell, such as a managed database. */
   run?(command: ReceiverCommand): Promise<void>;
 }

@@ -5,7 +5,7 @@
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
-import type { BackupContext } from './context.ts';
+import type { BackupContext, OpenedContent } from './context.ts';
 import type { FoundFault } from './fault.ts';
 import type { FileTap } from './file-pass.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
@@ -32,7 +32,7 @@ export interface BackupTiming extends Pick<BackupTime, 'isDay'> {
 }
 
 /** Only valid while `ReadTask.use` is running. */
-export interface OpenCopy {
+export interface OpenCopy extends Pick<OpenedContent, 'dump' | 'counts'> {
   /** The decrypted backup, or null for a repository. Reading more than the start of a stream fetches it again. */
   input: BackupInput | null;
   /** Null if no restore was requested or this laptop cannot perform it. */

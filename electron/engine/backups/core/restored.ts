@@ -2,6 +2,7 @@
 import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { DumpNeeds } from './dump-summary.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -41,6 +42,8 @@ export interface RestoredContent {
   files?: RestoredFiles;
   /** Whether a dump grants any privilege. The temporary server does not apply them. */
   hasGrants?: boolean;
+  /** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
+  needs?: DumpNeeds;
   exported?: DatabaseExport;
   /** Why the restore was incomplete. The content is still queried, but the outcome is `unknown` at best. */
   unproven?: {

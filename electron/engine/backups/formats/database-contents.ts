@@ -12,10 +12,11 @@ export const databaseContentOf = (id: DatabaseId): Content => FORMATS[engineOf(i
 export async function listWithoutSql({
   engine: format,
   restored,
+  counts,
 }: OpenedContent): Promise<Map<string | null, string[]>> {
   const engine = engineOfFormat(format);
   if (engine === undefined || engine.sql !== undefined) return new Map();
-  const names: string[] = [];
+  const names = restored === null ? (counts?.tables ?? []).map(({ name }) => name) : [];
   if (restored !== null)
     await FORMATS[format].content.count({ query: restored.query, files: undefined, madeMs: 0, now: 0 }, ({ name }) =>
       names.push(name),

@@ -1,6 +1,6 @@
 /** The interface of a backup format: how a backup is detected, inspected, restored and counted. */
 import type { BackupContext } from '../core/context.ts';
-import { type LevelResult, levelFailed } from '../core/ladder.ts';
+import { levelFailed } from '../core/ladder.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
@@ -10,31 +10,22 @@ import type { BackupLocation } from '../sources/location.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import type { StockDump } from '../commands/load-commands.ts';
 import type { StockCommand, StockCommandInputs } from '../commands/stock-command.ts';
-import type { ServerVersion, RestoredBackup } from '../core/restored.ts';
+import type { ServerVersion } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Chain, ChainSource } from './chain.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { BackupInput } from '../core/backup-input.ts';
+import type { BackupInspection, InspectedRestore } from '../core/inspection.ts';
+import type { OwnedDump, PassOpener } from './dump-pass.ts';
 
 export interface RestoreOptions {
   database?: string | undefined;
   dumpedFrom?: ServerVersion | undefined;
 }
 
-export interface BackupInspection {
-  listed: LevelResult;
-  /** Result of the format's built-in integrity check, or null if listing already failed. */
-  intact: LevelResult | null;
-  facts?: BackupFacts;
-  /** Source server, if the backup records it. */
-  dumpedFrom?: ServerVersion;
-  /** Size after a restore in bytes, if larger than the backup. */
-  restoredSize?: number;
-  /** Creation time recorded in the backup. It takes precedence over the file name and mtime. */
-  madeAt?: StatedBackupTime;
-}
+export type { BackupInspection };
 
 /** Returns the inspection result for a backup that fails at the `listed` level. */
 export function notListed(found: FoundFault, by = 'reading to the end'): BackupInspection {
@@ -82,25 +73,7 @@ export interface BackupReader<Input extends BackupInput = string> {
    * Throws RestoreFailed if the backup is at fault. Throws InconclusiveError for a local problem or an unsupported
    * backup.
    */
-  restore(input: Input, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup>;
-}
-
-/** Role names are decoded as Latin-1 (one character per byte), because they use the dump's encoding. */
-export interface OwnedDump {
-  form: 'archive' | 'sql' | 'folder';
-  /** Database name, or null if the dump does not include it. */
-  database: string | null;
-  encoding: string | null;
-  /** Referenced roles, each with the CREATE ROLE options that restore its login, if the dump includes them. */
-  roles: ReadonlyMap<string, string>;
-  /** The role that owns the most tables, or null if the dump has no ownership information. */
-  mainOwner: string | null;
-  /** Roles that own at least one object. */
-  owners: readonly string[];
-  extensions?: ReadonlySet<string>;
-  /** For a full-server dump, the databases that it creates and, for MongoDB, each DATABASE.COLLECTION. */
-  databases?: readonly string[];
-  collections?: readonly string[];
+  restore(input: Input, context: BackupContext, options: RestoreOptions): Promise<InspectedRestore>;
 }
 
 export interface Marks {
@@ -160,20 +133,15 @@ interface FormatDescriptor {
   noteOnFolder?: string;
   /** For dumps that are loaded by a database client. `loadedByClient` provides this together with `stockCommands`. */
   stockDump?: (places: StockCommandInputs) => StockDump;
-  /** Writes the full dump in a form that loads into an empty server. Returns null if the dump creates no database. */
-  writeAllDatabases?(path: string, file: string, context: BackupContext): Promise<OwnedDump | null>;
+  /** Writes a dump that cannot be streamed, in a form that loads into an empty server. */
+  writeAllDatabases?(path: string, file: string, context: BackupContext): Promise<OwnedDump>;
   /** True if the format always dumps a full server, even one with a single database. */
   isWholeServer?: boolean;
   /**
-   * Writes one database with its owners and privileges, in a form that loads under any name. Returns null if the dump
-   * has several databases and none is in `wanted`.
+   * For a dump that is streamed into its target. `work` may be called again, with another reader.
+   * @throws ExportNeeded
    */
-  writeWithOwners?(
-    path: string,
-    wanted: readonly string[],
-    file: string,
-    context: BackupContext,
-  ): Promise<OwnedDump | null>;
+  transfer?<T>(input: BackupInput, context: BackupContext, work: (open: PassOpener) => Promise<T>): Promise<T>;
   /** True if the format's tool may require a password that cannot be detected from the header. */
   mayHavePassword?: boolean;
   /** True if the backup can contain several databases, which `database` selects from. */

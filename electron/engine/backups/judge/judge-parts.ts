@@ -39,7 +39,7 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
   /** Facts that also apply to the whole backup. */
-  facts: Pick<BackupFacts, 'server_isolated' | 'server_image' | 'failed_parts'>;
+  facts: Pick<BackupFacts, 'server_isolated' | 'server_image' | 'failed_parts' | 'not_loaded' | 'databases_not_restored'>;
 }
 
 export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {
@@ -54,6 +54,10 @@ export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupN
   const [image] = all.flatMap(({ result }) => result.evidence.server_image ?? []);
   const facts: BackupFacts = isolated.length === 0 ? {} : { server_isolated: !isolated.includes(false) };
   if (image !== undefined) facts.server_image = image;
+  const unloaded = all.filter(({ result }) => result.evidence.not_loaded === true);
+  const uncounted = unloaded.filter(({ result }) => result.evidence.databases_not_restored !== undefined);
+  if (unloaded.length > 0) facts.not_loaded = true;
+  if (uncounted.length > 0) facts.databases_not_restored = uncounted.length;
   const failed = listed.filter(({ shown }) => shown.outcome === 'fail').map(({ name }) => name);
   const verdict = findWorst(listed, hasRows) ?? judgeLag(all);
   if (verdict?.outcome === 'fail') facts.failed_parts = failed;

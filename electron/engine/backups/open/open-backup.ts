@@ -34,6 +34,8 @@ import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-sco
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 import { matchesPath } from '../names/selection.ts';
+import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
+import { countUnloaded, unloadedContent } from './unloaded-content.ts';
 
 const BLOCK_BYTES = 4096;
 
@@ -113,17 +115,16 @@ export async function openBackup(
     context,
     isPart: nesting.depth > 1,
     wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
-    async use({ input, restored }, reading) {
-      if (restored === null) return;
+    async use({ input, restored, dump }, reading) {
+      const read = restored ?? dump;
+      if (read === undefined) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
-      if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
-      if (nesting.depth === 1 && restored.files !== undefined)
+      if (restored?.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
+      if (nesting.depth === 1 && restored?.files !== undefined)
         isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
       const origin = originOf(reading, nesting.enclosure, madeMs);
-      content = await examine(
-        { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs },
-        restored,
-      );
+      const opening = { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs };
+      content = 'query' in read ? await examine(opening, read) : examineUnloaded(opening, read);
       const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
       await context.onOpened?.({
         name,
@@ -132,6 +133,7 @@ export async function openBackup(
         engine: spec.engine,
         input,
         restored,
+        dump,
         counts: 'error' in content.counts ? undefined : content.counts,
         madeMs,
         dumpedFrom: reading.facts.dumped_from,
@@ -144,6 +146,13 @@ export async function openBackup(
 
 const diskSpaceOf = ({ list }: RestoredFiles): number =>
   list.reduce((sum, { size }) => sum + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES, 0);
+
+function examineUnloaded({ spec, request, assertions }: Opening, dump: DumpSummary): NodeContent {
+  const { content } = FORMATS[spec.engine];
+  const counts = countUnloaded(dump, content, spec.database);
+  if (isCountedExactly(dump)) request.tally?.noteTables(content, counts.tables, counts.databases[0]?.name);
+  return unloadedContent(request.name ?? spec.at, counts, assertions.length > 0 || spec.key !== undefined);
+}
 
 async function examine(opening: Opening, whole: RestoredContent): Promise<NodeContent> {
   const { spec, context, request, assertions, taker, madeMs } = opening;

@@ -5,7 +5,7 @@ import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { ServerAddress } from '../contents/server-client.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
-import type { OwnedDump } from '../formats/format.ts';
+import type { OwnedDump } from '../formats/dump-pass.ts';
 import { anyEnding } from '../names/endings.ts';
 
 export type RestoreTarget =

@@ -3,12 +3,13 @@ import { posix } from 'node:path';
 import type { StepAction } from '../../../contract/step.ts';
 import { planLoad } from '../../databases/plan-load.ts';
 import { FILES } from '../contents/content.ts';
-import type { ServerClient } from '../contents/server-client.ts';
+import type { ServerAddress, ServerClient } from '../contents/server-client.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { directTarget, loadCommands, type StockDump, type Values } from '../commands/load-commands.ts';
 import { copyFolder, formatStockCommand, type StockCommand, writePlain } from '../commands/stock-command.ts';
 import { type OpenedPath, partOf, plainName, type RestoreTarget, type TakenDatabase } from './opened-path.ts';
 import { type LastLevel, makeFolder, planOpen, SPARE_DATABASE, unpack } from './plan-open.ts';
+import { engineOf } from '../../databases/registry.ts';
 
 /** Paths beyond this limit are only mentioned in a comment. */
 const MAX_PATHS = 10;
@@ -66,12 +67,11 @@ function planLastLevel(last: LastLevel, path: OpenedPath, target: RestoreTarget,
     return { open: [...start, ...intoSqlite(last, taken, target.kind === 'folder' ? file : target.at)] };
   const exported = [...start, ...throughSpareServer(last, taken, client, file)];
   if (target.kind !== 'server') return { open: exported };
-  const { options, variables } = client.connect(target.address);
+  const { variables } = client.connect(target.address);
   const connect = Object.keys(variables).length === 0 ? [] : [{ variables }];
-  const mode = isPresent ? 'add' : 'create';
-  const actions = planLoad(directTarget({ into: client.kind, mode, name: target.address.database }, options));
-  const { stockDump, writeWithOwners } = FORMATS[level.engine];
-  const losesOwners = writeWithOwners !== undefined && taken.owned === undefined;
+  const actions = planServerLoad(client, target.address, isPresent);
+  const { stockDump } = FORMATS[level.engine];
+  const losesOwners = engineOf(client.kind).server?.hasOwners === true && taken.owned === undefined;
   if (stockDump !== undefined && taken.table === null && taken.database === null && !losesOwners) {
     const dump = stockDump(places);
     const caution = dump.caution === undefined || taken.owned !== undefined ? [] : [{ comment: dump.caution }];
@@ -81,6 +81,11 @@ function planLastLevel(last: LastLevel, path: OpenedPath, target: RestoreTarget,
     open: [...exported, { comment: 'On the target server:' }, ...connect],
     load: { actions, dump: { form: 'sql', input: { file, stages: [] } } },
   };
+}
+
+export function planServerLoad(client: ServerClient, address: ServerAddress, isPresent: boolean): StepAction[] {
+  const mode = isPresent ? 'add' : 'create';
+  return planLoad(directTarget({ into: client.kind, mode, name: address.database }, client.connect(address).options));
 }
 
 function throughSpareServer(

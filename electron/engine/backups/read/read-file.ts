@@ -22,6 +22,7 @@ import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-inp
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { withVerifiedStream } from './with-verified-stream.ts';
+import { type DumpTask, isTooLargeToLoad, readIntoTarget, readWithoutLoading } from './read-dump.ts';
 
 export interface FoundBackup {
   taken: TakenCopy;
@@ -204,18 +205,31 @@ const waitedMs = ({ sources }: LocalTask): number => sources[0]?.waitedMs ?? 0;
 async function inspect(task: LocalTask): Promise<void> {
   const { reader, input, context, reading } = task;
   if (shouldStream(task) && (await stream(task))) return;
+  if (reading.wants('restored') && (await readIntoTarget(asDumpTask(task)))) return;
   const preview = reading.wants('restored') ? await reader.preview?.(input, context) : null;
-  if (preview == null) return readInspected(task, await inspectInFull(task));
-  const [attempt] = await Promise.allSettled([readInspected(task, preview)]);
-  if (!reading.holds('restored')) {
+  const [attempt] = await Promise.allSettled([readInspected(task, preview ?? (await inspectInFull(task)))]);
+  const isTooLarge = attempt.status === 'rejected' && isTooLargeToLoad(task, attempt.reason);
+  if (isTooLarge && (await readWithoutLoading(asDumpTask(task)))) return;
+  const { restored } = reading.levels;
+  if (preview != null && (restored === undefined || restored.ok === false)) {
     context.signal.throwIfAborted();
-    const { listed } = await inspectInFull(task);
-    if (listed.ok === false) {
-      reading.withdraw('listed');
-      return reading.fail('listed', listed.by, listed);
-    }
+    const inspection = await inspectInFull(task);
+    if (inspection.listed.ok === false) reading.withdraw('listed');
+    if (!noteInspection(task, inspection)) return;
   }
   if (attempt.status === 'rejected') throw attempt.reason;
+}
+
+function asDumpTask(task: LocalTask): DumpTask {
+  const { name, mtimeMs: fileMs } = task.found;
+  return {
+    ...task,
+    note: async (inspection) => noteInspection(task, await nameOtherContent(task, inspection)),
+    date({ madeAt: stated }) {
+      const time = stated && dateBackup({ name, fileMs, stated });
+      return time?.source === 'content' ? time.at : null;
+    },
+  };
 }
 
 async function readInspected(task: LocalTask, inspection: BackupInspection): Promise<void> {
@@ -229,7 +243,8 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
     await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
   } catch (thrown) {
     // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
-    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ input, restored: null });
+    const isUsable = context.sendDump !== undefined && reading.levels.restored === undefined;
+    if (isUsable && !context.signal.aborted) await task.use({ input, restored: null });
     throw thrown;
   }
 }
@@ -304,7 +319,7 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
       await recordDatabaseRoom(task, restored, bytes);
       reading.set('restored', { ...levelVerified('restore', detail), warning });
     } else reading.set('restored', levelUnverified('restore', detail));
-    await task.use({ input, restored });
+    if (restored.inspection === undefined || noteInspection(task, restored.inspection)) await task.use({ input, restored });
   } finally {
     await restored.stop();
   }

@@ -23,8 +23,10 @@ export const describeFinding = ({ part, summary }: LevelFinding): string =>
 export const describeCaveat = (finding: LevelFinding): string =>
   `${finding.outcome === 'unknown' ? 'Not verified: ' : ''}${describeFinding(finding)}`;
 
+export const NOTHING_WRITTEN = ' Nothing was written.';
+
 export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: string[] = []): RestoreResult {
-  const summary = `${why} Nothing was written.`;
+  const summary = `${why}${NOTHING_WRITTEN}`;
   return { outcome, written: 'nothing', summary, parts: [], files: null, tables: [], notes };
 }
 

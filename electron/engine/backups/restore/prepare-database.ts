@@ -1,8 +1,7 @@
 /** Writes the client's input files for a staged database: the dump, the required roles and the expected row counts. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
-import { type CreatedRole, AS_BEFORE } from '../../../contract/run/created-roles.ts';
+import { mysqlName, sqlName } from '../../../contract/quoting.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { STAGED } from '../../databases/core/load-target.ts';
 import { engineOf } from '../../databases/registry.ts';
@@ -12,21 +11,15 @@ import { listSome } from '../contents/list-some.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { BackupContext } from '../core/context.ts';
 import { hashWithProgress } from '../core/hash-with-progress.ts';
-import type { OwnedDump } from '../formats/format.ts';
+import { type OwnedDump, WITHOUT_OWNERS } from '../formats/dump-pass.ts';
 import { countScript } from './count-script.ts';
 import type { PreparedInput } from './prepared-input.ts';
-import type { Staged, StagedDatabase } from './staged.ts';
+import type { DumpDelivery, Staged, StagedDatabase } from './staged.ts';
 import { writeTar } from './write-tar.ts';
+import { createdEntry, roleScript } from '../formats/postgres-dump/role-script.ts';
 
-/** Describes a dump that was re-exported from a temporary server. */
-const WITHOUT_OWNERS: OwnedDump = {
-  form: 'sql',
-  database: null,
-  encoding: null,
-  roles: new Map(),
-  owners: [],
-  mainOwner: null,
-};
+/** Captures are size-limited. */
+const MAX_NOTED_ROLES = 25;
 
 interface Demands {
   content: Content;
@@ -43,27 +36,39 @@ export async function prepareDatabase(
 ): Promise<PreparedInput> {
   const { tables, owned = WITHOUT_OWNERS } = staged;
   const { dialect, units } = demands.content;
-  const write = (file: string, text: string, encoding?: BufferEncoding): void =>
-    writeFileSync(join(context.scratchDir, file), text, encoding);
   const source = join(staged.folder, staged.file);
   const data = join(context.scratchDir, STAGED.data);
-  if (owned.form !== 'folder') renameSync(source, data);
-  else await writeTar({ top: source, names: null, ownerOf: () => PRIVATE }, data, context.signal);
-  const facts = {
-    amount: tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts',
-    form: owned.form,
-    databases: listSome((owned.databases ?? []).map(toDisplayName)),
-  };
+  if (owned.form === 'folder') await writeTar({ top: source, names: null, ownerOf: () => PRIVATE }, data, context.signal);
+  else if (staged.sent === undefined) renameSync(source, data);
+  const { facts: early, notes } = prepareLoad(owned, demands.content, { ...demands, folder: context.scratchDir });
+  const amount = tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts';
+  const late = (staged.sent?.lateRoles ?? []).map((role) => createdEntry(owned, role, 'NOLOGIN'));
+  const facts = { ...early, amount, late_roles: late.slice(0, MAX_NOTED_ROLES).join('') };
+  if (dialect === undefined) return { facts, notes };
+  if (dialect.client === undefined)
+    return { facts: { ...facts, staged_sha256: await hashWithProgress(data, context) }, notes };
+  const least = owned.databases === undefined ? minimumCounts(demands, dialect) : [];
+  const counts = countScript(dialect.client, tables.length > 0 ? tables : least);
+  writeFileSync(join(context.scratchDir, STAGED.counts), counts);
+  return { facts, notes };
+}
+
+/** Writes the files and returns the facts that the actions before the load need. */
+export function prepareLoad(
+  owned: OwnedDump,
+  { dialect }: Content,
+  demands: Pick<DumpDelivery, 'folder' | 'owner'>,
+): PreparedInput {
+  const write = (file: string, text: string, encoding?: BufferEncoding): void =>
+    writeFileSync(join(demands.folder, file), text, encoding);
+  const facts = { form: owned.form, databases: listSome((owned.databases ?? []).map(toDisplayName)) };
   if (dialect === undefined) {
     const lines = (owned.collections ?? []).filter((name) => !/\p{Cc}/u.test(name));
     write(STAGED.collections, lines.map((name) => `${name.replace('.', ' ')}\n`).join(''));
     return { facts, notes: [] };
   }
   const { client } = dialect;
-  if (client === undefined)
-    return { facts: { ...facts, staged_sha256: await hashWithProgress(data, context) }, notes: [] };
-  const least = owned.databases === undefined ? minimumCounts(demands, dialect) : [];
-  write(STAGED.counts, countScript(client, tables.length > 0 ? tables : least));
+  if (client === undefined) return { facts, notes: [] };
   if (engineOf(client.kind).server?.hasOwners !== true) {
     write(STAGED.roles, definerScript(owned));
     return { facts: { ...facts, owners: demands.owner === '' ? 'present' : 'place' }, notes: [] };
@@ -117,38 +122,3 @@ function definerScript({ roles, databases = [] }: OwnedDump): string {
     .join('');
 }
 
-/** Returns the options for creating each missing role. The application's role must be able to log in. */
-export function loginsOf({ roles, mainOwner }: OwnedDump, owner = ''): Map<string, string> {
-  const application = owner === '' ? mainOwner : owner;
-  const names = [...roles.keys(), ...(application === null ? [] : [application])];
-  return new Map(names.map((role) => [role, (roles.get(role) ?? '') || (role === application ? 'LOGIN' : 'NOLOGIN')]));
-}
-
-/** Existing roles are left unchanged. A non-superuser must be a member of a role to assign objects to it. */
-function roleScript(dump: OwnedDump, owner: string): string {
-  const { roles, encoding } = dump;
-  const blocks = [...loginsOf(dump, owner)].map(([role, login]) => {
-    const how = login.includes('PASSWORD')
-      ? 'with its original password'
-      : login.startsWith('LOGIN')
-        ? 'without a password'
-        : 'without login';
-    const withoutLogin = login === 'LOGIN' ? 'nopassword' : 'nologin';
-    const noted = noteCreated(role, (roles.get(role) ?? '') === '' ? withoutLogin : AS_BEFORE);
-    return `BEGIN IF to_regrole(${sqlText(sqlName(role))}) IS NULL THEN CREATE ROLE ${sqlName(role)} ${login}; ${noted}
-      IF current_setting('is_superuser') = 'off' THEN GRANT ${sqlName(role)} TO CURRENT_USER; END IF;
-      RAISE NOTICE 'The role % was created ${how}.', ${sqlText(role)}; END IF; END`;
-  });
-  const settings = [`SET client_encoding = ${sqlText(encoding ?? 'UTF8')};`, 'SET client_min_messages = notice;'];
-  return [...settings, ...blocks.map((block) => `DO ${sqlText(block)};`), `SELECT 'Created:' || ${NOTED};`, ''].join(
-    '\n',
-  );
-}
-
-const NOTED = "coalesce(current_setting('restore.created', true), '')";
-
-/** Records a created role for `readCreatedRoles`. Captures are size-limited, so a very long list is truncated. */
-function noteCreated(role: string, how: CreatedRole['how'] | typeof AS_BEFORE): string {
-  const entry = ` ${how}=${Buffer.from(role, 'latin1').toString('hex')}`;
-  return `IF length(${NOTED}) < 3000 THEN PERFORM set_config('restore.created', ${NOTED} || '${entry}', false); END IF;`;
-}

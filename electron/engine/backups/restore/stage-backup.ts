@@ -16,7 +16,7 @@ import { chooseParts, contentOf, type InnerBackup, listParts } from './choose-pa
 import { FileDelivery } from './file-delivery.ts';
 import { localDestination } from './local-destination.ts';
 import { pathPattern } from '../names/selection.ts';
-import { stageDump, stagePlain } from './stage-dump.ts';
+import { DumpStaging, stagePlain } from './stage-dump.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 import type { BackupSpec } from '../core/spec.ts';
@@ -105,7 +105,8 @@ export async function stageBackup(
   let work = await stage(false);
   const hasFailed = work.nodes.some(({ node }) => node.state === 'opened' && judge(node).outcome === 'fail');
   // Some dumps are only recognised by the application's files around them.
-  if (work.isPartial && !hasFailed && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
+  const hasDump = order.target.kind !== 'folder' && work.nodes.some(({ node }) => node.state === 'opened' && FORMATS[node.engine].transfer !== undefined);
+  if (work.isPartial && !hasFailed && !hasDump && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
   if (work.refusal !== null) throw work.refusal;
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }
@@ -129,7 +130,8 @@ async function stageLevel(
   // The database is selected later, so the temporary server keeps the names from the backup.
   const wanted = isCopied && format.isRestoredFirst !== true ? 'listed' : 'restored';
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
-  const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
+  const dump = new DumpStaging(inWork, level);
+  const request = { spec: asked, context: { ...context, dataFolderTo, sendDump: dump.send }, isPart: way.length > 1 };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
   const paths = order.step === undefined || order.only === null ? [] : [order.only];
   const only = work.extractsAll ? undefined : paths[0];
@@ -143,7 +145,7 @@ async function stageLevel(
     if (input !== null) level.isFolder = folderOfInput(input) !== null;
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
     else if (isCopied) await stagePlain(inWork, level, copy);
-    else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));
+    else if (format.content !== FILES) await keepRefusal(work, dump.stage(copy));
   });
   await delivery?.close();
   const found = judge(node);

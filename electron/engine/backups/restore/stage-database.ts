@@ -1,5 +1,4 @@
-/** Stages one table, one database or all databases from a backup as a file that the target's client can load. */
-import { rmSync } from 'node:fs';
+/** Stages what cannot be streamed, such as one table or a physical backup, as a file for the target's client. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
@@ -9,7 +8,7 @@ import { listSome } from '../contents/list-some.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { OpenCopy } from '../core/reading.ts';
 import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../core/restored.ts';
-import type { Format, OwnedDump } from '../formats/format.ts';
+import type { Format } from '../formats/format.ts';
 import { isTable } from '../names/selection.ts';
 import { askLatestRow } from './latest-row.ts';
 import type { BackupRestoreRequest, StagedDatabase } from './staged.ts';
@@ -38,7 +37,7 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   if (order.target.kind === 'all-databases') return stageAllDatabases(staging);
   const { restored } = copy;
   const { dialect } = format.content;
-  if (restored === null) return asked === null && order.step !== undefined ? stageUncounted(staging) : null;
+  if (restored === null) return null;
   const { exported } = restored;
   if (dialect === undefined || exported === undefined) return null;
   const chosen = chooseDatabase(await countWanted(format.content, restored, asked, order));
@@ -48,69 +47,35 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   }
   const { name, tables, query } = chosen;
   const table = asked === null ? null : (tables[0]?.name ?? null);
-  const owned = table === null ? await writeWithOwners(staging, name) : undefined;
   const file = `${(table ?? 'database').replace(/^\.|[/\\]/gu, '_')}${dialect.client === undefined ? '.sqlite' : '.sql'}`;
-  if (owned === undefined) {
-    const missing = table === null ? await exported.findMissing?.(name) : null;
-    if (missing != null)
-      throw new EngineError(
-        'refused',
-        `This laptop cannot transfer the complete database: ${missing} would be missing.`,
-        {
-          hint: 'Restore the backup to a folder, then load it with the printed commands.',
-        },
-      );
-    context.progress('exporting the data from the temporary database');
-    await exported.write(join(folder, file), name, table);
-  }
+  const missing = table === null ? await exported.findMissing?.(name) : null;
+  if (missing != null)
+    throw new EngineError('refused', `This laptop cannot transfer the complete database: ${missing} would be missing.`, {
+      hint: 'Restore the backup to a folder, then load it with the printed commands.',
+    });
+  context.progress('exporting the data from the temporary database');
+  await exported.write(join(folder, file), name, table);
   const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
   return {
     kind: 'database',
     table,
     tables,
-    owned,
-    file: owned === undefined ? file : DUMP,
+    file,
     database: exported.isNamed ? name : null,
     names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),
     newest: await askLatestRow(query, order.step?.newest),
   };
 }
 
-async function writeWithOwners(
-  { format, copy: { input }, order, folder, context }: DatabaseStaging,
-  database: string,
-): Promise<OwnedDump | undefined> {
-  if (order.target.kind !== 'server' || input === null) return undefined;
-  const owned = await format.writeWithOwners?.(await pathOfInput(input, context), [database], join(folder, DUMP), context);
-  if (owned != null && order.takesOwners(owned)) return owned;
-  rmSync(join(folder, DUMP), { force: true });
-  return undefined;
-}
-
-/** A step can load a dump that this laptop has read, even if there is no local server to test it on. */
-async function stageUncounted(staging: DatabaseStaging): Promise<StagedDatabase | null> {
-  const { format, order } = staging;
-  if (order.target.kind !== 'server' || format.writeWithOwners === undefined) return null;
-  const database = order.database ?? order.target.address.database;
-  const owned = await writeWithOwners(staging, database);
-  if (owned === undefined || (order.database !== undefined && (owned.database ?? database) !== database))
-    throw new EngineError('usage', `The database ${database} is missing from the dump or has no tables.`);
-  return { ...UNCOUNTED, tables: [], names: [], owned };
-}
-
 async function stageAllDatabases({ format, copy, order, folder, context }: DatabaseStaging): Promise<StagedDatabase> {
   const { input, restored } = copy;
   const owned = input === null ? null : await format.writeAllDatabases?.(await pathOfInput(input, context), join(folder, DUMP), context);
-  if (owned == null)
-    throw new EngineError(
-      'refused',
-      'This backup is not a dump that creates its own databases. Remove the field all_databases from the step.',
-    );
+  if (owned == null) throw notOfAllDatabases();
   if (restored === null) return { ...UNCOUNTED, tables: [], names: [], owned };
   const databases = databasesOf(restored);
   const tables: CountedTable[] = [];
   for (const { name, query } of databases)
-    tables.push(...(await count(format.content, query)).map((one) => (name === '' ? one : { ...one, part: name })));
+    tables.push(...(await countAll(format.content, query)).map((one) => (name === '' ? one : { ...one, part: name })));
   const { query } = databases.find(({ name }) => name === order.database) ?? restored;
   return { ...UNCOUNTED, tables, names: [], owned, newest: await askLatestRow(query, order.step?.newest) };
 }
@@ -119,7 +84,7 @@ const databasesOf = ({ databases = [], exported, query }: RestoredContent): read
   databases.length > 0 ? databases : [{ name: exported?.database ?? '', query }];
 
 /** Returns the tables, largest first. */
-async function count(content: Content, query: Database['query']): Promise<CountedTable[]> {
+export async function countAll(content: Content, query: Database['query']): Promise<CountedTable[]> {
   const tables: CountedTable[] = [];
   await content.count({ query, files: undefined, madeMs: 0, now: 0 }, (table) => tables.push(table));
   return tables.toSorted((a, b) => b.rows - a.rows);
@@ -136,12 +101,10 @@ async function countWanted(
   const isNamed = restored.exported?.isNamed === true;
   const wanted = databases.filter(({ name }) => database === undefined || !isNamed || name === database);
   if (wanted.length === 0)
-    throw new EngineError('not-found', `The database ${database ?? ''} was not found in the backup.`, {
-      hint: `Specify one of: ${listSome(databases.map(({ name }) => toDisplayName(name)))}.`,
-    });
+    throw databaseNotFound(database ?? '', databases.map(({ name }) => name));
   const counted: Counted[] = [];
   for (const one of wanted) {
-    const all = await count(content, one.query);
+    const all = await countAll(content, one.query);
     const tables = all.filter(({ name }) => asked === null || isTable(asked, name, one.name));
     if (tables.length === 0) continue;
     if (target.kind === 'server' && one.name === target.address.database) return [{ ...one, tables }];
@@ -152,8 +115,21 @@ async function countWanted(
 
 function chooseDatabase(all: readonly Counted[]): Counted | undefined {
   if (all.length <= 1) return all[0];
-  const names = listSome(all.map(({ name }) => toDisplayName(name)));
-  throw new EngineError('usage', `Several databases in the backup match: ${names}.`, {
+  throw severalMatch(all.map(({ name }) => name));
+}
+
+export const severalMatch = (names: readonly string[]): EngineError =>
+  new EngineError('usage', `Several databases in the backup match: ${listSome(names.map(toDisplayName))}.`, {
     hint: 'Select one with --database NAME.',
   });
-}
+
+export const databaseNotFound = (wanted: string, names: readonly string[]): EngineError =>
+  new EngineError('not-found', `The database ${wanted} was not found in the backup.`, {
+    hint: `Specify one of: ${listSome(names.map(toDisplayName))}.`,
+  });
+
+export const notOfAllDatabases = (): EngineError =>
+  new EngineError(
+    'refused',
+    'This backup is not a dump that creates its own databases. Remove the field all_databases from the step.',
+  );

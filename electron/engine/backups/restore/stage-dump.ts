@@ -7,12 +7,15 @@ import { tableAskedOf } from '../names/selection.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
 import { isWholePart } from './choose-parts.ts';
 import { stageDatabase } from './stage-database.ts';
-import type { BackupRestoreRequest, StagedContent } from './staged.ts';
+import type { BackupRestoreRequest, StagedContent, StagedDatabase } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
 import { pathOfInput } from '../core/backup-input.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { ExportNeeded } from '../formats/dump-pass.ts';
+import { sendDump } from './send-dump.ts';
 
 interface DumpLevel {
-  work: { order: BackupRestoreRequest; context: BackupContext };
+  work: { order: BackupRestoreRequest; context: BackupContext; refusal: EngineError | null };
   way: readonly Level[];
   folder: string;
   keep(content: StagedContent): void;
@@ -36,9 +39,47 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   }
 }
 
-export async function stageDump({ work, way, folder, keep }: DumpLevel, level: Level, copy: OpenCopy): Promise<void> {
-  const { order, context } = work;
-  const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
-  const staged = await stageDatabase({ format: FORMATS[level.engine], copy, order, folder, context }, table);
-  if (staged !== null) keep(staged);
+/** Stages a dump for a database target. It is streamed if possible, and otherwise exported from a temporary server. */
+export class DumpStaging {
+  readonly #at: DumpLevel;
+  readonly #level: Level;
+  readonly #table: string | null;
+  #sent: StagedDatabase | null = null;
+
+  constructor(at: DumpLevel, level: Level) {
+    const { order } = at.work;
+    const part = partOf(at.way);
+    this.#at = at;
+    this.#level = level;
+    this.#table = order.only === null || isWholePart(order, part) ? null : tableAskedOf(order.only, part);
+  }
+
+  readonly send: BackupContext['sendDump'] = async (input, dateOf) => {
+    const { work, way } = this.#at;
+    const { order, context } = work;
+    const { delivery, target } = order;
+    const { receiver } = context;
+    const { engine, name } = this.#level;
+    const format = FORMATS[engine];
+    const isWhole = target.kind === 'all-databases' || (target.kind === 'server' && this.#table === null);
+    if (!isWhole || format.transfer === undefined || delivery === undefined || receiver === undefined)
+      throw new ExportNeeded();
+    const date = way.length === 1 ? dateOf : () => null;
+    const transfer = { engine, name, order, delivery, receiver, context, date };
+    try {
+      const sent = await format.transfer(input, context, (open) => sendDump({ ...transfer, open }));
+      this.#sent = sent.staged;
+      return sent;
+    } catch (thrown) {
+      if (thrown instanceof EngineError && thrown.code !== 'disk') work.refusal ??= thrown;
+      throw thrown;
+    }
+  };
+
+  async stage(copy: OpenCopy): Promise<void> {
+    const { work, folder } = this.#at;
+    const format = FORMATS[this.#level.engine];
+    const staged = this.#sent ?? (await stageDatabase({ ...work, format, copy, folder }, this.#table));
+    if (staged !== null) this.#at.keep(staged);
+  }
 }

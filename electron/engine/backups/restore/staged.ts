@@ -3,13 +3,30 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { ENGINES } from '../../databases/registry.ts';
 import type { Content } from '../contents/content.ts';
-import type { OwnedDump } from '../formats/format.ts';
+import type { OwnedDump } from '../formats/dump-pass.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
 import type { CreateDestination, DeliveredFiles } from './file-delivery.ts';
 import type { LatestRow } from './latest-row.ts';
+
+/** How a dump reaches a database server. */
+export interface DumpDelivery {
+  /** The folder from which the plan's actions read their input files. */
+  folder: string;
+  /** Empty to keep the owners from the backup. */
+  owner: string;
+  /** How live data survives a failed load: by a swap at the end, or because the load can simply be discarded. */
+  undo: 'swap' | 'discard' | 'impossible';
+  /**
+   * Called if the whole dump is known before the load. False skips the load, so the caller must then reject the result.
+   * An argument is null if it is unknown.
+   */
+  accepts(tables: readonly CountedTable[] | null, madeMs: number | null): boolean;
+  /** Throws EngineError if the dump would overwrite something. */
+  requireFree?(dump: Pick<StagedDatabase, 'names' | 'owned'>): Promise<void>;
+}
 
 export interface BackupRestoreRequest {
   /** Only a `restore` step can use the target `all-databases`. */
@@ -21,6 +38,7 @@ export interface BackupRestoreRequest {
   takesOwners(dump: OwnedDump): boolean;
   /** Where the files for a folder target go. By default, they are staged on this laptop. */
   destination?: CreateDestination;
+  delivery?: DumpDelivery | undefined;
   step?: { newest: string; wanted: WantedPaths };
 }
 
@@ -47,10 +65,12 @@ export function levelOfCopy(
 }
 
 export interface StagedDatabase extends TakenDatabase {
-  /** Empty if this laptop has no server for the dump. For a full-server dump, `part` is each table's database. */
+  /** Empty if the rows could not be counted. For a full-server dump, `part` is each table's database. */
   tables: CountedTable[];
   /** Names of objects that must not already exist in the target. */
   names: string[];
+  /** Set if the dump was streamed, so `file` does not exist. `lateRoles` were created by the load itself. */
+  sent?: { lateRoles: readonly string[] };
   /** Result of the `newest` query. */
   newest?: LatestRow | undefined;
 }

@@ -7,7 +7,7 @@ import type { BackupContext } from '../core/context.ts';
 import { runProgram } from '../core/run-program.ts';
 import type { ServerAddress, ServerClient } from '../contents/server-client.ts';
 import type { ToolInput } from '../../base/tool/tool.ts';
-import type { OwnedDump } from '../formats/format.ts';
+import type { OwnedDump } from '../formats/dump-pass.ts';
 
 const QUESTION_MS = 60_000;
 /**
@@ -40,10 +40,13 @@ export interface ServerLogin {
 export class ServerRefused extends Error {
   override readonly name = 'ServerRefused';
   readonly isPassword: boolean;
+  /** The client's error output, which can quote rows. */
+  readonly printed: string;
 
-  constructor(complaint: string, isPassword: boolean) {
+  constructor(complaint: string, isPassword: boolean, printed = '') {
     super(complaint.replace(/\.$/u, ''));
     this.isPassword = isPassword;
+    this.printed = printed;
   }
 }
 
@@ -134,7 +137,7 @@ export class TargetServer {
    */
   async run(
     [program = '', ...args]: readonly string[],
-    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput } = {},
+    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput; keepBytes?: number } = {},
   ): Promise<string> {
     const host = isCleanup ? { ...this.#context, signal: AbortSignal.timeout(QUESTION_MS) } : this.#context;
     const outcome = await runProgram(host, {
@@ -145,7 +148,7 @@ export class TargetServer {
     });
     if (outcome.ok) return outcome.stdout.text;
     const printed = outcome.stderr.text.trim() === '' ? (outcome.reason ?? '') : outcome.stderr.text;
-    throw new ServerRefused(this.client.complaint(printed), this.client.passwordRefused.test(printed));
+    throw new ServerRefused(this.client.complaint(printed), this.client.passwordRefused.test(printed), printed);
   }
 
   #find(program: string): string {

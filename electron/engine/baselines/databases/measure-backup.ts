@@ -16,6 +16,7 @@ import { engineOfFormat } from '../../databases/registry.ts';
 import type { BackupPeriod } from '../occasion.ts';
 import { shortDigest } from '../short-digest.ts';
 import { type MeasuredDatabases, unmeasuredDatabase, withinLimits } from './measured.ts';
+import { type DumpSummary, filledDatabases, UNNAMED } from '../../backups/core/dump-summary.ts';
 
 type Item = Pick<DataItem, 'id' | 'name' | 'is_whole_server'>;
 
@@ -45,17 +46,21 @@ export async function measureBackupDatabase(
   stated: BackupPeriod,
   { database = item.name, key }: BackupOptions = {},
 ): Promise<MeasuredDatabases> {
-  const { restored } = opened;
+  const { restored, dump } = opened;
   const engine = engineOfFormat(opened.engine);
   if (engine === undefined) return [];
-  if (restored === null) return [unmeasuredDatabase(item, 'The backup was not restored on this laptop.')];
-  if (restored.unproven?.isPartial === true) return [unmeasuredDatabase(item, restored.unproven.message)];
+  if (restored?.unproven?.isPartial === true) return [unmeasuredDatabase(item, restored.unproven.message)];
   const { dialect } = FORMATS[opened.engine].content;
-  const source = { opened, restored, engine, database, key };
+  const measure = async (): Promise<MeasuredTable[] | null | 'unknown'> => {
+    if (restored === null) return dump === undefined ? 'unknown' : measureDump(dump, engine, item, database);
+    const source = { opened, restored, engine, database, key };
+    return dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect);
+  };
   try {
-    const tables = await (dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect));
+    const tables = await measure();
     if (tables === null) return [];
-    if (restored.hasGrants === false) for (const table of tables) table.has_grants = false;
+    if (tables === 'unknown') return [unmeasuredDatabase(item, 'The backup was not restored on this laptop.')];
+    if ((restored ?? dump)?.hasGrants === false) for (const table of tables) table.has_grants = false;
     const { id, name } = item;
     const period = withExactEnd(stated, opened);
     return [withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, tables })];
@@ -144,12 +149,32 @@ async function measureWithoutSql(source: Source, item: Item): Promise<MeasuredTa
     const copy = { query: restored.query, files: undefined, madeMs: opened.madeMs, now: opened.madeMs };
     await FORMATS[opened.engine].content.count(copy, (table) => counted.push(table));
   }
-  const byDatabase = new Map<string, MeasuredTable[]>();
+  const all: MeasuredTable[] = [];
   for (const { name, rows } of counted) {
     const expiring = (await engine.measuring.countExpiring?.(restored.query, name)) ?? 0;
+    all.push({ name, rows: exactly(rows - expiring) });
+  }
+  return selectByPrefix(all, engine, item, database);
+}
+
+/** Uses the rows that were counted while the dump was read. */
+function measureDump(dump: DumpSummary, engine: DatabaseEngine, item: Item, database: string): MeasuredTable[] | null | 'unknown' {
+  const filled = filledDatabases(dump);
+  const fallback = filled.find((name) => name === UNNAMED || filled.length === 1);
+  const counted = dump.databases.get(database) ?? dump.databases.get(fallback ?? database);
+  if (counted === undefined) return null;
+  if (!counted.isExact) return 'unknown';
+  const all = counted.leaves().map(({ name, rows }) => ({ name, rows: rows === null ? null : exactly(rows) }));
+  return selectByPrefix(all, engine, item, database);
+}
+
+/** Without SQL, the name of a table starts with that of its database. */
+function selectByPrefix(all: readonly MeasuredTable[], engine: DatabaseEngine, item: Item, database: string): MeasuredTable[] | null {
+  const byDatabase = new Map<string, MeasuredTable[]>();
+  for (const { name, rows } of all) {
     const split = item.is_whole_server === true ? undefined : engine.splitTableName?.(name);
     const tables = byDatabase.get(split?.database ?? database) ?? [];
-    tables.push({ name: split?.table ?? name, rows: exactly(rows - expiring) });
+    tables.push({ name: split?.table ?? name, rows });
     byDatabase.set(split?.database ?? database, tables);
   }
   return byDatabase.size <= 1 ? [...byDatabase.values()].flat() : (byDatabase.get(database) ?? null);

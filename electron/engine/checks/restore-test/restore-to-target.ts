@@ -1,9 +1,8 @@
-/** Restores a recognised backup to a permanent target. The entire backup is read before the target is modified. */
+/** Restores a recognised backup to a permanent target. A backup that fails its checks leaves nothing there. */
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { DatedRestorePoint } from '../../../contract/prove.ts';
-import type { BackupRestore } from '../../../contract/restore.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -12,45 +11,26 @@ import { FILES } from '../../backups/contents/content.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { backupTitle } from '../../backups/restore-points/detect-content.ts';
 import { severalDatabases } from '../../backups/restore/choose-parts.ts';
-import {
-  concludeRestore,
-  type Delivery,
-  explainNothingStaged,
-  nothingWritten,
-  type RestoreResult,
-} from '../../backups/restore/conclude-restore.ts';
-import { listSome } from '../../backups/contents/list-some.ts';
+import { concludeRestore, type Delivery, explainNothingStaged, nothingWritten } from '../../backups/restore/conclude-restore.ts';
 import { tableAskedOf } from '../../backups/names/selection.ts';
 import { type Level, partOf, type RestoreTarget } from '../../backups/plan/opened-path.ts';
 import { type Plan, plan, printPlan } from '../../backups/plan/plan.ts';
-import { loginsOf, prepareDatabase } from '../../backups/restore/prepare-database.ts';
 import { putInFile, putInFolder } from '../../backups/restore/put-in-place.ts';
 import { requireFreePath, UNFINISHED } from '../../backups/restore/restore-target.ts';
-import { runPlan } from '../../backups/restore/run-plan.ts';
 import { judgeStaging, stageBackup } from '../../backups/restore/stage-backup.ts';
-import {
-  levelOfCopy,
-  programOfTarget,
-  type BackupRestoreRequest,
-  type Staged,
-  type StagedDatabase,
-} from '../../backups/restore/staged.ts';
-import {
-  canKeepOwners,
-  type ServerLogin,
-  type ServerRoles,
-  TargetServer,
-} from '../../backups/restore/target-server.ts';
+import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, type StagedDatabase } from '../../backups/restore/staged.ts';
+import { canKeepOwners, type ServerLogin, type ServerRoles, TargetServer } from '../../backups/restore/target-server.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { buildSpec } from '../../backups/recognise/build-spec.ts';
 import { engineOf } from '../../databases/registry.ts';
-import { databaseContentOf } from '../../backups/formats/database-contents.ts';
 import type { RestoreTestRequest } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
+import type { BackupSpec } from '../../backups/core/spec.ts';
+import { type PrintedRestore, ServerLoad } from '../../backups/restore/server-load.ts';
 
 export interface RestoreRequest extends Pick<
   RestoreTestRequest,
@@ -120,24 +100,48 @@ export async function restoreToTarget(
   copy: DatedRestorePoint,
   free: FreeTarget,
   given: BackupContext,
-): Promise<RestoreResult & Pick<BackupRestore, 'commands'>> {
-  const { backup, target } = request;
-  const { order, server, isPresent } = free;
+): Promise<PrintedRestore> {
+  const { target } = request;
+  const { order, server } = free;
   const progress = trackProgress(given.clock, request.onProgress);
   progress.report('inspecting the backup');
   const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => verdictFromError(thrown, given.signal));
   if ('outcome' in spec)
     return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
+  return withStagingFolder(target, given, async (scratchDir) => {
+    const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
+    const loading = server && target.kind === 'server' ? new ServerLoad({ ...free, server }, target.address, context) : null;
+    const restore = () => readAndDeliver({ request, copy, spec, free, loading }, context);
+    if (loading === null) return restore();
+    const result = await loading.supervise(restore);
+    if (!loading.mayRetryWithoutOwners) return result;
+    const withoutOwners = { ...free, order: { ...order, takesOwners: () => false } };
+    const again = await restoreToTarget(request, copy, withoutOwners, given);
+    return { ...again, notes: [...result.notes, ...again.notes] };
+  });
+}
+
+interface Restore {
+  request: RestoreRequest;
+  copy: DatedRestorePoint;
+  spec: BackupSpec;
+  free: FreeTarget;
+  /** Null unless the target is a server. */
+  loading: ServerLoad | null;
+}
+
+async function readAndDeliver({ request, copy, spec, free, loading }: Restore, context: BackupContext): Promise<PrintedRestore> {
+  const { backup, target } = request;
+  const { order, isPresent } = free;
   const level = levelOfCopy(backup, copy, spec.engine);
   const hasPassphrase = (request.passphrase ?? backup.source.passphrase_env) !== undefined;
   const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
     plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
-  return withStagingFolder(target, given, async (scratchDir) => {
-    const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
-    const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
+    const asked = { ...order, delivery: loading?.delivery(request.time) };
+    const staging = await withStoredCredentials(spec, { ...context, receiver: loading?.runner }, (withKeys) => stageBackup(spec, level, asked, withKeys));
     const { staged } = staging;
     const findings = judgeStaging(staging);
-    if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
+    if (context.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
     if (staged.length === 0)
       return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
     // A full read may reveal that the backup is more recent than its name suggests.
@@ -153,22 +157,14 @@ export async function restoreToTarget(
       ...concludeRestore(staged, findings, delivery, target, files),
       commands,
     });
-    progress.report(`writing to ${target.at}`);
-    if (database !== undefined && server !== null) {
-      const planned = planFor(database.way, database);
-      const { delivery, commands } = await load(database, planned, { ...free, server }, context);
-      const isRefused = delivery.written === 'nothing' && !given.signal.aborted;
-      if (!isRefused || database.owned === undefined || free.roles?.isSuperuser === true)
-        return conclude(delivery, commands);
-      // Only the load reveals whether a non-superuser can assign all object owners, so retry without owners.
-      const withoutOwners = { ...free, order: { ...order, takesOwners: () => false } };
-      const again = await restoreToTarget(request, copy, withoutOwners, given);
-      return { ...again, notes: [...delivery.notes, ...again.notes] };
+    context.progress(`writing to ${target.at}`);
+    if (database !== undefined && loading !== null) {
+      const { delivery, commands } = await loading.finish(database, planFor(database.way, database));
+      return conclude(delivery, commands);
     }
     const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
     if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
     return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
-  });
 }
 
 function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | undefined {
@@ -176,37 +172,6 @@ function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | un
   const parts = databases.map(({ way }) => partOf(way));
   if (databases.length > 1) throw severalDatabases(parts, databases[0]?.table);
   return databases[0];
-}
-
-/** @throws EngineError `refused` if one of the tables already exists in the database. */
-async function load(
-  staged: Staged & StagedDatabase,
-  planned: Plan,
-  { server, roles }: FreeTarget & { server: TargetServer },
-  context: BackupContext,
-): Promise<{ delivery: Delivery; commands: string[] }> {
-  refuseClash(staged, (await server.listNames()) ?? [], server.database);
-  const content = databaseContentOf(server.client.kind);
-  const { facts } = await prepareDatabase(staged, { content, owner: '' }, context);
-  const known = { ...facts, staged: context.scratchDir, tables: listSome(staged.names) };
-  const { delivery, values } = await runPlan(planned.load?.actions ?? [], known, server, context.signal);
-  const missing = [...(staged.owned === undefined ? [] : loginsOf(staged.owned))]
-    .filter(([role]) => roles?.isMemberOf.has(role) !== true)
-    // Never print a password hash.
-    .map(([role, login]) => [Buffer.from(role, 'latin1').toString(), login.replace(/ .*/su, '')] as const);
-  return { delivery, commands: printPlan(planned, values, new Map(missing)) };
-}
-
-function refuseClash({ names, owned }: StagedDatabase, present: readonly string[], database: string): void {
-  // Some servers treat names as case-insensitive.
-  const own = new Set(names.map((name) => name.toLowerCase()));
-  const taken = present.filter((name) => owned !== undefined || own.has(name.toLowerCase()));
-  if (taken.length > 0)
-    throw new EngineError(
-      'refused',
-      `Database ${database} already contains ${listSome(taken)}, and a restore never overwrites existing data.`,
-      { hint: 'Specify a new database, or rename the existing tables first.' },
-    );
 }
 
 /**

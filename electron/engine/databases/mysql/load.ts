@@ -127,6 +127,11 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
   // On a host that was empty there is nothing to protect, so the dump is only loaded once.
   const ifProtected = target.isNewHost === true ? { only_if: ifOccupied(true) } : {};
   const present = target.isNewHost === true ? 'count(*) AND {{target_occupied}}' : 'count(*)';
+  const loadDirectly: StepAction = {
+    ...load(live, 'the database (if the host was empty)'),
+    only_if: ifOccupied(false),
+    on_failure: { run: renew(live), left: `The database ${live} may be incomplete. Retry the step to replace it.` },
+  };
   return [
     {
       title: 'Check whether the database exists, and read its character set',
@@ -148,9 +153,10 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
     ]),
     ...onFailure(halfReplaced, [
       { title: 'Recreate the database', run: renew(live) },
-      load(live, 'the database'),
-      count(live, 'the database'),
+      { ...load(live, 'the database'), ...ifProtected },
     ]),
+    ...(target.isNewHost === true ? [loadDirectly] : []),
+    { ...count(live, 'the database'), on_failure: halfReplaced },
     {
       title: 'Drop the staging database',
       ...ifProtected,

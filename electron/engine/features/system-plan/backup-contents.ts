@@ -106,6 +106,11 @@ async function sampleDumps(opened: OpenedContent) {
   if (dialect === undefined) return dumps;
   const databases = databasesIn(opened);
   const archived = await readArchivedName(opened);
+  const unloaded = [...(opened.dump?.databases ?? [])].filter(([, { hasTables }]) => hasTables);
+  for (const [name, counted] of unloaded) {
+    const about = { part, name: archived ?? (name || null), kind, isOneOfSeveral: unloaded.length > 1 };
+    dumps.set(name || null, { ...about, tables: counted.totals().map((table) => table.name), texts: [], pages: [] });
+  }
   for (const { name, query } of databases) {
     const about = { part, name: archived ?? name, kind, isOneOfSeveral: databases.length > 1 };
     const { columns: encrypted } = await sampleEncryptedValues(dialect, query);

@@ -154,7 +154,7 @@ function addCopyValue(plan: SystemPlan, { name, proof: { backup, copy } }: Plann
 /** A multi-database dump is restored in one step, including the server's roles or users. */
 function isWholeServer(proof: BackupProof): boolean {
   const format = proof.backup.engine === null ? null : FORMATS[proof.backup.engine];
-  if (format?.writeAllDatabases === undefined || format.content.dialect === undefined) return false;
+  if (format?.stockDump === undefined || format.content.dialect === undefined) return false;
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
 }
 

@@ -1,7 +1,7 @@
 /** Tests restore planning without a server. */
 import { describe, expect, it } from 'vitest';
 import type { StepAction } from '../../../../electron/contract/step.ts';
-import type { OwnedDump } from '../../../../electron/engine/backups/formats/format.ts';
+import type { OwnedDump } from '../../../../electron/engine/backups/formats/dump-pass.ts';
 import type { Level, OpenedPath, Taken } from '../../../../electron/engine/backups/plan/opened-path.ts';
 import { plan, printPlan } from '../../../../electron/engine/backups/plan/plan.ts';
 import { parseTarget } from '../../../../electron/engine/backups/restore/restore-target.ts';

@@ -11,6 +11,8 @@ import { startScratchPostgres } from '../../../../electron/engine/backups/conten
 import { removeLeftoverScratchFolders } from '../../../../electron/engine/backups/contents/postgres/scratch-folder.ts';
 import { startSource } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
+import type { OpenedContent } from '../../../../electron/engine/backups/core/context.ts';
+import { measureBackupDatabase } from '../../../../electron/engine/baselines/databases/measure-backup.ts';
 
 let bench: Bench;
 beforeEach(() => {
@@ -190,8 +192,8 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
         { kind: 'backup', engine: 'postgres-custom', at: 'a.dump', level: 'restored' },
         { scratchDir },
       );
-      expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-space' } });
-      expect(found.summary).toMatch(/(?:laptop's disk|disk .*) is full/u);
+      expect(found).toMatchObject({ outcome: 'warn', evidence: { not_loaded: true, level: 'intact' } });
+      expect(found.summary).toContain('read in full but not loaded');
       expect(readdirSync(scratchDir)).toEqual([]);
     });
   });
@@ -206,12 +208,13 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
     execFileSync('chmod', ['a+rx', bench.folder]);
     const probe = { kind: 'backup', engine: 'postgres-custom', at: 'a.dump', level: 'restored' } as const;
     await onSmallDisk('400m', async (dataDir) => {
-      const found = await bench.probe(probe, { dataDir, scratchDir: dataDir });
-      expect(found).toMatchObject({
-        outcome: 'unknown',
-        summary: expect.stringContaining('to leave space for the audit log'),
-        evidence: { reason: 'no-space' },
-      });
+      const measured: unknown[] = [];
+      const onOpened = async (opened: OpenedContent): Promise<void> =>
+        void measured.push(...(await measureBackupDatabase(opened, { id: 'db', name: 'db' }, { startedMs: 1, endedMs: 1 })));
+      const rows = [{ table: 't', min: 400_000 }];
+      const found = await bench.probe({ ...probe, rows }, { dataDir, scratchDir: dataDir, onOpened });
+      expect(found).toMatchObject({ outcome: 'warn', evidence: { not_loaded: true } });
+      expect(measured).toMatchObject([{ tables: [{ name: 't', rows: { min: 400_000, max: 400_000 } }] }]);
       expect(readdirSync(dataDir).filter((name) => name !== 'counts')).toEqual([]);
     });
     await onSmallDisk('200m', async (dataDir) => {

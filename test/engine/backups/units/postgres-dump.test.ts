@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { inspectDump } from '../../../../electron/engine/backups/formats/postgres-dump/postgres-dump.ts';
+import { inspectDump } from '../../../../electron/engine/backups/formats/postgres-dump/inspect-dump.ts';
 import { startScratchPostgres } from '../../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
 import { readSqlDump } from '../../../../electron/engine/backups/formats/postgres-dump/read-sql.ts';
 import { restoreDump } from '../../../../electron/engine/backups/formats/postgres-dump/restore-dump.ts';

@@ -31,7 +31,9 @@ export function adaptDump(laptop: MysqlServer): Transform {
   });
 }
 
-class DumpText {
+export const isLeftOut = (statement: string): boolean => LEFT_OUT.test(statement);
+
+export class DumpText {
   readonly #laptop: MysqlServer;
   #begun = Buffer.alloc(0);
   /** How lines are handled until the current statement ends. */

@@ -33,6 +33,8 @@ export const MARIADB_CLIENT: ServerClient = {
     ...(database === null ? [] : [`--database=${database}`]),
   ],
   beforeCounting: '',
+  beforeQuerying: "SET time_zone = '+00:00'; SET SESSION TRANSACTION READ ONLY;",
+  readAnswer: (printed) => printed.replace(/(?<=^|\t)NULL(?=$|\t)/gmu, String.raw`\N`),
   countDatabases: (name) => `SELECT count(*) FROM information_schema.schemata WHERE schema_name = '${name}'`,
   names: [
     'table_name FROM information_schema.tables WHERE table',

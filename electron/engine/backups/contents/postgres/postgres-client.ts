@@ -15,6 +15,8 @@ const NAMES_ONLY = [
   /^(?:[a-z_ ,-]|\b(?:(?:hyper)?table|relation|column|constraint|index|schema|extension|version|library|database) "[\w.$-]+")+$/u,
 ];
 
+const NULL_MARK = 'blackstart_null';
+
 export const POSTGRES_CLIENT: ServerClient = {
   kind: 'postgres',
   title: 'PostgreSQL',
@@ -36,6 +38,11 @@ export const POSTGRES_CLIENT: ServerClient = {
   installAdvice: () => postgresAdvice(),
   ask: (_, database) => [...PSQL, '-At', '--no-password', `--dbname=${database ?? 'postgres'}`, '--file=-'],
   beforeCounting: "SET client_encoding = 'UTF8'; SET search_path = public; SET row_security = off;",
+  beforeQuerying: String.raw`\pset fieldsep_zero
+\pset null ${NULL_MARK}
+SET client_encoding = 'UTF8'; SET search_path = public; SET timezone = 'UTC'; SET datestyle = ISO;
+SET statement_timeout = 0; SET default_transaction_read_only = on;`,
+  readAnswer: (printed) => printed.replaceAll('\0', '\t').replaceAll(NULL_MARK, String.raw`\N`),
   countDatabases: (name) => `SELECT count(*) FROM pg_database WHERE datname = '${name}'`,
   names: `SELECT n.nspname || '.' || c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'

@@ -2,7 +2,7 @@
  * The `mongodump` format: an archive, or a directory with one subdirectory per database, optionally gzipped. Structure
  * and checksums are validated without a server.
  */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { pluralize } from '../../../../contract/wording.ts';
 import { listFiles } from '../../../base/files/file-access.ts';
@@ -12,18 +12,20 @@ import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
 import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
-import {
-  intactByCompression,
-  readOrDescribeFault,
-  readCompressed,
-  type CompressionFacts,
-} from '../../layers/read-compressed.ts';
-import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
+import { intactByCompression, readOrDescribeFault, readCompressed, type CompressionFacts } from '../../layers/read-compressed.ts';
+import { type BackupInspection, notListed, type SequentialFormat, originBy } from '../format.ts';
 import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { MONGO_COLLECTIONS } from '../../contents/content.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { writeMongodump } from './write-mongodump.ts';
 import { loadedByClient } from '../../commands/load-commands.ts';
+import { requireListed } from '../../core/inspection.ts';
+import { openContent } from '../../layers/open-content.ts';
+import { peekContent, PREVIEW_FROM_BYTES, previewOf } from '../dump-preview.ts';
+import { type BackupInput, folderOfInput, sizeOfInput } from '../../core/backup-input.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import { type DumpPass, ExportNeeded } from '../dump-pass.ts';
+import { mongoPass } from './mongo-pass.ts';
 
 const CAUTION = 'The dump specifies its own database names and adds to any existing data. Use an empty server.';
 const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
@@ -34,7 +36,7 @@ const METADATA_BYTES = 16 * 1024 * 1024;
 /** mongodump writes these files without metadata. */
 const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
 
-export const mongodump: FileFormat = {
+export const mongodump: SequentialFormat = {
   title: ({ series }) => `MongoDB ${series} dump`,
   marks: {
     bytes: /^\x6d\xe2\x99\x81/u,
@@ -55,20 +57,48 @@ export const mongodump: FileFormat = {
       : ARCHIVE.stockCommands(places),
   writeAllDatabases: writeMongodump,
 
-  inspect: (path, context) =>
-    statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),
+  isSequential: true,
 
-  restore: restoreMongodump,
+  async preview(input, context) {
+    if (folderOfInput(input) !== null || sizeOfInput(input) < PREVIEW_FROM_BYTES) return null;
+    const archive = new MongoArchive();
+    await peekContent(input, context, (head) => archive.push(head));
+    const series = mongoSeries(archive.soFar.version);
+    return series === null ? null : previewOf({ name: 'MongoDB', series });
+  },
+
+  inspect(input, context) {
+    const folder = folderOfInput(input);
+    return folder === null ? inspectArchive(input, context) : inspectFolder(folder, context);
+  },
+
+  async transfer(input, context, work) {
+    if (folderOfInput(input) !== null) throw new ExportNeeded();
+    return work(() => openPass(input, context)).catch((thrown: unknown) => {
+      if (!(thrown instanceof BsonFault)) throw thrown;
+      throw new RestoreFailed(describeBsonFault(thrown).detail, thrown.fault);
+    });
+  },
+
+  restore: (input, context, options) =>
+    restoreMongodump(folderOfInput(input) ?? (() => openPass(input, context)), context, options),
 };
 
-async function inspectArchive(path: string, context: BackupContext): Promise<BackupInspection> {
+async function openPass(input: BackupInput, context: BackupContext): Promise<DumpPass> {
+  const opened = await openContent(input, context);
+  return mongoPass(opened.content, (reading) => requireListed(judgeArchive(reading, opened)));
+}
+
+async function inspectArchive(input: BackupInput, context: BackupContext): Promise<BackupInspection> {
   const archive = new MongoArchive();
   const read = await readDump(async () => {
-    const wrapped = await readCompressed(path, { take: (chunk) => archive.push(chunk) }, context);
-    return { wrapped, reading: archive.end() };
+    const wrapped = await readCompressed(input, { take: (chunk) => archive.push(chunk) }, context);
+    return judgeArchive(archive.end(), wrapped);
   }, context);
-  if ('fault' in read) return notListed(read);
-  const { wrapped, reading } = read;
+  return 'fault' in read ? notListed(read) : read;
+}
+
+function judgeArchive(reading: MongoReading, wrapped: CompressionFacts): BackupInspection {
   return listedOf(reading, () =>
     reading.checksummed
       ? levelVerified('CRC-64', 'all collections match the CRC-64 recorded by mongodump')
@@ -122,6 +152,7 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
   const facts: BackupFacts = {
     collections: collections.length,
     documents,
+    sent_bytes: collections.reduce((sum, one) => sum + one.bytes, 0),
     mongodb: reading.version,
     judged: 'structure and checksums only',
   };
@@ -164,12 +195,15 @@ async function readMetadata(path: string, context: BackupContext): Promise<Mongo
   return metadata;
 }
 
+const describeBsonFault = (found: BsonFault): FoundFault =>
+  prefixFault(`the dump is ${found.fault === 'cut-off' ? 'truncated' : 'corrupt'}`, found);
+
 async function readDump<T>(read: () => Promise<T>, context: BackupContext): Promise<T | FoundFault> {
   try {
     return await readOrDescribeFault(read, context.signal);
   } catch (thrown) {
     if (thrown instanceof BsonFault)
-      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'truncated' : 'corrupt'}`, thrown);
+      return describeBsonFault(thrown);
     throw thrown;
   }
 }

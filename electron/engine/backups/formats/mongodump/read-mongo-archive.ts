@@ -42,6 +42,15 @@ export class MongoArchive {
   #current: Namespace | null = null;
   #version: string | null = null;
 
+  get soFar(): Pick<MongoReading, 'collections' | 'version'> {
+    return { collections: this.#namespaces, version: this.#version };
+  }
+
+  /** Returns false for a view. */
+  hasDocuments(name: string): boolean {
+    return this.#announced.some((names) => names.includes(name));
+  }
+
   /** Throws BsonFault if the archive is malformed. */
   push(chunk: Buffer): void {
     this.#stream.push(chunk);

@@ -3,7 +3,6 @@ import { basename } from 'node:path';
 import { z } from 'zod';
 import { isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
 import { MONGORESTORE_OPTIONS as OPTIONS, mongoErrorMessage } from '../../../databases/mongodb/clients.ts';
-import { withUnpackedFile } from '../../layers/read-compressed.ts';
 import type { RestoreOptions } from '../format.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -11,31 +10,37 @@ import { mongoCommands } from '../../contents/mongodb/mongo-command.ts';
 import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
 import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
-import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
+import { RestoreFailed } from '../../core/restored.ts';
 import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
 import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
+import { SentStream } from '../../../base/tool/sent-stream.ts';
+import type { InspectedRestore } from '../../core/inspection.ts';
+import type { DumpPass } from '../dump-pass.ts';
 
 /** Returns the release series, such as "7.0" for "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
 
+type FolderOrArchive = string | (() => Promise<DumpPass>);
+
 export function restoreMongodump(
-  path: string,
+  dump: FolderOrArchive,
   context: BackupContext,
   options: RestoreOptions,
-): Promise<RestoredBackup> {
+): Promise<InspectedRestore> {
   return restoreOnMatchingServer(context, { family: 'mongodb', series: options.dumpedFrom?.series }, (choice) =>
-    restoreOn(choice, path, context, options),
+    restoreOn(choice, dump, context, options),
   );
 }
 
 async function restoreOn(
   choice: ServerChoice,
-  path: string,
+  dump: FolderOrArchive,
   context: BackupContext,
   { dumpedFrom }: RestoreOptions,
-): Promise<RestoredBackup> {
+): Promise<InspectedRestore> {
   context.progress('starting a temporary server');
-  const scratch = await startScratchMongoDb(context, isFolder(path) ? path : null, choice.image);
+  const scratch = await startScratchMongoDb(context, typeof dump === 'string' ? dump : null, choice.image);
+  let stream: SentStream | null = null;
   try {
     const command = mongoCommands(scratch.socket, context.signal);
     const series = mongoSeries(
@@ -43,11 +48,11 @@ async function restoreOn(
     );
     requireMatch(choice, (dumpedFrom?.series ?? series) === series);
     context.progress('restoring into a temporary server');
-    const { ok, stderr } = await (scratch.dumpFolder !== null
-      ? scratch.mongorestore(folderOptions(scratch.dumpFolder))
-      : withUnpackedFile(path, context, (plain) =>
-          scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
-        ));
+    const pass = typeof dump === 'string' ? null : await dump();
+    stream = pass && new SentStream(pass.data);
+    const { ok, stderr } = await (stream === null
+      ? scratch.mongorestore(folderOptions(scratch.dumpFolder ?? ''))
+      : scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { stream } }));
     if (!ok && saysDiskFull(scratch.log())) throw diskFull();
     if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
     // mongorestore skips unexpected files and still exits with 0.
@@ -56,13 +61,16 @@ async function restoreOn(
         'unsupported',
         'mongorestore skipped some documents. Specify the folder exactly as mongodump wrote it, with either all files gzipped or none.',
       );
+    await stream?.drain();
     return {
+      ...(pass === null ? {} : { inspection: pass.inspection() }),
       query: (question) => queryMongo(command, question),
       stop: scratch.stop,
       isIsolated: scratch.isIsolated,
       detail: `into a temporary MongoDB ${series} server`,
     };
   } catch (thrown) {
+    stream?.close();
     await scratch.stop();
     throw thrown;
   }

@@ -1,31 +1,24 @@
-/** Writes a MongoDB dump for mongorestore on the target, and lists the collections that it populates. */
+/** Writes a MongoDB dump folder for mongorestore on the target, and lists the collections that it populates. */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isFolder, listFiles } from '../../../base/files/file-access.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { copyTree } from '../../contents/copy-tree.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { readCompressed } from '../../layers/read-compressed.ts';
-import type { OwnedDump } from '../format.ts';
-import { MongoArchive } from './read-mongo-archive.ts';
+import { type OwnedDump, WITHOUT_OWNERS } from '../dump-pass.ts';
 import { soleDatabaseOf } from './restore-mongodump.ts';
 
 export async function writeMongodump(path: string, file: string, context: BackupContext): Promise<OwnedDump> {
-  const form = isFolder(path) ? 'folder' : 'archive';
-  const names = await (form === 'folder' ? writeFolder : writeArchive)(path, file, context);
-  // admin, config and local exist on every server, and the oplog does not belong to a database.
-  const collections = names
-    .filter((name) => !/^(?:admin|config|local|)\./u.test(name))
-    .map((name) => name.replace(/^([^.]+\.)system\.buckets\./u, '$1'));
-  const databases = [...new Set(collections.map((name) => name.slice(0, name.indexOf('.'))))];
-  const noRoles = { roles: new Map<string, string>(), owners: [], mainOwner: null };
-  return { form, database: null, encoding: null, databases, collections, ...noRoles };
+  return describeCollections('folder', await writeFolder(path, file, context));
 }
 
-async function writeArchive(path: string, file: string, context: BackupContext): Promise<string[]> {
-  const archive = new MongoArchive();
-  await readCompressed(path, { take: (chunk) => archive.push(chunk), unpackTo: file }, context);
-  return [...archive.end().collections.keys()];
+/** admin, config and local exist on every server, and the oplog does not belong to a database. */
+export const isOfApplication = (collection: string): boolean => !/^(?:admin|config|local|)\./u.test(collection);
+
+export function describeCollections(form: OwnedDump['form'], names: readonly string[]): OwnedDump {
+  const collections = names.filter(isOfApplication).map((name) => name.replace(/^([^.]+\.)system\.buckets\./u, '$1'));
+  const databases = [...new Set(collections.map((name) => name.slice(0, name.indexOf('.'))))];
+  return { ...WITHOUT_OWNERS, form, databases, collections };
 }
 
 async function writeFolder(path: string, folder: string, { signal }: BackupContext): Promise<string[]> {

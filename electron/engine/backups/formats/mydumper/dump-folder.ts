@@ -2,12 +2,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryReadText } from '../../../base/files/file-access.ts';
+import { SYSTEM_DATABASES } from '../mysqldump/statement-filter.ts';
 
 /** Triggers come last so they do not fire for the restored rows. */
 const KINDS = ['create', 'sequence', 'table', 'rows', 'post', 'view', 'triggers'] as const;
 const SQL_FILE = /^(([^.]+?)(?:\..+?)?)(-schema(?:-(create|sequence|post|view|triggers))?)?\.sql(?:\.(?:gz|zst))?$/u;
-/** These system schemas are specific to the source server. */
-const SYSTEM = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
 
 export interface DumpFile {
   name: string;
@@ -21,7 +20,7 @@ export function listDumpFiles(folder: string): DumpFile[] {
     .toSorted()
     .flatMap((name): DumpFile[] => {
       const [, , database, schema, named] = SQL_FILE.exec(name) ?? [];
-      if (database === undefined || SYSTEM.has(database)) return [];
+      if (database === undefined || SYSTEM_DATABASES.has(database)) return [];
       const kind = KINDS.find((one) => one === named) ?? (schema === undefined ? 'rows' : 'table');
       return kind === 'rows' && !/^[^.]+\..+\.sql/u.test(name) ? [] : [{ name, kind, database }];
     })
@@ -43,7 +42,7 @@ export function readMetadata(folder: string): DumpMetadata {
     const [, database, table] = /^\[`([\w$-]+)`\.`([\w$-]+)`\]/u.exec(section) ?? [];
     const rows = Number(/^rows ?= ?(\d+)$/mu.exec(section)?.[1] ?? 0);
     const isAlias = [database, table].some((name) => name?.startsWith('mydumper_'));
-    if (database === undefined || SYSTEM.has(database) || isAlias || rows === 0) return [];
+    if (database === undefined || SYSTEM_DATABASES.has(database) || isAlias || rows === 0) return [];
     return [{ table: `\`${database}\`.\`${table}\``, rows }];
   });
   return { finishedAt: day === undefined ? null : Date.parse(`${day}T${time}`), counts };

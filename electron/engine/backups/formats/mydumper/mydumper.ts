@@ -17,6 +17,11 @@ import { type DumpMetadata, listDumpFiles, readMetadata } from './dump-folder.ts
 import { JoinedFiles } from './join-files.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
+import { pathOfInput } from '../../core/backup-input.ts';
+import type { DumpSummary } from '../../core/dump-summary.ts';
+import { requireListed } from '../../core/inspection.ts';
+import { ExportNeeded } from '../dump-pass.ts';
+import { mysqlPass } from '../mysqldump/mysql-pass.ts';
 
 const CREATES_DATABASE = /\/[^/]+-schema-create\.sql(?:\.(?:gz|zst))?$/u;
 const QUOTED_NAME = "concat('`', table_schema, '`.`', table_name, '`')";
@@ -63,8 +68,20 @@ export const mydumper: FileFormat = {
         ? levelVerified('the compression', 'all compressed files match their checksums')
         : levelUnverified('the format', 'plain SQL has no checksum, so corruption could go undetected'),
       restoredSize,
+      facts: { sent_bytes: restoredSize },
       madeAt: { at: finishedAt, by: 'the dump metadata', local: true },
     };
+  },
+
+  async transfer(input, context, work) {
+    const path = await pathOfInput(input, context);
+    const inspection = requireListed(await mydumper.inspect(path, context));
+    return work(async (selection) =>
+      mysqlPass(new JoinedFiles(path, context).text(listDumpFiles(path)), selection, (_, counted) => {
+        requireCountedRows(readMetadata(path), counted);
+        return inspection;
+      }),
+    );
   },
 
   async restore(path, context, options) {
@@ -117,18 +134,28 @@ async function findEmptiedTables(restored: RestoredBackup): Promise<string[]> {
 async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBackup): Promise<void> {
   if (counts.length === 0) return;
   const tables = new Set((await restored.query(`SELECT ${QUOTED_NAME} FROM information_schema.tables`)).split('\n'));
-  const absent = counts.find(({ table }) => !tables.has(table));
-  if (absent !== undefined)
-    throw new RestoreFailed(`table ${absent.table} is listed in the metadata, but no file creates it`, 'cut-off');
+  for (const stated of counts) if (!tables.has(stated.table)) requireRows(stated, undefined);
   const sql = counts.map(({ table }, index) => `SELECT ${index}, count(*) FROM ${table}`).join(' UNION ALL ');
   const answer = await restored.query(sql);
   for (const line of answer.split('\n')) {
     const [index = -1, found = 0] = line.split('\t').map(Number);
     const stated = counts[index];
-    if (stated !== undefined && found < stated.rows)
-      throw new RestoreFailed(
-        `expected ${stated.rows} rows in ${stated.table} according to the metadata, but found ${found}`,
-        'cut-off',
-      );
+    if (stated !== undefined) requireRows(stated, found);
   }
+}
+
+function requireCountedRows({ counts }: DumpMetadata, { databases }: DumpSummary): void {
+  for (const stated of counts) {
+    const [database = '', table = ''] = stated.table.split('.');
+    const tables = databases.get(database.slice(1, -1));
+    if (tables?.isExact === false) throw new ExportNeeded();
+    requireRows(stated, tables?.byReference.get(table)?.rows);
+  }
+}
+
+function requireRows({ table, rows }: DumpMetadata['counts'][number], found: number | undefined): void {
+  if (found === undefined)
+    throw new RestoreFailed(`table ${table} is listed in the metadata, but no file creates it`, 'cut-off');
+  if (found < rows)
+    throw new RestoreFailed(`expected ${rows} rows in ${table} according to the metadata, but found ${found}`, 'cut-off');
 }

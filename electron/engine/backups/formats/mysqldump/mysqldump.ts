@@ -2,21 +2,25 @@
  * The `mysqldump` format: plain or compressed SQL from mysqldump, mariadb-dump, Adminer or Gitea, restored into a
  * temporary server.
  */
-import { serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import type { StatedBackupTime } from '../../names/made-at.ts';
-import { readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
+import { dumpedFrom, MysqlNotes, readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
 import { restoreMysqlText } from './restore-text.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
+import { type BackupInspection, notListed, type SequentialFormat, originBy } from '../format.ts';
 import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listedXormText } from '../xorm-text.ts';
 import { loadedByClient } from '../../commands/load-commands.ts';
 import { pluralize } from '../../../../contract/wording.ts';
-import type { ServerVersion } from '../../core/restored.ts';
+import { type InspectedRestore, requireListed } from '../../core/inspection.ts';
+import { openContent } from '../../layers/open-content.ts';
+import { peekContent, PREVIEW_FROM_BYTES, previewOf } from '../dump-preview.ts';
+import { type BackupInput, sizeOfInput } from '../../core/backup-input.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { mysqlPass } from './mysql-pass.ts';
 
-export const mysqldump: FileFormat = {
+export const mysqldump: SequentialFormat = {
   // Only MariaDB uses major versions 10 to 19.
   title: ({ text, series }) => `${/MariaDB|^1\d\./u.test(text) ? 'MariaDB' : 'MySQL'} ${series} dump`,
   marks: {
@@ -32,34 +36,51 @@ export const mysqldump: FileFormat = {
     input,
     caution: 'A dump with a USE statement overwrites the database named in that statement.',
   })),
-  async writeAllDatabases(path, file, context) {
-    const { createdDatabases: databases, definers } = await readMysqlDump(path, file, context);
-    const roles = new Map(definers.map((account) => [account, '']));
-    const about = { database: null, encoding: null, mainOwner: null, owners: [] };
-    return databases.length === 0 ? null : { form: 'sql', databases, roles, ...about };
-  },
-  /** Reads the whole dump once to detect truncation or corruption before a server is started. */
-  async inspect(path, context): Promise<BackupInspection> {
-    const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);
-    if ('fault' in reading) return notListed(reading);
-    const madeAt = timeOf(reading.parts);
-    const fault = faultOf(reading);
-    if (fault !== null) return { ...notListed(fault), ...madeAt };
-    return {
-      dumpedFrom: dumpedFrom(reading),
-      ...listedBy(reading),
-      intact: intactByCompression(reading, 'plain SQL has no checksum'),
-      ...madeAt,
-    };
+  isSequential: true,
+  preview,
+
+  async inspect(input, context): Promise<BackupInspection> {
+    const reading = await readOrDescribeFault(() => readMysqlDump(input, null, context), context.signal);
+    return 'fault' in reading ? notListed(reading) : judge(reading);
   },
 
-  restore: (path, context, options) =>
-    restoreMysqlText((file, change) => readMysqlDump(path, file, context, change), context, options),
+  transfer: (input, context, work) =>
+    work(async (selection) => {
+      const opened = await openContent(input, context);
+      return mysqlPass(opened.content, selection, (text) => requireListed(judge({ ...opened, ...text })));
+    }),
+
+  async restore(input, context, options) {
+    const read: Pick<InspectedRestore, 'inspection'> = {};
+    const write: Parameters<typeof restoreMysqlText>[0] = async (file, change) => {
+      const reading = await readMysqlDump(input, file, context, change);
+      read.inspection = requireListed(judge(reading));
+      return reading;
+    };
+    const restored = await restoreMysqlText(write, context, options);
+    return { ...restored, ...read };
+  },
 };
 
-function dumpedFrom({ servers: [server] }: MysqlReading): ServerVersion {
-  if (server === undefined) return { name: 'MariaDB', series: null };
-  return { name: server.kind, series: serverSeries(server).slice(server.kind.length + 1) };
+async function preview(input: BackupInput, context: BackupContext): Promise<BackupInspection | null> {
+  if (sizeOfInput(input) < PREVIEW_FROM_BYTES) return null;
+  const notes = new MysqlNotes();
+  await peekContent(input, context, (head) => notes.take(head));
+  return notes.text.servers.length === 0 ? null : previewOf(dumpedFrom(notes.text));
+}
+
+function judge(reading: MysqlReading): BackupInspection {
+  const madeAt = timeOf(reading.parts);
+  const fault = faultOf(reading);
+  if (fault !== null) return { ...notListed(fault), ...madeAt };
+  const { listed, facts } = listedBy(reading);
+  return {
+    dumpedFrom: dumpedFrom(reading),
+    listed,
+    facts: { ...facts, sent_bytes: reading.bytes },
+    intact: intactByCompression(reading, 'plain SQL has no checksum'),
+    ...madeAt,
+  };
 }
 
 function listedBy({

@@ -1,12 +1,14 @@
 /** Scans a MySQL dump to the end and collects its metadata. */
 import type { Transform } from 'node:stream';
 import type { BackupContext } from '../../core/context.ts';
-import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
+import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion, serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import { INDEX_ON_EXPRESSION } from '../../contents/mariadb/adapt-dump.ts';
 import { type CompressionFacts, readCompressed } from '../../layers/read-compressed.ts';
 import { AdminerExport } from '../adminer-export.ts';
 import { EncodingCheck } from '../encoding-check.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
+import type { BackupInput } from '../../core/backup-input.ts';
+import type { ServerVersion } from '../../core/restored.ts';
 
 /** The output of one run of the dump tool. A file can contain several in sequence. */
 export interface DumpPart {
@@ -21,6 +23,7 @@ export interface DumpPart {
 export type MysqlReading = MysqlText & CompressionFacts;
 
 export interface MysqlText {
+  bytes: number;
   parts: DumpPart[];
   adminer: AdminerExport;
   encoding: EncodingCheck;
@@ -63,18 +66,24 @@ const RETURNED_SETTING = /= *(?:IFNULL\()?@OLD_(\w+)/gu;
  * @param change Transform to apply before writing.
  */
 export async function readMysqlDump(
-  path: string,
+  input: BackupInput,
   unpackTo: string | null,
   context: BackupContext,
   change?: Transform,
 ): Promise<MysqlReading> {
   const notes = new MysqlNotes();
-  const wrapped = await readCompressed(path, { take: (chunk) => notes.take(chunk), unpackTo, change }, context);
+  const wrapped = await readCompressed(input, { take: (chunk) => notes.take(chunk), unpackTo, change }, context);
   return { ...wrapped, ...notes.end() };
+}
+
+export function dumpedFrom({ servers: [server] }: MysqlText): ServerVersion {
+  if (server === undefined) return { name: 'MariaDB', series: null };
+  return { name: server.kind, series: serverSeries(server).slice(server.kind.length + 1) };
 }
 
 /** Keeps only the start of each line, so memory use does not depend on line length. */
 export class MysqlNotes {
+  #bytes = 0;
   #line = '';
   #last = '';
   #number = 0;
@@ -101,6 +110,7 @@ export class MysqlNotes {
   readonly #keptSettings = new Set<string>();
 
   take(chunk: Buffer): void {
+    this.#bytes += chunk.length;
     this.#encoding.take(chunk);
     for (let at = 0; at < chunk.length;) {
       const end = chunk.indexOf(0x0a, at);
@@ -115,10 +125,16 @@ export class MysqlNotes {
 
   end(): MysqlText {
     if (this.#line !== '') this.#read();
+    return this.text;
+  }
+
+  /** What has been read so far. */
+  get text(): MysqlText {
     const servers = [...this.#servers, this.#adminer.server].flatMap((words) =>
       words === null ? [] : parseServerVersion(words),
     );
     return {
+      bytes: this.#bytes,
       parts: this.#parts,
       adminer: this.#adminer,
       encoding: this.#encoding,

@@ -126,7 +126,7 @@ async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContex
 const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
   laptop.kind !== server.kind || (server !== MYSQL_8_OR_NEWER && laptop.version !== server.version);
 
-function describeSubstituteServer(
+export function describeSubstituteServer(
   laptop: MysqlServer,
   mysql: MysqlServer,
   { indexesOnExpressions: left }: MysqlText,

@@ -1,5 +1,5 @@
 /** Collects the roles, the extensions and the encoding from the statements of one database in a dump. */
-import type { OwnedDump } from '../format.ts';
+import type { OwnedDump } from '../dump-pass.ts';
 import { isOwnerChange, rolesNamedBy } from './named-objects.ts';
 import type { Statement } from './statement.ts';
 
@@ -12,7 +12,6 @@ export function createdExtension({ head, words }: Pick<Statement, 'head' | 'word
 }
 
 export class DumpRoles {
-  hasTables = false;
   #encoding: string | null = null;
   readonly #named = new Set<string>();
   readonly #extensions = new Set<string>();
@@ -39,7 +38,6 @@ export class DumpRoles {
     const extension = createdExtension({ head, words });
     if (extension !== undefined) this.#extensions.add(extension);
     if (head.startsWith('set client_encoding ')) this.#encoding ??= words.at(-1)?.value ?? null;
-    if (/^create (?:unlogged )?table /u.test(head)) this.hasTables = true;
     if (owner !== undefined && /^(?:alter|create) role /u.test(head)) this.#takeLogin(owner, words);
   }
 

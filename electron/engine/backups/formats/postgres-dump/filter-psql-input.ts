@@ -8,7 +8,7 @@ import { CorruptDump } from './dump-item.ts';
 import { isOwnerChange } from './named-objects.ts';
 import { connectedTo } from './read-sql.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
-import { isInsert, readStatement } from './statement.ts';
+import { END_OF_STATEMENT, isInsert, readStatement } from './statement.ts';
 import { isLeftOut } from './statement-rules.ts';
 
 export interface PsqlFilterOptions {
@@ -25,7 +25,6 @@ const UNSAFE_VARIABLE = /(?<!:):(?:LAST_ERROR_MESSAGE|DBNAME|USER)\b|^\\set .*:/
 const NEEDS_SUPERUSER =
   /^(?:(?:create|drop) database (?:if exists )?(?:postgres|template1)|(?:alter|comment on) (?:database|publication)|create (?:publication|tablespace)|set default_tablespace)(?: |$)/u;
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
-const END_OF_STATEMENT = Buffer.from('\n;\n');
 
 /** Throws CorruptDump if the dump contains a disallowed psql command. */
 export async function* filterPsqlInput(

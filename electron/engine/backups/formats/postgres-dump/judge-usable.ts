@@ -35,7 +35,7 @@ export async function collectRestoreWarnings(
   };
 }
 
-function findFileWarnings(opened: OpenedDump): string[] {
+export function findFileWarnings(opened: OpenedDump): string[] {
   if (opened.warning !== undefined) return [opened.warning];
   const advice = 'Check that the backup job does not append to or truncate the file';
   if ('notes' in opened) {

@@ -2,7 +2,6 @@
  * Falls back to pg_restore for an archive that the built-in reader rejects. pg_restore never connects to a server. It
  * only converts the archive to SQL, which is validated and loaded with the same restrictions as a plain dump.
  */
-import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -12,13 +11,18 @@ import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { withUnpackedFile } from '../../layers/read-compressed.ts';
 import { DataLost, CorruptDump, UnknownLayout } from './dump-item.ts';
-import { type DumpOpener, openDump } from './open-dump.ts';
+import { type DumpOpener, openDump, type OpenedDump } from './open-dump.ts';
 import { readSqlDump } from './read-sql.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
+import { type BackupInput, folderOfInput } from '../../core/backup-input.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { findErrorLine, requireProgram } from '../../core/run-program.ts';
 
 /** pg_restore loops forever on some truncated tar archives. */
 const SILENCE_MS = 15_000;
+
+const NOT_WRAPPED = { wrapping: 'none', checksummed: false };
 
 type PgRestore = (option: string) => AsyncGenerator<Buffer>;
 
@@ -27,19 +31,21 @@ type PgRestore = (option: string) => AsyncGenerator<Buffer>;
  * read completely.
  */
 export async function withDump<T>(
-  path: string,
+  input: BackupInput,
   context: BackupContext,
   work: (open: DumpOpener) => Promise<T>,
 ): Promise<T> {
   try {
-    return await work(() => openDump(path, context));
+    return await work((options) => openDump(input, context, options));
   } catch (objection) {
     const isDamage = objection instanceof CorruptDump && !(objection instanceof DataLost);
     if (!isDamage && !(objection instanceof UnknownLayout)) throw objection;
     const program = POSTGRES_CLIENT.find('pg_restore', context.env);
-    const isFolder = statSync(path).isDirectory();
-    if (program === null || (isFolder && (await mayLeaveFolder(path)))) throw objection;
+    const folder = folderOfInput(input);
+    if (program === null || (folder !== null && (await mayLeaveFolder(folder)))) throw objection;
+    const copy = { exists: false };
     const retry: Parameters<typeof withUnpackedFile<T>>[2] = async ({ path: archive, ...wrapped }) => {
+      copy.exists = true;
       const pgRestore: PgRestore = (option) => readOutput(program, [option, '--', archive], context);
       if (!(await isComplete(pgRestore))) throw objection;
       const warning = isDamage ? { warning: describeOverruled(objection) } : {};
@@ -48,8 +54,27 @@ export async function withDump<T>(
         return { items: readSqlDump(pgRestore('--file=-'), notes), notes, wrapped, ...warning };
       });
     };
-    return isFolder ? retry({ path, wrapping: 'none', checksummed: false }) : withUnpackedFile(path, context, retry);
+    if (folder !== null) return retry({ path: folder, ...NOT_WRAPPED });
+    return withUnpackedFile(input, context, retry).catch((thrown: unknown) => {
+      // Without room for a copy, the built-in reader has the last word.
+      throw !copy.exists && thrown instanceof InconclusiveError && thrown.reason === 'no-space' ? objection : thrown;
+    });
   }
+}
+
+/** Converts a directory dump to SQL. The built-in reader has verified it, so a failure is this laptop's. */
+export function convertFolder(folder: string, context: BackupContext): OpenedDump & { notes: SqlDumpNotes } {
+  const program = POSTGRES_CLIENT.find('pg_restore', context.env) ?? requireProgram('pg_restore', context);
+  const sql = async function* (): AsyncGenerator<Buffer> {
+    const args = ['--no-tablespaces', '--file=-', '--', folder];
+    const options = { cwd: context.scratchDir, env: { LC_ALL: 'C' }, host: context };
+    const { exitCode, words } = yield* pipeThroughProgram({ next: async () => null }, program, args, options);
+    if (exitCode === 0) return;
+    const error = findErrorLine(words) ?? 'no error message';
+    throw new InconclusiveError('not-exported', `pg_restore failed on this laptop: ${error}.`);
+  };
+  const notes = new SqlDumpNotes();
+  return { items: readSqlDump(sql(), notes), notes, wrapped: NOT_WRAPPED };
 }
 
 const describeOverruled = ({ detail }: CorruptDump): string =>

@@ -2,8 +2,6 @@
  * Handles all pg_dump and pg_dumpall formats. Dumps are parsed here and restored over the PostgreSQL wire protocol,
  * without psql.
  */
-import { createReadStream, openSync, statSync } from 'node:fs';
-import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
 import { findImagesForDump, findPostgresForDump } from '../../contents/postgres/find-postgres.ts';
 import { chooseImage } from './choose-image.ts';
@@ -11,65 +9,53 @@ import { collectRestoreWarnings } from './judge-usable.ts';
 import { DUMP_ROLE } from './scratch-cluster.ts';
 import { startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
-import { CorruptDump, majorVersion, readToEnd } from './dump-item.ts';
-import { type DumpOpener, HEAD_BYTES, jobsFor, type OpenedDump, openOrFail } from './open-dump.ts';
+import { CorruptDump } from './dump-item.ts';
+import { type DumpOpener, jobsFor, openOrFail } from './open-dump.ts';
 import { withDump } from './pg-restore-fallback.ts';
-import { peekable } from './peekable.ts';
-import { openArchive, type Archive } from './read-archive.ts';
 import { readAhead } from './read-ahead.ts';
 import { reportTables } from './report-tables.ts';
 import { restoreDump, type RestoredDump } from './restore-dump.ts';
-import type { SqlDumpNotes } from './sql-dump-notes.ts';
 import { STUB_CALLED } from './stand-ins.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
-import { openContent } from '../../layers/open-content.ts';
-import { levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
-import { type BackupInspection, type RestoreOptions, notListed, type FileFormat, originBy } from '../format.ts';
-import {
-  intactByCompression,
-  readOrDescribeFault,
-  describeContentFault,
-  type CompressionFacts,
-} from '../../layers/read-compressed.ts';
-import { faultTruncated, faultCorrupt, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
-import { listedXormText } from '../xorm-text.ts';
+import { type RestoreOptions, type SequentialFormat, originBy } from '../format.ts';
+import { describeContentFault } from '../../layers/read-compressed.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { Readable } from 'node:stream';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { readArchiveHead } from './archive-head.ts';
 import { exportPostgres } from '../../contents/postgres/export-postgres.ts';
-import { writeAllDatabases, writeOwnedDump } from './write-owned-dump.ts';
 import { ARCHIVE_COMMANDS, SERVER_COMMANDS, SQL_COMMANDS } from './postgres-dump-commands.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
-import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+import { QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
 import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
 import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
-
-/** A single database, or a whole cluster including its roles. */
-export type DumpScope = 'database' | 'cluster';
+import type { BackupInput } from '../../core/backup-input.ts';
+import { NeedsCollector } from './dump-needs.ts';
+import { type DumpScope, inspectDump, previewDump, requireIntact } from './inspect-dump.ts';
+import { withPasses } from './with-passes.ts';
+import type { InspectedRestore } from '../../core/inspection.ts';
 
 /** The superuser needs a distinct name, because dumps reference their own superuser. */
 const SUPERUSER = 'blackstart_scratch';
 
 const TAR_HEADER_BYTES = 512;
 
-const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks' | 'stockCommands'> => ({
+const formatOf = (scope: DumpScope): Omit<SequentialFormat, 'marks' | 'stockCommands'> => ({
   title: ({ major }) => `PostgreSQL ${major}${scope === 'cluster' ? ' cluster' : ''} dump`,
   content: POSTGRES_TABLES,
   mayHoldDatabases: scope === 'cluster',
   origin: originBy(/^-- (?:Dumped from database version|Adminer\S* \S+ PostgreSQL) (\d[\w.-]*)/mu),
-  inspect: (path, context) => inspectDump(path, scope, context),
-  writeWithOwners: (path, wanted, file, context) =>
-    withDump(path, context, (open) => writeOwnedDump({ path, open }, wanted, file, context)),
-  writeAllDatabases: (path, file, context) => withDump(path, context, (open) => writeAllDatabases(open, file, context)),
-  restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
+  isSequential: true,
+  preview: previewDump,
+  inspect: (input, context) => inspectDump(input, scope, context),
+  transfer: (input, context, work) => withPasses(input, scope, context, work),
+  restore: (input, context, options) => restoreAnyDump(input, scope, context, options),
 });
 
-export const postgresPlain: FileFormat = {
+export const postgresPlain: SequentialFormat = {
   ...formatOf('database'),
-  preview: previewText,
   ...SQL_COMMANDS,
   marks: {
     bytes: /^(?:-- PostgreSQL database dump|-- Adminer\S* \S+ PostgreSQL |\/\*Generated by xorm .* to postgres\*\/)/mu,
@@ -77,7 +63,7 @@ export const postgresPlain: FileFormat = {
   },
 };
 
-export const postgresDumpall: FileFormat = {
+export const postgresDumpall: SequentialFormat = {
   ...formatOf('cluster'),
   ...SERVER_COMMANDS,
   isWholeServer: true,
@@ -85,7 +71,7 @@ export const postgresDumpall: FileFormat = {
 };
 
 /** pg_dump archives in custom, directory or tar format. */
-export const postgresCustom: FileFormat = {
+export const postgresCustom: SequentialFormat = {
   ...formatOf('database'),
   ...ARCHIVE_COMMANDS,
   marks: {
@@ -104,153 +90,21 @@ export const postgresCustom: FileFormat = {
     const found = await readArchiveHead(new ArchiveBytes(Readable.from([head.subarray(start)]))).catch(() => null);
     return { server: found?.server ?? '', madeMs: found?.madeAt?.getTime() };
   },
-  preview: previewArchive,
 };
-
-/** Previews a large, unmodified local archive from its table of contents. */
-async function previewArchive(path: string, context: BackupContext): Promise<BackupInspection | null> {
-  if (jobsFor(path) === 1) return null;
-  const isFolder = statSync(path).isDirectory();
-  if (!isFolder && withFile(openSync(path, 'r'), (opened) => readAt(opened, 0, 5).toString()) !== 'PGDMP') return null;
-  const file = isFolder ? null : createReadStream(path);
-  // Ignore errors here. The full read reports them.
-  const archive = await openArchive(path, file, context).catch(() => null);
-  file?.destroy();
-  if (archive === null) return null;
-  const found = inspectArchive(archive, { wrapping: 'none', checksummed: false });
-  return 'fault' in found ? null : found;
-}
-
-/** Previews a large SQL dump in pg_dump's default form from its header. The restore validates the end of the dump. */
-async function previewText(path: string, context: BackupContext): Promise<BackupInspection | null> {
-  if (!statSync(path).isFile() || jobsFor(path) === 1) return null;
-  // Ignore errors here. The full read reports them.
-  const wrapped = await openContent(path, context).catch(() => null);
-  if (wrapped === null) return null;
-  const first = await peekable(wrapped.content, HEAD_BYTES).catch(() => null);
-  wrapped.content.destroy();
-  const text = first?.head.toString('latin1') ?? '';
-  const series = majorVersion(/^-- Dumped from database version (\S+)/mu.exec(text)?.[1] ?? '');
-  // With zstd, it is unknown until the last frame whether all frames have a checksum.
-  const isUsual =
-    text.startsWith('--\n-- PostgreSQL database dump\n') &&
-    !/^(?:-- Started on |DROP |ALTER .* DROP )/mu.test(text) &&
-    !wrapped.wrapping.includes('zstd');
-  if (series === null || !isUsual) return null;
-  return {
-    dumpedFrom: { name: 'PostgreSQL', series: String(series) },
-    listed: levelVerified('reading to the end', 'all statements read, pg_dump completion marker found'),
-    intact: intactByCompression(wrapped, 'plain SQL has no checksum'),
-  };
-}
-
-/** Reads the whole dump once to detect truncation or corruption before a server is started. */
-export async function inspectDump(path: string, of: DumpScope, context: BackupContext): Promise<BackupInspection> {
-  const found = await readOrDescribeFault(async () => {
-    try {
-      return await withDump(path, context, async (open) => inspectOpened(await open(), of));
-    } catch (thrown) {
-      if (thrown instanceof CorruptDump) return thrown;
-      throw thrown;
-    }
-  }, context.signal);
-  return 'fault' in found ? notListed(found) : found;
-}
-
-async function inspectOpened(opened: OpenedDump | FoundFault, of: DumpScope): Promise<BackupInspection | FoundFault> {
-  if ('fault' in opened) return opened;
-  await readToEnd(opened.items);
-  if ('archive' in opened) return inspectArchive(opened.archive, opened.wrapped);
-  const fault = faultOf(opened.notes, of);
-  if (fault !== null) return fault;
-  const { madeAt } = opened.notes;
-  return {
-    dumpedFrom: { name: 'PostgreSQL', series: opened.notes.writtenBy?.toString() ?? null },
-    ...(opened.notes.isOfXorm
-      ? listedXormText(`${opened.notes.statements} statements`)
-      : { listed: listedBy(opened.notes) }),
-    ...(opened.notes.dropsFirst ? { facts: { drops_first: true } } : {}),
-    intact: intactByCompression(opened.wrapped, 'plain SQL has no checksum'),
-    ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the timestamp in the dump', local: true } }),
-  };
-}
-
-const ONLY_GLOBALS = 'only roles and tablespaces, as written by `pg_dumpall --globals-only`';
-
-function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDumpNotes): LevelResult {
-  const by = 'reading to the end';
-  if (adminer.isSeen)
-    return {
-      ...levelVerified(by, `${statements} statements, Adminer completion marker found`),
-      ...adminer.warning,
-    };
-  const [first] = dumps;
-  if (first !== undefined) {
-    const intact = levelVerified(by, `${statements} statements, ${first.writer} completion marker found`);
-    return hasDatabase ? intact : { ...intact, warning: `The dump contains no database, ${ONLY_GLOBALS}` };
-  }
-  if (hasLastKey) return levelVerified(by, `${statements} statements, closing pg_dump \\unrestrict key found`);
-  return {
-    ...levelUnverified(by, `${statements} statements, no pg_dump completion marker`),
-    warning: 'The dump has no completion marker, so truncation could go undetected. Do not strip the pg_dump comments',
-  };
-}
-
-/** Returns the fault found by reading the whole SQL dump, or null if there is none. */
-function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNotes, of: DumpScope): FoundFault | null {
-  if (command !== null)
-    return faultQuotingFile(
-      `line ${command.line} contains the psql command`,
-      command.text,
-      ', which could run programs and is never written by pg_dump',
-    );
-  const isOfServer = dumps.some(({ writer }) => writer === 'pg_dumpall');
-  if (of === 'cluster' && !isOfServer)
-    return faultCorrupt(
-      'the file is not a pg_dumpall dump: unrecognised header. For a single-database dump, use the postgres-plain engine',
-    );
-  if (cutOff !== null) return faultTruncated(`the dump is truncated: ${cutOff}`);
-  if (of === 'database' && isOfServer && !hasDatabase)
-    return faultEmpty(`the file contains no database, ${ONLY_GLOBALS}`);
-  return statements === 0 ? faultEmpty('the dump is empty: it contains no statements') : null;
-}
-
-function inspectArchive({ format, head, entries }: Archive, wrapped: CompressionFacts): BackupInspection | FoundFault {
-  if (entries.every(({ type }) => ['ENCODING', 'STDSTRINGS', 'SEARCHPATH', 'DATABASE'].includes(type)))
-    return faultEmpty('the dump is empty: its table of contents lists no objects');
-  return {
-    listed: levelVerified('reading to the end', `${entries.length} entries in ${format} format, read in full`),
-    dumpedFrom: { name: 'PostgreSQL', series: majorVersion(head.server ?? '')?.toString() ?? null },
-    intact: wrapped.checksummed ? intactByCompression(wrapped, '') : intactByBlocks(head.compression, format),
-    ...(head.madeAt === null
-      ? {}
-      : { madeAt: { at: head.madeAt.getTime(), by: 'the timestamp in the dump', local: true } }),
-  };
-}
-
-function intactByBlocks(compression: Archive['head']['compression'], format: Archive['format']): LevelResult {
-  if (compression === 'zlib' && format !== 'tar')
-    return levelVerified('zlib checksums', 'all compressed blocks match their checksums');
-  const why =
-    compression === 'none' || format === 'tar'
-      ? 'the dump is not compressed'
-      : `${compression} blocks in a dump have no checksum`;
-  return levelUnverified('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
-}
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
 export async function restoreAnyDump(
-  path: string,
+  input: BackupInput,
   of: DumpScope,
   context: BackupContext,
   options: RestoreOptions,
-): Promise<RestoredBackup> {
+): Promise<InspectedRestore> {
   try {
     return await restoreOnMatchingServer(
       context,
       { family: 'postgres', series: options.dumpedFrom?.series },
       (choice) =>
-        withDump(path, context, (open) => restoreOpened({ open, choice, jobs: jobsFor(path) }, of, context, options)),
+        withDump(input, context, (open) => restoreOpened({ open, choice, jobs: jobsFor(input) }, of, context, options)),
     );
   } catch (thrown) {
     if (!(thrown instanceof ContentFault || thrown instanceof CorruptDump)) throw thrown;
@@ -264,7 +118,7 @@ async function restoreOpened(
   of: DumpScope,
   context: BackupContext,
   { database, dumpedFrom }: RestoreOptions,
-): Promise<RestoredBackup> {
+): Promise<InspectedRestore> {
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
   context.progress('starting a temporary server');
   const major = dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series);
@@ -275,7 +129,8 @@ async function restoreOpened(
   );
   const available = image ?? findPostgresForDump(context.env, major);
   requireMatch(choice, major === undefined || choice.image !== undefined || available?.major === major);
-  const opened = await openOrFail(open);
+  const opened = await openOrFail(() => open({ isParallel: true }));
+  const collector = new NeedsCollector();
   const starting = startScratchPostgres(context, {
     user: SUPERUSER,
     database: own,
@@ -284,7 +139,7 @@ async function restoreOpened(
     major,
     image,
   });
-  const items = await readAhead(opened.items, starting);
+  const items = await readAhead(collector.watch(opened.items), starting);
   const scratch = await starting;
   try {
     context.progress('restoring into a temporary server');
@@ -293,8 +148,7 @@ async function restoreOpened(
       jobs,
       isText: 'notes' in opened,
     });
-    const fault = 'notes' in opened ? faultOf(opened.notes, of) : null;
-    if (fault !== null) throw new RestoreFailed(fault.detail, fault.fault);
+    const inspection = requireIntact(opened, of);
     const { database: inside, databases } = await listRestored(scratch, restored, of, database);
     const leftOut =
       restored.leftOut.length === 0
@@ -303,6 +157,8 @@ async function restoreOpened(
     return {
       query: (sql) => queryRestored(scratch, sql, inside),
       databases,
+      inspection,
+      needs: collector.needs,
       hasGrants: restored.hasGrants,
       stop: scratch.stop,
       isIsolated: scratch.isIsolated,

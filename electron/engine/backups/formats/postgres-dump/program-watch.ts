@@ -9,9 +9,9 @@ import { tokenizeSql, type SqlToken } from './sql-words.ts';
 import type { Statement } from './statement.ts';
 
 /** The only SELECT statements that pg_dump writes are calls to pg_catalog functions. */
-const RUNS_CODE =
+export const RUNS_CODE =
   /^(?:do|call|with|values|update|delete|merge|execute|explain|select(?! (?:\* from )?pg_catalog \. (?:setval|set_config|lo_?\w+|pg_restore_\w+|count) ))\b/u;
-const ROUTINE = /^create (?:or replace )?(?:function|procedure) /u;
+export const ROUTINE = /^create (?:or replace )?(?:function|procedure) /u;
 /** Each statement adds about 1 kB to the log. */
 const MAX_TRACED_STATEMENTS = 50_000;
 /** Continuation lines of a log entry start with a tab. */
@@ -79,7 +79,7 @@ export class ProgramWatch {
 }
 
 /** @param sql One or more statements. */
-function runsProgram(sql: string): boolean {
+export function runsProgram(sql: string): boolean {
   if (!/program/iu.test(sql)) return false;
   const words = tokenizeSql(sql, Infinity);
   const is = (word: SqlToken | undefined, ...values: string[]): boolean =>

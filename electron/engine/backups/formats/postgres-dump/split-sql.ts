@@ -17,7 +17,8 @@ export type SqlPiece =
   | { type: 'rows-end' }
   /** A `--` comment line between statements, without the line terminator. */
   | { type: 'comment'; text: string; line: number }
-  | { type: 'command'; text: string; line: number };
+  /** With `isInStatement`, the text is also part of the statement that follows. */
+  | { type: 'command'; text: string; line: number; isInStatement?: true };
 
 /** PostgreSQL limits a protocol message to just under 1 GB. */
 const MAX_STATEMENT_LENGTH = 2 ** 30 - 8;
@@ -324,7 +325,7 @@ export class SqlSplitter {
   #readCommand(final: boolean): boolean {
     const line = this.#restOfLine(final);
     if (line === null) return false;
-    this.#pieces.push({ type: 'command', ...line });
+    this.#pieces.push({ type: 'command', ...line, ...(this.#start >= 0 ? { isInStatement: true } : {}) });
     return true;
   }
 

@@ -88,7 +88,8 @@ export class SqlDumpNotes {
         this.#readComment(piece.text, piece.line);
         return;
       case 'command':
-        this.#readCommand(piece.text, piece.line);
+        if (piece.isInStatement === true) this.command ??= { line: piece.line, text: piece.text.slice(0, 60) };
+        else this.#readCommand(piece.text, piece.line);
     }
   }
 

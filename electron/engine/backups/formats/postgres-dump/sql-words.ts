@@ -12,6 +12,8 @@ export interface SqlToken {
   end: number;
 }
 
+export const MAX_TOKENS = 5_000;
+
 const TOKEN =
   /(?<space>\s+|--[^\n]*)|(?<dollar>\$(?:[A-Za-z_\u0080-\u00ff][\w\u0080-\u00ff]*)?\$)|(?<text>[eE]'(?:[^'\\]+|\\[^]|'')*'|(?:[bBxXnN]|[uU]&)?'[^']*(?:''[^']*)*')|(?<name>(?:[uU]&)?"[^"]*(?:""[^"]*)*")|(?<word>[A-Za-z_\u0080-\u00ff][\w$\u0080-\u00ff]*)|(?<sign>[0-9][\w.]*|[^])/uy;
 
@@ -19,7 +21,7 @@ const TOKEN =
  * @param sql Decoded as Latin-1, so string offsets equal byte offsets.
  * @param most Maximum number of tokens to return.
  */
-export function tokenizeSql(sql: string, most = 5_000): SqlToken[] {
+export function tokenizeSql(sql: string, most = MAX_TOKENS): SqlToken[] {
   const words: SqlToken[] = [];
   for (let at = 0; at < sql.length && words.length < most;) {
     if (sql.startsWith('/*', at)) {

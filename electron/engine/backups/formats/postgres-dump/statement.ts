@@ -18,6 +18,10 @@ const HEAD_WORDS = 12;
 /** Enough to include the table name. The values can exceed the maximum string length. */
 const HEAD_OF_ROWS_BYTES = 1000;
 
+export const END_OF_STATEMENT = Buffer.from('\n;\n');
+
+export const isCreateTable = ({ head }: Statement): boolean => /^create (?:unlogged )?table /u.test(head);
+
 export const isInsert = (sql: Buffer): boolean => /^insert\s/iu.test(sql.toString('latin1', 0, 8));
 
 export const formatDumpPosition = (at: string | number): string => (typeof at === 'number' ? `line ${at}` : at);

@@ -8,7 +8,6 @@ import type { BackupContext } from '../../core/context.ts';
 import type { Content } from '../../contents/content.ts';
 import { keyContent, queryKeyCounts } from '../../contents/keys.ts';
 import { faultTruncated, faultCorrupt } from '../../core/fault.ts';
-import { readCompressed } from '../../layers/read-compressed.ts';
 import { type FileFormat, notListed, originBy } from '../format.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import { Crc64 } from '../../core/crc.ts';
@@ -16,6 +15,9 @@ import { loadIntoRedis } from './load-into-redis.ts';
 import { writePlain } from '../../commands/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
+import { copyFile, link } from 'node:fs/promises';
+import { pathBelow } from '../../../base/platform/paths.ts';
+import { WITHOUT_OWNERS } from '../dump-pass.ts';
 
 const MARK = /^(?:REDIS\d{4}|VALKEY\d{3})/u;
 const HEAD_BYTES = 512;
@@ -51,8 +53,9 @@ export const redis: FileFormat = {
   needsPlainFile: true,
 
   async writeAllDatabases(path, file, context) {
-    await readCompressed(path, { unpackTo: file }, context);
-    return { form: 'archive', database: null, encoding: null, roles: new Map(), owners: [], mainOwner: null };
+    // A file in the backup location could change after it has been verified, so only our own copy is linked.
+    await (pathBelow(context.scratchDir, path) === null ? copyFile(path, file) : link(path, file).catch(() => copyFile(path, file)));
+    return { ...WITHOUT_OWNERS, form: 'archive' };
   },
 
   async inspect(path, context) {

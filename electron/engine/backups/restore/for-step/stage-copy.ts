@@ -1,6 +1,6 @@
 /** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
@@ -19,7 +19,7 @@ import { describeCaveat, describeFinding, explainNothingStaged } from '../conclu
 import { partOf } from '../../plan/opened-path.ts';
 import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
-import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, takes } from '../staged.ts';
+import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type DumpDelivery, type Staged, takes } from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
 import { destinationOfStep, finishFiles } from './send-files.ts';
 import type { PreparedInput } from '../prepared-input.ts';
@@ -30,12 +30,15 @@ import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeImageUse } from '../../servers/production-image.ts';
+import { verdictFromError } from '../../core/finding-of.ts';
 
 interface Choice {
   order: StageRequest;
   backup: RecognisedBackup;
   copy: DatedRestorePoint;
   time: string | undefined;
+  /** The plan loads the dump again, after it has been verified. */
+  isRepeated?: boolean;
 }
 
 function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
@@ -65,6 +68,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     only: only === '.' ? null : only,
     database,
     takesOwners: () => true,
+    delivery: deliveryOf(choice, context.scratchDir),
     step,
     destination: destinationOfStep(order, `${copy.name}\n${copy.made_at}`),
   };
@@ -90,10 +94,39 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
       staged.kind === 'database' && into !== 'folder'
         ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
         : await finishFiles(staged, order, context);
-    return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
+    const described = describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
+    if (staged.kind !== 'database' || staged.sent === undefined) return described;
+    return { ...described, resend: (receiver) => resend(choice, described, { ...context, receiver }) };
   } finally {
     await removeRestoredFolder(scratchDir);
   }
+}
+
+function deliveryOf({ order, time, isRepeated }: Choice, folder: string): DumpDelivery {
+  const isWholeServer = order.all_databases === true || order.target === '';
+  const hasStaging = order.into === 'folder' || databaseContentOf(order.into).dialect !== undefined;
+  const isDisposable = isRepeated === true || (order.was_occupied === 'false' && !isWholeServer);
+  const undo = isWholeServer || !hasStaging ? 'impossible' : 'swap';
+  return {
+    folder,
+    owner: order.owner,
+    undo: isDisposable ? 'discard' : undo,
+    accepts(tables, madeMs) {
+      const isTooRecent = time !== undefined && madeMs !== null && madeMs >= Date.parse(time);
+      return !isTooRecent && findFewRows(tables ?? [], order) === null;
+    },
+  };
+}
+
+/** Returns null if the same dump was sent again. */
+async function resend(choice: Choice, first: PreparedInput, context: BackupContext): Promise<Verdict | null> {
+  const repeated = { ...choice, order: { ...choice.order, newest: '' }, isRepeated: true };
+  const again = await stageCopy(repeated, { ...context, onOpened: undefined, beforeLoading: undefined }).catch(
+    (thrown: unknown) => verdictFromError(thrown, context.signal),
+  );
+  if ('outcome' in again) return again;
+  const isSame = again.resend !== undefined && again.facts.sha256 === first.facts.sha256;
+  return isSame ? null : unknown('refused', `${choice.copy.name} changed during the restore. Retry the step.`);
 }
 
 function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): Verdict | null {
@@ -125,11 +158,15 @@ function chooseStaged(
 }
 
 /** @param wanted null if the paths may be in an unopened archive */
-function findMissing(staged: Staged, { backup }: StageRequest, wanted: WantedPaths | null): string | null {
+function findMissing(staged: Staged, order: StageRequest, wanted: WantedPaths | null): string | null {
   const missing = wanted?.describeMissing() ?? null;
-  if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
-  if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
-  const { isEmpty, amount } = summarizeTables(staged.tables, { group: 'table', item: 'row' });
+  return missing ?? (staged.kind === 'database' ? findFewRows(staged.tables, order) : null);
+}
+
+function findFewRows(tables: readonly CountedTable[], { backup }: StageRequest): string | null {
+  if (tables.length === 0) return null;
+  if ((backup.rows ?? []).length > 0) return describeFewRows(backup, tables);
+  const { isEmpty, amount } = summarizeTables(tables, { group: 'table', item: 'row' });
   return isEmpty ? `The backup is empty: ${amount}.` : null;
 }
 

@@ -11,7 +11,7 @@ import type { RunState, StepState } from './state.ts';
 /** Returns the accounts that the last attempt of a `restore` step has created. */
 export function listCreatedAccounts({ plan, captures }: StepState): string[] {
   const order = stageRequestOf(plan.block);
-  return order === undefined ? [] : readCreatedNames(captures[`${order.prefix}_${CREATED}`] ?? '');
+  return order === undefined ? [] : readCreatedNames(createdIn(captures, order.prefix));
 }
 
 /** Rehearsals produce no warning, because a temporary server never has the roles. */
@@ -22,8 +22,12 @@ export function noteCreatedRoles(
 ): void {
   const order = stageRequestOf(plan.block);
   if (order === undefined || run.mode !== 'live') return;
-  for (const role of readCreatedRoles(captures[`${order.prefix}_${CREATED}`] ?? '')) {
+  for (const role of readCreatedRoles(createdIn(captures, order.prefix))) {
     run.createdRoles.push(role);
     run.lookout.push(`Step ${plan.number}: ${describeCreatedRole(role)}`);
   }
+}
+
+function createdIn(captures: Readonly<Record<string, string>>, prefix: string): string {
+  return [CREATED, 'late_roles'].map((name) => captures[`${prefix}_${name}`] ?? '').join(' ');
 }

@@ -17,9 +17,9 @@ import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts'
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import type { OpenedContent } from '../../../backups/core/context.ts';
+import type { DumpToLoad, OpenedContent } from '../../../backups/core/context.ts';
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
-import { fail, type Verdict } from '../../../backups/core/outcome.ts';
+import { fail, InconclusiveError, type Verdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -34,6 +34,7 @@ import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
 import { printProgress } from './print-progress.ts';
 import { findNamespaces } from './production-namespaces.ts';
+import type { PreparedInput } from '../../../backups/restore/prepared-input.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -70,7 +71,7 @@ export async function readBackup(
   { step, signal }: StepExecution,
   written: StageRequest,
   { attempt, folder, print, receiverFor }: Staging,
-): Promise<StageFacts | Verdict> {
+): Promise<PreparedInput | Verdict> {
   const order = fillOrder(context, step, written);
   const progress = printProgress(context.clock, print);
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
@@ -80,8 +81,12 @@ export async function readBackup(
   const production = forRebuild?.loadRestoreReference(context, step, order);
   const observer = production?.observer;
   const onOpened = async (content: OpenedContent): Promise<void> => {
-    mismatches.push(...(await findMismatches(context, step, content, probing)));
+    if (content.dump === undefined) mismatches.push(...(await findMismatches(context, step, content, probing)));
     await observer?.see(content);
+  };
+  const beforeLoading = async (dump: DumpToLoad): Promise<void> => {
+    mismatches.push(...(await findMismatches(context, step, dump, probing)));
+    if (mismatches.length > 0) throw new InconclusiveError('mismatch', mismatches.join(' '));
   };
   const productionImages = imagesOfStep(context, step);
   const ofStep = {
@@ -94,13 +99,14 @@ export async function readBackup(
     ...probing,
     receiver: receiverFor(ofStep),
     onOpened,
+    beforeLoading,
     productionImages,
     productionOwners: () => production?.owners() ?? null,
     namespaces: findNamespaces(context, step),
     digestsFile: observer?.digestsFile,
   });
-  if ('outcome' in staged) return staged;
-  if (mismatches.length > 0) return fail(mismatches.join(' '));
+  if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return staged;
+  if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
   observer?.save();
   const facts = { ...staged.facts, ...ofStep };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
@@ -109,7 +115,7 @@ export async function readBackup(
     `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
   ];
   print(`${[...lines, ...staged.notes].join('\n')}\n`);
-  return facts;
+  return { ...staged, facts };
 }
 
 /** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */
@@ -133,7 +139,7 @@ function snapshotOfRebuild(context: RunContext, { plan }: StepState): { system: 
 async function findMismatches(
   context: RunContext,
   step: StepState,
-  content: OpenedContent,
+  content: DumpToLoad,
   probing: ProbeContext,
 ): Promise<string[]> {
   const { plan } = step;

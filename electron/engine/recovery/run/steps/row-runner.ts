@@ -25,6 +25,8 @@ type Judged = Awaited<ReturnType<typeof judgeProgram>>;
 interface RowStreams {
   stdin: { stream: SentStream; isSelfChecking?: boolean } | undefined;
   takeStdout?: ToolRequest['takeStdout'];
+  /** Receives the error output, which can quote rows. */
+  takeStderr?(printed: string): void;
 }
 
 export const withOutcome = (data: ResultData, outcome: string | null): ResultData =>
@@ -70,6 +72,21 @@ export class RowRunner {
 
   run(row: RowStep, streams?: RowStreams): Promise<ResultData> {
     return this.#run(row, this.execution.signal, streams);
+  }
+
+  /** Runs a row's client with a read-only query. Like an assertion, this is no row, and its output is not stored. */
+  async query({ step }: RowStep, sql: string): Promise<{ ok: boolean; printed: string }> {
+    const execution = { step, signal: this.execution.signal };
+    const prepared = prepareProgram(this.context, execution, { bytes: Buffer.from(sql) });
+    const chunks: Buffer[] = [];
+    const takeStdout = (bytes: Uint8Array): void => void chunks.push(Buffer.from(bytes));
+    const options = { sink: discardOutput(), isUnpublished: true, isBesideReader: true, takeStdout };
+    try {
+      const { ok, stderr } = await runPreparedProgram(this.context, execution, { number: this.attempt, prepared }, options);
+      return { ok, printed: ok ? Buffer.concat(chunks).toString() : stderr.text };
+    } finally {
+      prepared.files.remove();
+    }
   }
 
   /** Journals a row that has no command. */
@@ -152,6 +169,7 @@ export class RowRunner {
       this.sent.ms += printed.durationMs;
       this.sent.until = context.clock.now();
     }
+    streams?.takeStderr?.(printed.stderr.text);
     const outcome = hides === undefined ? printed : withoutRows(printed, hides);
     if (hides !== undefined && !outcome.ok) print(outcome.stderr.text);
     return execution.step.plan.block.at?.verb === 'health-check'

@@ -16,6 +16,7 @@ import { requireStep } from '../state/state.ts';
 import type { RowRunner } from './row-runner.ts';
 import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
+import { STAGED } from '../../../databases/core/load-target.ts';
 
 type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
 
@@ -51,10 +52,10 @@ export class StepReceiver {
   get remainingRows(): readonly RowStep[] {
     if (this.opened === null) return this.#rows;
     const { row } = this.opened;
-    const condition = row.action?.only_if?.name;
+    const condition = row.action?.only_if;
     // The final facts may select another variant of the action that has already read the data.
     const isVariant = (one: RowStep): boolean =>
-      condition !== undefined && one.action?.only_if?.name === condition && readsData(one.action, this.#request);
+      condition !== undefined && one.action?.only_if?.name === condition.name && one.action.only_if.is !== condition.is && readsData(one.action, this.#request);
     return this.#rows.slice(this.#rows.indexOf(row) + 1).filter((one) => !isVariant(one));
   }
 
@@ -64,8 +65,26 @@ export class StepReceiver {
     return {
       open: (facts) => this.#guard(() => this.#open({ ...facts, ...ofStep })),
       send: (data) => this.#send(data),
+      query: (sql) => this.#query(this.opened?.row, sql),
       ...(shell === undefined ? {} : { run: (command) => this.#run(shell, command) }),
     };
+  }
+
+  /** For a later action that reads the data again. The actions before it have already run. */
+  forRow(row: RowStep): DataReceiver {
+    return {
+      open: async () => this.#captured(),
+      send: (input) => this.#execute(row, { input }),
+      query: (sql) => this.#query(row, sql),
+    };
+  }
+
+  /** Uses the action that counts what `loading` loads. */
+  async #query(loading: RowStep | undefined, sql: string): Promise<{ ok: boolean; printed: string }> {
+    const later = loading === undefined ? [] : this.#rows.slice(this.#rows.indexOf(loading));
+    const row = later.find((one) => readsData(one.action, this.#request, STAGED.counts) && !this.#runner.isLeftOut(one));
+    if (row === undefined) throw new Error('no action can query the loaded data');
+    return this.#guard(() => this.#runner.query(row, sql));
   }
 
   /** Removes what another backup has left on the target. */
@@ -114,7 +133,14 @@ export class StepReceiver {
   async #execute(row: RowStep, { input, onOutput }: Pick<ReceiverCommand, 'input' | 'onOutput'>): Promise<void> {
     const stdin = input && { ...input, stream: new SentStream(input.stream) };
     const execute = async (): Promise<void> => {
-      const data = await this.#runner.run(row, { stdin, takeStdout: onOutput });
+      let printed = '';
+      const takeStderr = (text: string): void => void (printed = text);
+      const data = await this.#runner.run(row, { stdin, takeStdout: onOutput, takeStderr });
+      if (!data.ok)
+        await stdin?.explain?.(printed).catch((thrown: unknown) => {
+          stdin.stream.failure = { thrown };
+          throw thrown;
+        });
       this.#require(this.opened?.row ?? row, data);
     };
     try {

@@ -148,7 +148,7 @@ async function restoreAndSample(
   const onOpened = async (content: OpenedContent): Promise<void> => {
     try {
       await context.onOpened?.(content);
-      const { databases = [], files } = content.restored ?? {};
+      const { databases = content.counts?.databases ?? [], files } = content.restored ?? {};
       sampled.listing.databases.push(...databases.map(({ name }) => name));
       const part = content.isPart ? content.name : '';
       const dumped = await listWithoutSql(content);
@@ -160,7 +160,7 @@ async function restoreAndSample(
         const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
         sampled.listing.trees.push({ top: commonFolder(files.list), paths, part });
       }
-      sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
+      sampled.samples.push(...(await sampleBackup(content, masterKey)));
       const dated = { name: content.name, madeMs: content.madeMs };
       if (!content.isPart) sampled.date = (later) => dateBackup(backup, dated, later);
       if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
@@ -173,11 +173,12 @@ async function restoreAndSample(
   return { ...sampled, result };
 }
 
-async function listWithTables({ engine, restored }: OpenedContent): Promise<string[]> {
+async function listWithTables({ engine, restored, counts }: OpenedContent): Promise<string[]> {
   const { dialect } = FORMATS[engine].content;
   if (dialect === undefined) return [];
+  if (restored === null) return (counts?.databases ?? []).map(({ name }) => name);
   const names: string[] = [];
-  for (const { name, role, query } of restored?.databases ?? [])
+  for (const { name, role, query } of restored.databases ?? [])
     if (role !== 'default' && Number(await query(dialect.tableCount)) > 0) names.push(name);
   return names;
 }

@@ -3,14 +3,10 @@ import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { type DatabaseId, isDatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
 import type { RestoredQuery } from '../../../backups/contents/count-tables.ts';
-import type { BackupContext, OpenedContent } from '../../../backups/core/context.ts';
+import type { DumpToLoad } from '../../../backups/core/context.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
-import { type DumpNeeds, readDumpNeeds } from '../../../backups/formats/postgres-dump/dump-needs.ts';
-import { openOrFail } from '../../../backups/formats/postgres-dump/open-dump.ts';
-import { withDump } from '../../../backups/formats/postgres-dump/pg-restore-fallback.ts';
 import { engineOfFormat } from '../../../databases/registry.ts';
 import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
-import { pathOfInput } from '../../../backups/core/backup-input.ts';
 
 const MAX_DATABASES = 20;
 
@@ -32,9 +28,8 @@ export type RestoredSample = DatabaseSample & { into: RestoredTarget };
 
 /** Returns nothing for a backup that is not a database. */
 export async function sampleBackup(
-  content: OpenedContent,
+  content: DumpToLoad,
   masterKey: MasterKey | undefined | null,
-  context: BackupContext,
 ): Promise<DatabaseSample[]> {
   const { restored, dumpedFrom, name: part } = content;
   const { id: engine, sql } = engineOfFormat(content.engine) ?? {};
@@ -42,7 +37,7 @@ export async function sampleBackup(
   if (engine === undefined) return [];
   if (dialect === undefined)
     return [{ engine, part, name: null, dumpedFrom, extensions: [], hashes: new Map(), encrypted: { columns: [] } }];
-  const needs = await readNeeds(content, context);
+  const needs = content.dump?.needs ?? restored?.needs;
   const hashes = new Map([...(needs?.hashes ?? [])].map(([role, hash]) => [role, [hash]]));
   // Without a temporary server, a dump still says what it needs.
   if (restored === null) {
@@ -59,14 +54,6 @@ export async function sampleBackup(
     samples.push({ engine, part, name, dumpedFrom, extensions, hashes, encrypted });
   }
   return samples;
-}
-
-/** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
-async function readNeeds({ engine, input }: OpenedContent, context: BackupContext): Promise<DumpNeeds | null> {
-  if (input === null || !['postgres-custom', 'postgres-plain', 'postgres-dumpall'].includes(engine)) return null;
-  return withDump(await pathOfInput(input, context), context, async (open) =>
-    readDumpNeeds((await openOrFail(open)).items, engine !== 'postgres-dumpall'),
-  );
 }
 
 const askExtensions = async (query: RestoredQuery, statement: string | undefined): Promise<string[]> =>

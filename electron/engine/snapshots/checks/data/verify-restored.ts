@@ -4,7 +4,7 @@ import { needsOf } from '../../../../contract/links.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { DatabaseId } from '../../../../contract/databases.ts';
-import type { OpenedContent } from '../../../backups/core/context.ts';
+import type { DumpToLoad } from '../../../backups/core/context.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { answerOrError } from '../../../backups/open/ask-queries.ts';
@@ -29,13 +29,13 @@ const ANSWER_BYTES = 16 * 1024 * 1024;
 export async function judgeBeforeLoading(
   { system, id }: Pick<Snapshot, 'system' | 'id'>,
   into: RestoredTarget,
-  content: OpenedContent,
+  content: DumpToLoad,
   context: ProbeContext,
 ): Promise<Finding[]> {
   const store = new SnapshotStore(context.dataDir);
   const snapshot = store.find(system, id);
   if (snapshot === null) return [];
-  const databases = samplesFor(into, await sampleBackup(content, null, context));
+  const databases = samplesFor(into, await sampleBackup(content, null));
   const findings = await judgeServers(snapshot, databases, {
     store,
     context,

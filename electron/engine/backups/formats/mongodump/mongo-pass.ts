@@ -1,0 +1,59 @@
+/** Passes a mongodump archive to mongorestore, and verifies every document on the way. */
+import { mongoErrorMessage } from '../../../databases/mongodb/clients.ts';
+import { DumpedTables } from '../../core/dumped-tables.ts';
+import { UNNAMED } from '../../core/dump-summary.ts';
+import type { BackupInspection } from '../../core/inspection.ts';
+import type { DumpPass } from '../dump-pass.ts';
+import { MongoArchive, type MongoReading } from './read-mongo-archive.ts';
+import { mongoSeries } from './restore-mongodump.ts';
+import { describeCollections, isOfApplication } from './write-mongodump.ts';
+
+/** @param judge Throws RestoreFailed unless the dump has documents. */
+export function mongoPass(
+  content: AsyncIterable<Buffer>,
+  judge: (reading: MongoReading) => BackupInspection,
+): DumpPass {
+  const archive = new MongoArchive();
+
+  async function* data(): AsyncGenerator<Buffer> {
+    let held: Buffer = Buffer.alloc(0);
+    for await (const chunk of content) {
+      archive.push(chunk);
+      yield held;
+      held = chunk;
+    }
+    judge(archive.end());
+    yield held;
+  }
+
+  return {
+    data: data(),
+    hasReachedRows: () => archive.soFar.collections.size > 0,
+    findings() {
+      const { collections, version } = archive.soFar;
+      return {
+        databases: new Map([[UNNAMED, countDocuments(archive)]]),
+        owned: describeCollections('archive', [...collections.keys()]),
+        dumpedFrom: { name: 'MongoDB', series: mongoSeries(version) },
+      };
+    },
+    inspection: () => judge(archive.end()),
+    blame(printed) {
+      const error = mongoErrorMessage(printed);
+      // A document can also collide with one that an application writes meanwhile, but an index is built afterwards.
+      if (/index.*E11000 /iu.test(error)) return 'dump';
+      return /corrupt|crc|checksum|bson|E11000/iu.test(error) ? 'unclear' : 'target';
+    },
+  };
+}
+
+function countDocuments(archive: MongoArchive): DumpedTables {
+  const tables = new DumpedTables();
+  for (const [stored, { documents }] of archive.soFar.collections) {
+    const name = stored.replace(/^([^.]+\.)system\.buckets\./u, '$1');
+    if (!isOfApplication(name) || /^[^.]+\.system\./u.test(name) || !archive.hasDocuments(stored)) continue;
+    // A time series stores many documents in one bucket.
+    tables.byReference.set(name, { name, rows: documents, isLowerBound: name !== stored });
+  }
+  return tables;
+}

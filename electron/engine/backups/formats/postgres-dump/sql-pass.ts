@@ -1,0 +1,90 @@
+/** Passes an SQL dump to psql. Each statement is inspected before it is yielded. */
+import { randomBytes } from 'node:crypto';
+import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
+import type { DumpPass, DumpSelection } from '../dump-pass.ts';
+import { askTarget } from './ask-target.ts';
+import { DatabaseText } from './database-text.ts';
+import type { DumpItem } from './dump-item.ts';
+import { DumpSurvey } from './dump-survey.ts';
+import { type DumpScope, requireIntact, serverOf } from './inspect-dump.ts';
+import { blameLoadError } from './load-errors.ts';
+import type { OpenedDump } from './open-dump.ts';
+import { ServerText } from './server-text.ts';
+import type { SqlDumpNotes } from './sql-dump-notes.ts';
+import { StatementGuard } from './statement-guard.ts';
+import { END_OF_STATEMENT } from './statement.ts';
+import { findFileWarnings } from './judge-usable.ts';
+
+export function sqlPass(
+  opened: OpenedDump & { notes: SqlDumpNotes },
+  scope: DumpScope,
+  selection: DumpSelection,
+): DumpPass {
+  const survey = new DumpSurvey();
+  const guard = new StatementGuard();
+  const text = selection.kind === 'one' ? new DatabaseText(selection.database, survey) : new ServerText(survey);
+  // This covers text that psql splits differently than Blackstart does.
+  const key = randomBytes(16).toString('hex');
+  const restrict = Buffer.from(`\\restrict ${key}\n`);
+  const unrestrict = Buffer.from(`\\unrestrict ${key}\n`);
+  let hasReachedRows = false;
+  let isSameVersion = false;
+  // The end marker must have the line ending of the rows, and a chunk can end between CR and LF.
+  let lastOfRows = '';
+
+  function rewrite(item: DumpItem): Buffer[] {
+    const statement = survey.take(item);
+    if (selection.kind === 'none' || !text.isSelected()) return [];
+    if (statement !== null) guard.inspect(statement);
+    else if (item.type === 'statement') guard.inspectInsert(item);
+    if (item.type === 'statement' && statement !== null) return text.rewrite(statement);
+    if (item.type === 'statement' || item.type === 'copy') {
+      hasReachedRows = true;
+      return [...text.beforeRows(), item.sql, END_OF_STATEMENT];
+    }
+    if (item.type === 'rows-end') return [Buffer.from(lastOfRows === '\r\n' ? '\\.\r\n' : '\\.\n')];
+    if (item.type !== 'rows') return [];
+    lastOfRows = `${lastOfRows}${item.bytes.subarray(-2).toString('latin1')}`.slice(-2);
+    return [item.bytes];
+  }
+
+  async function* data(): AsyncGenerator<Buffer> {
+    try {
+      yield restrict;
+      for await (const group of opened.items) {
+        if ((opened.notes.command ?? opened.notes.cutOff) !== null) requireIntact(opened, scope);
+        const pieces: Buffer[][] = [];
+        for (const item of group) {
+          pieces.push(rewrite(item));
+          if (item.type !== 'connect' || selection.kind !== 'all') continue;
+          yield Buffer.concat(pieces.splice(0).flat());
+          yield* [unrestrict, Buffer.from(`${POSTGRES_CLIENT.useDatabase(item.database)}\n`), restrict];
+        }
+        yield Buffer.concat(pieces.flat());
+      }
+      requireIntact(opened, scope);
+      yield* text.end();
+    } finally {
+      opened.close?.();
+    }
+  }
+
+  async function* unrestricted(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of bytes) if (chunk !== restrict && chunk !== unrestrict) yield chunk;
+  }
+
+  return {
+    data: data(),
+    hasReachedRows: () => hasReachedRows,
+    findings: () => ({ ...survey.summarize(), ...text.describe(), dumpedFrom: serverOf(opened) }),
+    warnings: () => findFileWarnings(opened),
+    inspection: () => requireIntact(opened, scope),
+    async adapt(bytes, query) {
+      const { major, canRestrict, roles } = await askTarget(query);
+      isSameVersion = major !== null && major === opened.notes.writtenBy;
+      if (text instanceof DatabaseText) text.createRolesExcept(roles);
+      return canRestrict ? bytes : unrestricted(bytes);
+    },
+    blame: (printed) => blameLoadError(printed, { isSameVersion, encoding: text.describe().owned.encoding }),
+  };
+}

@@ -1,0 +1,41 @@
+/** Describes a dump that was too large to load, from the rows that were counted while it was read. */
+import { type Content, summarizeTables } from '../contents/content.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { type DumpSummary, isCountedExactly, UNNAMED } from '../core/dump-summary.ts';
+import type { ContentCounts, NodeContent } from '../tree/node.ts';
+
+const QUERIES_NOT_RUN = {
+  reason: 'no-space',
+  message:
+    'The dump was read in full, but its checks were not run, because this laptop lacks the disk space to load it. Free up space and try again.',
+};
+
+export function unloadedContent(name: string, counts: ContentCounts, hasQueries: boolean): NodeContent {
+  const unproven = hasQueries ? QUERIES_NOT_RUN : undefined;
+  return { name, counts, answers: [], leftOut: [], cut: null, key: null, gaps: [], parts: [], unproven, ms: 0 };
+}
+
+/** @param wanted The database that comes first. It defaults to the one with the largest table. */
+export function countUnloaded(dump: DumpSummary, { units }: Content, wanted: string | undefined): ContentCounts {
+  const databases = [...dump.databases]
+    .map(([name, counted]) => ({ name, own: counted.totals() }))
+    .filter(({ own }) => own.length > 0)
+    .toSorted((a, b) => (b.own[0]?.rows ?? 0) - (a.own[0]?.rows ?? 0));
+  const named = databases.filter(({ name }) => name !== UNNAMED);
+  const first = wanted === undefined || named.length === 0 ? databases[0] : named.find(({ name }) => name === wanted);
+  const others = databases.filter((one) => one !== first);
+  const tables = [
+    ...(first?.own ?? []),
+    ...others.flatMap(({ name, own }) => own.map((table) => ({ ...table, part: toDisplayName(name), units }))),
+  ];
+  const { amount, isEmpty } = summarizeTables(wanted === undefined ? tables : (first?.own ?? []), units);
+  const listed = named.length === 0 ? [] : [first ?? [], others].flat();
+  const isExact = isCountedExactly(dump);
+  return {
+    tables,
+    amount: isExact ? amount : `about ${amount}`,
+    isEmpty: isEmpty && isExact,
+    databases: listed.map(({ name, own }) => ({ name, amount: summarizeTables(own, units).amount })),
+    roots: [],
+  };
+}

@@ -1,0 +1,87 @@
+/** Reads a dump without a temporary server: into the target of a restore, or only to count its rows. */
+import type { BackupInput } from '../core/backup-input.ts';
+import { FaultError, prefixFault } from '../core/fault.ts';
+import { type BackupInspection, DumpRejected } from '../core/inspection.ts';
+import { levelUnverified, levelVerified } from '../core/ladder.ts';
+import type { ReadTask } from '../core/reading.ts';
+import { drain, ExportNeeded } from '../formats/dump-pass.ts';
+import { notListed } from '../formats/format.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { readOrDescribeFault } from '../layers/read-compressed.ts';
+import { isCountedExactly } from '../core/dump-summary.ts';
+import { verdictFromReadError } from '../core/finding-of.ts';
+import { hasRoom } from '../core/with-free-space.ts';
+
+const NOT_LOADED =
+  'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server';
+
+export interface DumpTask extends ReadTask {
+  input: BackupInput;
+  /** Records the levels, and returns whether to continue. */
+  note(inspection: BackupInspection): Promise<boolean>;
+  date(inspection: BackupInspection): number | null;
+}
+
+/** Returns false if the dump must be exported from a temporary server instead. */
+export async function readIntoTarget(task: DumpTask): Promise<boolean> {
+  const { input, context, reading } = task;
+  const sent = await attemptPass(task, async () => context.sendDump?.(input, (inspection) => task.date(inspection)));
+  if (sent === undefined) return false;
+  if (sent === null || !(await task.note(sent.inspection))) return true;
+  const { restored, dump, counts, warnings, note } = sent;
+  if (note !== undefined) reading.note({ note });
+  reading.set('restored', { ...levelVerified('restore', 'into the target'), warning: warnings.join('. ') || undefined });
+  await task.use({ input, restored, dump, counts });
+  return true;
+}
+
+/** Only applies to a restore test. A disk that is full even without the dump is reported as such. */
+export const isTooLargeToLoad = ({ context, reading }: ReadTask, thrown: unknown): boolean =>
+  context.sendDump === undefined &&
+  reading.levels.restored === undefined &&
+  verdictFromReadError(thrown, context).evidence.reason === 'no-space' &&
+  hasRoom(context, 0);
+
+/**
+ * Verifies and counts a dump that does not fit on this laptop.
+ * @returns false if the format has no such pass
+ */
+export async function readWithoutLoading(task: DumpTask): Promise<boolean> {
+  const { input, spec, context, reading } = task;
+  context.progress('counting the rows in the dump');
+  const pass = await attemptPass(task, async () =>
+    FORMATS[spec.engine].transfer?.(input, context, async (open) => {
+      const opened = await open({ kind: 'none' });
+      await drain(opened.data);
+      return opened;
+    }),
+  );
+  if (pass === undefined) return false;
+  if (pass === null || !(await task.note(pass.inspection()))) return true;
+  const dump = pass.findings();
+  // Too few rows are no fault of the backup if the count is uncertain.
+  reading.note({ not_loaded: true, ...(isCountedExactly(dump) ? {} : { databases_not_restored: 1 }) });
+  const warning = [NOT_LOADED, ...(pass.warnings?.() ?? [])].join('. ');
+  reading.set('restored', { ...levelUnverified('restore', 'read in full, but not loaded'), warning });
+  await task.use({ input, restored: null, dump });
+  return true;
+}
+
+/** Returns null after it has recorded a fault of the dump, and undefined if there is no pass for it. */
+async function attemptPass<T extends object>(
+  task: DumpTask,
+  work: () => Promise<T | undefined>,
+): Promise<T | null | undefined> {
+  try {
+    const read = await readOrDescribeFault(async () => ({ result: await work() }), task.context.signal);
+    if ('result' in read) return read.result;
+    await task.note(notListed(read));
+  } catch (thrown) {
+    if (thrown instanceof ExportNeeded) return undefined;
+    if (!(thrown instanceof FaultError)) throw thrown;
+    if (thrown instanceof DumpRejected)
+      task.reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));
+    else await task.note(notListed(thrown));
+  }
+  return null;
+}

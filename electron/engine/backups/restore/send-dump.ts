@@ -1,0 +1,166 @@
+/** Streams a dump into its target, without a temporary server or a copy on this laptop. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
+import { engineOfFormat } from '../../databases/registry.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { DataReceiver } from '../core/data-receiver.ts';
+import { filledDatabases, UNNAMED } from '../core/dump-summary.ts';
+import type { BackupInspection, SentDump } from '../core/inspection.ts';
+import { RestoreFailed } from '../core/restored.ts';
+import { drain, type DumpFindings, type DumpPass, ExportNeeded, type PassOpener } from '../formats/dump-pass.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { BufferedPass } from './buffered-pass.ts';
+import { askLatestRow } from './latest-row.ts';
+import { LoadedDump } from './loaded-dump.ts';
+import { prepareLoad } from './prepare-database.ts';
+import { databaseNotFound, notOfAllDatabases, severalMatch } from './stage-database.ts';
+import type { BackupRestoreRequest, DumpDelivery, StagedDatabase } from './staged.ts';
+
+export interface DumpTransfer {
+  engine: BackupEngine;
+  name: string;
+  open: PassOpener;
+  order: BackupRestoreRequest;
+  delivery: DumpDelivery;
+  receiver: DataReceiver;
+  context: BackupContext;
+  /** Returns the creation time if the dump itself determines that of the backup. */
+  date(inspection: BackupInspection): number | null;
+}
+
+type Result = SentDump & { staged: StagedDatabase };
+
+/** Only the end of a dump shows that it has no database with the target's name. */
+class OtherDatabase extends Error {
+  override readonly name = 'OtherDatabase';
+}
+
+/** @throws ExportNeeded */
+export async function sendDump(transfer: DumpTransfer): Promise<Result> {
+  const { target, database } = transfer.order;
+  if (target.kind !== 'server') return sendSelected(transfer, null);
+  return sendSelected(transfer, database ?? target.address.database).catch((thrown: unknown) => {
+    if (!(thrown instanceof OtherDatabase)) throw thrown;
+    return sendSelected(transfer, thrown.message);
+  });
+}
+
+/** @param database Null for all databases. */
+async function sendSelected(transfer: DumpTransfer, database: string | null): Promise<Result> {
+  const { delivery, context } = transfer;
+  const open = async (): Promise<BufferedPass> =>
+    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }));
+  let reader = await open();
+  try {
+    await reader.readHead();
+    const first = reader.pass;
+    const isReadTwice = !reader.hasEnded && needsFirstPass(first.findings(), delivery);
+    if (isReadTwice) {
+      context.progress('verifying the dump before it is loaded');
+      await drain(first.data);
+    }
+    const early = first.findings();
+    if (reader.hasEnded || isReadTwice) {
+      requireSelection(early, database, transfer.order);
+      const tables = loadedDump(transfer, early).counted();
+      if (!delivery.accepts(tables, transfer.date(first.inspection()))) return conclude(transfer, first, tables ?? []);
+    }
+    await prepareTarget(transfer, early);
+    if (isReadTwice) {
+      reader = await open();
+      await reader.readHead();
+    }
+    return await load(transfer, reader, database);
+  } finally {
+    reader.close();
+  }
+}
+
+/** For pg_cron, the live database is renamed before the load. */
+const needsFirstPass = (found: DumpFindings, { undo }: DumpDelivery): boolean =>
+  undo === 'impossible' ||
+  found.needsFirstPass === true ||
+  (undo === 'swap' && found.owned.extensions?.has('pg_cron') === true);
+
+const loadedDump = ({ engine, receiver }: DumpTransfer, found: DumpFindings): LoadedDump =>
+  new LoadedDump(FORMATS[engine].content, found, receiver);
+
+/** A single MySQL database is restored without its accounts. */
+const ownedOf = ({ engine }: DumpTransfer, { owned }: DumpFindings): StagedDatabase['owned'] =>
+  owned.databases !== undefined || engineOfFormat(engine)?.server?.hasOwners === true ? owned : undefined;
+
+async function prepareTarget(transfer: DumpTransfer, found: DumpFindings): Promise<void> {
+  const { engine, name, order, delivery, receiver, context } = transfer;
+  const owned = ownedOf(transfer, found);
+  if (owned !== undefined && !order.takesOwners(owned)) throw new ExportNeeded();
+  await delivery.requireFree?.({ owned, names: [...(found.names ?? [])] });
+  const dumpedFrom = found.dumpedFrom && `${found.dumpedFrom.name} ${found.dumpedFrom.series ?? ''}`.trim();
+  await context.beforeLoading?.({ engine, name, dumpedFrom, restored: null, dump: summaryOfSent(found) });
+  const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery);
+  await receiver.open(facts);
+}
+
+/** Leaves out the extensions of the databases that are not sent. */
+function summaryOfSent(found: DumpFindings): DumpFindings {
+  const { needs, owned } = found;
+  if (needs === undefined) return found;
+  const extensions = [...(owned.extensions ?? [])].map((name) => ({ name, database: null }));
+  return { ...found, needs: { ...needs, extensions } };
+}
+
+async function load(transfer: DumpTransfer, reader: BufferedPass, database: string | null): Promise<Result> {
+  const { engine, order, receiver } = transfer;
+  const { pass } = reader;
+  const complaint = (printed: string): string =>
+    FORMATS[engine].content.dialect?.client?.complaint(printed) ??
+    engineOfFormat(engine)?.loading.summarize?.(printed).error ??
+    'no error message';
+  await reader.send(receiver, loadedDump(transfer, pass.findings()).queryIn(), complaint);
+  const found = pass.findings();
+  requireSelection(found, database, order);
+  const loaded = loadedDump(transfer, found);
+  const result = conclude(transfer, pass, loaded.counted() ?? (await loaded.countOnTarget()));
+  const restored = loaded.restored(order.database);
+  const newest = await askLatestRow(restored?.query ?? loaded.queryIn(), order.step?.newest);
+  return { ...result, restored, staged: { ...result.staged, newest } };
+}
+
+function conclude(transfer: DumpTransfer, pass: DumpPass, tables: CountedTable[]): Result {
+  const found = pass.findings();
+  const staged: StagedDatabase = {
+    kind: 'database',
+    file: 'database.sql',
+    database: found.owned.database,
+    table: null,
+    tables,
+    names: [...(found.names ?? [])],
+    owned: ownedOf(transfer, found),
+    sent: { lateRoles: found.lateRoles ?? [] },
+  };
+  return {
+    staged,
+    inspection: pass.inspection(),
+    restored: null,
+    dump: summaryOfSent(found),
+    counts: { tables, databases: found.owned.databases === undefined ? [] : [{ name: UNNAMED }] },
+    warnings: pass.warnings?.() ?? [],
+    note: found.note,
+  };
+}
+
+/** Checks, at the end of the dump, that the pass has taken the database that the request means. */
+function requireSelection(found: DumpFindings, wanted: string | null, order: BackupRestoreRequest): void {
+  if (wanted === null) {
+    if (found.owned.databases === undefined) throw notOfAllDatabases();
+    return;
+  }
+  const filled = filledDatabases(found);
+  const named = [...found.databases.keys()].filter((name) => name !== UNNAMED);
+  const [sole, other] = filled;
+  if (sole === undefined) throw new RestoreFailed('the dump contains no tables', 'empty');
+  if (found.owned.database === wanted || (sole === UNNAMED && other === undefined)) return;
+  if (filled.includes(UNNAMED)) throw new ExportNeeded();
+  if (order.database === undefined) throw other === undefined ? new OtherDatabase(sole) : severalMatch(filled);
+  if (!named.includes(wanted)) throw databaseNotFound(wanted, named);
+  throw new RestoreFailed(`the database ${wanted} in the dump contains no tables`, 'empty');
+}

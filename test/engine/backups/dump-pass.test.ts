@@ -1,0 +1,118 @@
+/** Tests what a restore sends to its target, and the rows that it counts on the way. */
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { describe, expect, it } from 'vitest';
+import { levelVerified } from '../../../electron/engine/backups/core/ladder.ts';
+import { type DumpPass, ExportNeeded } from '../../../electron/engine/backups/formats/dump-pass.ts';
+import { mysqlPass } from '../../../electron/engine/backups/formats/mysqldump/mysql-pass.ts';
+import { readSqlDump } from '../../../electron/engine/backups/formats/postgres-dump/read-sql.ts';
+import { SqlDumpNotes } from '../../../electron/engine/backups/formats/postgres-dump/sql-dump-notes.ts';
+import { sqlPass } from '../../../electron/engine/backups/formats/postgres-dump/sql-pass.ts';
+
+const SHOP = { kind: 'one', database: 'shop' } as const;
+
+function chunksOf(sql: string, size: number): AsyncIterable<Buffer> {
+  const bytes = Buffer.from(sql);
+  const length = Math.ceil(bytes.length / size);
+  return Readable.from(Array.from({ length }, (_, at) => bytes.subarray(at * size, (at + 1) * size)));
+}
+
+async function read(pass: DumpPass) {
+  const sent = await text(pass.data);
+  const { databases, owned } = pass.findings();
+  const tables = databases.get(owned.database ?? '');
+  const counts = tables?.isExact === true ? tables.totals().map(({ name, rows }) => `${name} ${rows}`) : null;
+  return { sent, counts, leaves: tables?.leaves().map(({ name }) => name) };
+}
+
+describe('PostgreSQL', () => {
+  const TABLE = 'CREATE TABLE public.t (a text);\n';
+  function pass(sql: string, size = 1000) {
+    const notes = new SqlDumpNotes();
+    const wrapped = { wrapping: 'none', checksummed: false };
+    return read(sqlPass({ items: readSqlDump(chunksOf(sql, size), notes), notes, wrapped }, 'database', SHOP));
+  }
+
+  it.each([1, 1000])('sends and counts one database of several, in chunks of %i bytes', async (size) => {
+    const { sent, counts, leaves } = await pass(
+      String.raw`GRANT other TO app;
+\connect other
+CREATE TABLE public.other (a int);
+\connect shop
+SET client_encoding = 'UTF8';
+CREATE TABLE public.t (a text) PARTITION BY LIST (a);
+CREATE TABLE public.part (a text);
+ALTER TABLE ONLY public.t ATTACH PARTITION public.part DEFAULT;
+CREATE TABLE more."Bücher" (a text);
+CREATE TABLE more.child (b text) INHERITS (more."Bücher");
+COPY public.part (a) FROM stdin;
+one\ntwo
+
+\.
+INSERT INTO more."Bücher" (a) VALUES ('),(''); ('), (NULL);
+INSERT INTO more.child VALUES ('a', 'b');
+`,
+      size,
+    );
+    expect({ counts, leaves }).toEqual({ counts: ['more.Bücher 3', 't 2'], leaves: ['part', 'more.Bücher'] });
+    expect(sent).not.toMatch(/other|connect/u);
+  });
+
+  it.each([
+    "INSERT INTO public.t VALUES ('a') ON CONFLICT DO NOTHING;",
+    "INSERT INTO public.t VALUES (E'\\'),(');",
+    'INSERT INTO public.t VALUES ($$),($$);',
+    'COPY public.t FROM stdin CSV;\n"a\nb"\n\\.\n',
+    'COPY public.t FROM stdin;\na\\\nb\n\\.\n',
+    'DELETE FROM public.t;',
+  ])('leaves the count to the target after %j', async (sql) => {
+    expect((await pass(TABLE + sql)).counts).toBeNull();
+  });
+
+  it.each([
+    '\\! true\n',
+    'SELECT 1 \\connect live\n;',
+    "COPY public.t FROM PROGRAM 'true';",
+    "COPY public.t TO 'file';",
+    "DO $$ BEGIN COPY public.t TO PROGRAM 'true'; END $$;",
+    "CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ COPY t TO PROGRAM 'true' $$; SELECT f();",
+    "INSERT INTO public.t VALUES (pg_read_file('file'));",
+    "SELECT pg_catalog.lo_export(1, 'file');",
+  ])('refuses %j', async (sql) => {
+    await expect(pass(TABLE + sql)).rejects.toThrow(/could run/u);
+  });
+});
+
+describe('MySQL', () => {
+  const TABLE = 'CREATE TABLE `t` (a text) ENGINE=InnoDB;\n';
+  const pass = (sql: string, size = 1000) =>
+    read(mysqlPass(chunksOf(sql, size), SHOP, () => ({ listed: levelVerified('', ''), intact: null })));
+
+  it.each([1, 1000])('sends and counts one database of several, in chunks of %i bytes', async (size) => {
+    const rows = "INSERT INTO `t` (`a`) VALUES ('\\'),(;\nUSE x;'),\n('DEFINER=`a`@`b`');\n";
+    const trigger = (definer: string): string =>
+      `DELIMITER ;;\n/*!50003 CREATE*/ /*!50017 ${definer}*/ /*!50003 TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN -- it's\nDO 1; END */;;\nDELIMITER ;\n`;
+    const { sent, counts } = await pass(
+      `/*M!999999\\- enable the sandbox mode */\n-- it's\nSET @@GLOBAL.GTID_PURGED='a';\nUSE other;\n${TABLE}
+      /*!40000 DROP DATABASE IF EXISTS \`shop\`*/; USE \`shop\`; ${TABLE}${rows}${trigger('DEFINER=`a`@`%`')}`,
+      size,
+    );
+    expect({ sent, counts }).toEqual({ sent: TABLE + rows + trigger(''), counts: ['t 2'] });
+  });
+
+  it.each(['INSERT IGNORE INTO t VALUES (1),(1);', 'INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE a = (1);'])(
+    'leaves the count to the target after %j',
+    async (sql) => expect((await pass(TABLE + sql)).counts).toBeNull(),
+  );
+
+  it.each([
+    'DROP TABLE IF EXISTS shop.t;',
+    'INSERT INTO `shop`.`t` VALUES (1);',
+    'CREATE OR REPLACE VIEW `shop` . v AS SELECT 1;',
+    'SET GLOBAL general_log = 1;',
+    "SELECT 1 INTO OUTFILE 'file';",
+    'system true\n',
+  ])('does not send %j, which could reach beyond the staging database', async (sql) => {
+    await expect(pass(TABLE + sql)).rejects.toThrow(ExportNeeded);
+  });
+});
