@@ -1,5 +1,5 @@
 /**
- * First half of a restore: reads the backup like a restore test and stages the requested data. The target is not
+ * First half of a restore: reads the backup like a restore test and stages the requested data. Live data is not
  * modified.
  */
 import { join } from 'node:path';

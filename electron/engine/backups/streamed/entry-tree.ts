@@ -84,6 +84,6 @@ export function plainPath(name: string): string | null {
   return posix.normalize(`/${relative}/`).slice(1, -1);
 }
 
-function hasTooLongPart(name: string): boolean {
+export function hasTooLongPart(name: string): boolean {
   return name.length * 3 > MAX_NAME_BYTES && name.split('/').some((part) => Buffer.byteLength(part) > MAX_NAME_BYTES);
 }

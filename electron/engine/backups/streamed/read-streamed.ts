@@ -10,7 +10,7 @@ import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
 import { StreamedFiles } from './streamed-files.ts';
-import { extractsOnTheWay } from './keep-policy.ts';
+import { extractsOnTheWay, readsOnce } from './keep-policy.ts';
 
 /** A restore without a tap into a local folder lets the format's program write the files. */
 export const isStreamedRestore = ({ tap, isRestore, context, reading }: ReadTask): boolean =>
@@ -23,8 +23,16 @@ export const isStreamedRestore = ({ tap, isRestore, context, reading }: ReadTask
 export function shouldStream(task: ReadTask, bytes?: number): boolean {
   const { spec, context, reading } = task;
   if (isStreamedRestore(task)) return true;
-  if (!reading.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
+  if (!reading.wants('restored') || context.keepsFiles === true) return false;
+  if (spec.full_size !== undefined) return spec.engine === 'tar' && extractsOnTheWay(task);
   return context.streamsFiles === true || extractsOnTheWay(task) || (bytes !== undefined && !hasRoom(context, bytes));
+}
+
+/** The first pass uses only half of the free space, so an extraction may still give the restore time. */
+function needsExtraction(task: ReadTask, { list, streamed }: StreamedFiles): boolean {
+  if (!extractsOnTheWay(task) || list.every(({ name }) => streamed.isOnDisk(name))) return false;
+  const bytes = list.reduce((sum, { stored }) => sum + stored, 0);
+  return task.spec.full_size !== undefined || (!readsOnce(task) && hasRoom(task.context, bytes));
 }
 
 /** Returns false, without calling `work`, if the pass failed. */
@@ -42,7 +50,7 @@ export async function withStreamedFiles<Result>(
         const result = await files.read(task.tap?.(pass, task.reading.facts) ?? pass);
         // A restore refuses an irregular tree itself, before it asks for any file.
         if (task.tap === undefined) files.requirePlain();
-        return { result };
+        return needsExtraction(task, files) ? null : { result };
       } catch (thrown) {
         context.signal.throwIfAborted();
         if (thrown instanceof NeedsExtraction) return null;

@@ -2,8 +2,10 @@
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../../core/context.ts';
-import type { FileOwners } from '../../core/restored-files.ts';
-import { ownersInPass, ownersOnDisk } from '../../streamed/file-owners.ts';
+import type { EntryVisitor } from '../../core/file-pass.ts';
+import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
+import { ownersOnDisk } from '../../streamed/file-owners.ts';
+import { FileListing } from '../../transfer/file-listing.ts';
 import { streamTarOutput } from './printed-tar.ts';
 
 const PATTERNS = ['user.*', 'system.posix_acl_*', 'security.capability'];
@@ -21,21 +23,30 @@ export async function ownersWithAttributes(top: string, context: BackupContext):
 export async function readAttributes(top: string, context: BackupContext): Promise<FileOwners> {
   const attributed = await readAttributed(top, context).catch(() => null);
   context.signal.throwIfAborted();
-  const owners = new Map([...(attributed ?? [])].filter(([, owner]) => owner.attributes !== undefined));
-  return Object.assign(owners, { hasUnreadAttributes: attributed === null || attributed.hasUnreadAttributes === true });
+  const owners = new Map<string, FileOwner>();
+  for (const [path, { recorded }] of attributed?.paths ?? [])
+    if (recorded?.attributes !== undefined) owners.set(path, recorded);
+  return Object.assign(owners, { hasUnreadAttributes: attributed?.hasUnreadAttributes ?? true });
 }
 
 /** The listing reads no content, so only a folder that has attributes is read a second time. */
-async function readAttributed(cwd: string, context: BackupContext): Promise<FileOwners | null> {
+async function readAttributed(cwd: string, context: BackupContext): Promise<FileListing | null> {
   const program = findProgramPath('tar', context.env);
   if (program === null || process.platform !== 'linux') return null;
+  const found = new FileListing();
   const args = [...CREATE, '-vvv', '--file=/dev/null', '.'];
   const listing = pipeThroughProgram({ next: async () => null }, program, args, { cwd, env: ENV, host: context });
   for (let text = ''; !text.includes(ATTRIBUTE_LINE);) {
     const { done, value } = await listing.next();
-    if (done === true) return value.exitCode === 0 ? new Map() : null;
+    if (done === true) return value.exitCode === 0 ? found : null;
     text = text.slice(-ATTRIBUTE_LINE.length) + value.toString('latin1');
   }
   await listing.return({ exitCode: null, words: '' });
-  return ownersInPass(streamTarOutput({ program, words: [...CREATE, '--file=-', '.'], cwd, env: ENV }), context);
+  const pass = streamTarOutput({ program, words: [...CREATE, '--file=-', '.'], cwd, env: ENV });
+  const visit: EntryVisitor = (entry) => {
+    found.add(entry, 0);
+    return null;
+  };
+  await pass(visit, context, true);
+  return found;
 }

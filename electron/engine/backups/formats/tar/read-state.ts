@@ -9,19 +9,15 @@ import { describeTarFault, readTarOrFault, type TarReading } from './read-tar.ts
 import type { TarLink } from './tar-chain.ts';
 import type { BackupInput } from '../../core/backup-input.ts';
 
-export interface TarState extends TarReading {
-  earlier: (TarLink & { reading: TarReading })[];
-}
-
 export async function readState(
   input: BackupInput,
   links: readonly TarLink[],
   context: BackupContext,
   visit?: EntryVisitor,
-): Promise<TarState | FoundFault> {
+): Promise<TarReading | FoundFault> {
   const own = await readTarOrFault(input, context, undefined, visit);
   if ('fault' in own) return own;
-  const state: TarState = { ...own, files: links.length === 0 ? own.files : new Map(own.files), earlier: [] };
+  const state: TarReading = { ...own, files: links.length === 0 ? own.files : new Map(own.files) };
   let { checksummed } = own;
   for (const link of links) {
     const reading = await readTarOrFault(link.input, context, undefined, visit && onlySupplied(link, visit));
@@ -32,7 +28,6 @@ export async function readState(
       const latest = link.supplies.get(plainPath(name) ?? '');
       if (latest !== undefined) state.files.set(latest, size);
     }
-    state.earlier.push({ ...link, reading });
     state.holes += reading.holes;
     checksummed &&= reading.checksummed;
     if (reading.newestMs !== null) state.newestMs = Math.max(state.newestMs ?? 0, reading.newestMs);

@@ -45,8 +45,9 @@ export class ContentGuess {
     if (this.#guess === null || this.#files >= this.#guess.until) this.#guess = this.#renew(this.#whole ?? soFar);
     this.#files += 1;
     const { top, owners } = this.#guess;
-    if (this.#whole !== null) return isInside(path, top) ? owners.onTarget(path, file) : null;
-    if ((top === '' || !isInside(path, top)) && this.#isOfServer(path, file, soFar)) return null;
+    if (this.#whole !== null && !isInside(path, top)) return null;
+    const isDoubtful = this.#whole === null && (top === '' || !isInside(path, top));
+    if (isDoubtful && this.#isOfServer(path, file, soFar)) return null;
     const owner = owners.onTarget(path, file);
     return Math.max(owner.uid, owner.gid) < MAPPED_IDS ? owner : { ...owner, uid: 0, gid: 0 };
   }

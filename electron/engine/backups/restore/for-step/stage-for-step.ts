@@ -1,5 +1,5 @@
 /**
- * First action of a `restore` step: selects a restore point and stages it, like the `restore` command. The target is
+ * First action of a `restore` step: selects a restore point and stages it, like the `restore` command. Live data is
  * not modified.
  */
 import { isAbsolute } from 'node:path';
