@@ -107,19 +107,29 @@ describe('PostgreSQL', () => {
     const archive = gzipSync(source.dump(['-Fc', '-Z0', '--table=pages']));
     save('large.dump.gz', archive);
     save('corrupt.dump.gz', Buffer.from(archive).fill(0, archive.length - 8, archive.length - 4));
-    expect(await restore('corrupt.dump.gz', '--to', address('large'))).toMatchObject({ outcome: 'fail', written: 'nothing' });
+    expect(await restore('corrupt.dump.gz', '--to', address('large'))).toMatchObject({
+      outcome: 'fail',
+      written: 'nothing',
+    });
     expect(await ask('postgres', "SELECT count(*) FROM pg_database WHERE datname = 'large'")).toBe('0');
     await ask('postgres', 'CREATE DATABASE large');
-    expect(await restore('large.dump.gz', '--to', address('large'))).toMatchObject({ status: 0, tables: [{ name: 'pages', rows: 10_000 }] });
+    expect(await restore('large.dump.gz', '--to', address('large'))).toMatchObject({
+      status: 0,
+      tables: [{ name: 'pages', rows: 10_000 }],
+    });
   });
 
   it('commits nothing if the input of psql ends early', async () => {
-    const sent = await FORMATS['postgres-plain'].transfer?.(join(place.folder, 'clean.sql'), bench.context(), async (open) =>
-      text((await open({ kind: 'one', database: 'early' })).data),
+    const sent = await FORMATS['postgres-plain'].transfer?.(
+      join(place.folder, 'clean.sql'),
+      bench.context(),
+      async (open) => text((await open({ kind: 'one', database: 'early' })).data),
     );
     await ask('postgres', 'CREATE DATABASE early');
     place.write('early.sql', sent?.slice(sent.indexOf('\n'), sent.indexOf('COPY ')) ?? '');
-    expect(shellIn(place, `psql -Xq -1 -f early.sql '${address('early')}' 2>&1 || true`)).toContain('the dump is incomplete');
+    expect(shellIn(place, `psql -Xq -1 -f early.sql '${address('early')}' 2>&1 || true`)).toContain(
+      'the dump is incomplete',
+    );
     expect(await ask('early', "SELECT to_regclass('users') IS NULL")).toBe('t');
   });
 

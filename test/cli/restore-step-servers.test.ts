@@ -186,7 +186,10 @@ describe('PostgreSQL', () => {
 
   it('streams a large dump, and blames it for a fault that only its end or the server reveals', async () => {
     await ask('postgres', "CREATE DATABASE large TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'");
-    const large = dump('plain').toString().replace(ROW, `${ROW}${MANY_USERS.map((row) => `\n${row.join('\t')}`).join('')}`).replaceAll('"Read\'er"', 'latecomer');
+    const large = dump('plain')
+      .toString()
+      .replace(ROW, `${ROW}${MANY_USERS.map((row) => `\n${row.join('\t')}`).join('')}`)
+      .replaceAll('"Read\'er"', 'latecomer');
     const failure = (kind: string) => [{ fault: { kind }, reason: expect.stringContaining('data was removed') }];
     write('large', {});
     save('shop-1.sql.gz', gzipSync(large.slice(0, large.lastIndexOf('GRANT'))));

@@ -18,7 +18,11 @@ export function previewOf(dumpedFrom: ServerVersion): BackupInspection {
 const HEAD_BYTES = 64 * 1024;
 
 /** Passes on the start of the content. Errors are ignored, because the full read reports them. */
-export async function peekContent(input: BackupInput, context: BackupContext, take: (head: Buffer) => void): Promise<void> {
+export async function peekContent(
+  input: BackupInput,
+  context: BackupContext,
+  take: (head: Buffer) => void,
+): Promise<void> {
   const peek = async (): Promise<void> => {
     const chunks: AsyncIterable<Buffer> = (await openContent(input, context)).content;
     let size = 0;

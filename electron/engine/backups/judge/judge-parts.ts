@@ -39,7 +39,10 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
   /** Facts that also apply to the whole backup. */
-  facts: Pick<BackupFacts, 'server_isolated' | 'server_image' | 'failed_parts' | 'not_loaded' | 'databases_not_restored'>;
+  facts: Pick<
+    BackupFacts,
+    'server_isolated' | 'server_image' | 'failed_parts' | 'not_loaded' | 'databases_not_restored'
+  >;
 }
 
 export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {

@@ -30,7 +30,10 @@ export async function readIntoTarget(task: DumpTask): Promise<boolean> {
   if (sent === null || !(await task.note(sent.inspection))) return true;
   const { restored, dump, counts, warnings, note } = sent;
   if (note !== undefined) reading.note({ note });
-  reading.set('restored', { ...levelVerified('restore', 'into the target'), warning: warnings.join('. ') || undefined });
+  reading.set('restored', {
+    ...levelVerified('restore', 'into the target'),
+    warning: warnings.join('. ') || undefined,
+  });
   await task.use({ input, restored, dump, counts });
   return true;
 }

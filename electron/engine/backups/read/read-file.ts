@@ -141,7 +141,10 @@ function readStored(task: FileTask, file: StoredFile): Promise<void> {
 }
 
 async function addWal(task: LocalTask): Promise<void> {
-  const chainWarning = task.spec.wal === undefined ? undefined : await task.reader.readWithWal?.(task, await pathOfInput(task.input, task.context));
+  const chainWarning =
+    task.spec.wal === undefined
+      ? undefined
+      : await task.reader.readWithWal?.(task, await pathOfInput(task.input, task.context));
   if (chainWarning !== null) await unpack({ ...task, chainWarning });
 }
 
@@ -292,7 +295,8 @@ async function nameOtherContent(
   { spec, reader, input, context }: LocalTask,
   inspection: BackupInspection,
 ): Promise<BackupInspection> {
-  if (inspection.listed.ok === true || reader.isArchiveLayer === true || folderOfInput(input) !== null) return inspection;
+  if (inspection.listed.ok === true || reader.isArchiveLayer === true || folderOfInput(input) !== null)
+    return inspection;
   const other = await detectOtherContent(input, spec.engine, context);
   return other === null ? inspection : { ...inspection, listed: levelFailed('file header', other) };
 }
@@ -319,7 +323,8 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
       await recordDatabaseRoom(task, restored, bytes);
       reading.set('restored', { ...levelVerified('restore', detail), warning });
     } else reading.set('restored', levelUnverified('restore', detail));
-    if (restored.inspection === undefined || noteInspection(task, restored.inspection)) await task.use({ input, restored });
+    if (restored.inspection === undefined || noteInspection(task, restored.inspection))
+      await task.use({ input, restored });
   } finally {
     await restored.stop();
   }

@@ -11,7 +11,8 @@ import { FaultError } from '../core/fault.ts';
 
 /** After any other error, a checksum may still show that the backup is corrupt. */
 function endsAtOnce(thrown: unknown): boolean {
-  if (thrown instanceof InconclusiveError) return ['unreachable', 'server-error', 'no-space', 'mismatch'].includes(thrown.reason);
+  if (thrown instanceof InconclusiveError)
+    return ['unreachable', 'server-error', 'no-space', 'mismatch'].includes(thrown.reason);
   return thrown instanceof ReceiverFailed || thrown instanceof EngineError;
 }
 

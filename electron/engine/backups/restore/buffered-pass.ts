@@ -20,7 +20,7 @@ export class BufferedPass {
   }
 
   async readHead(): Promise<void> {
-    for (let size = 0; !this.hasEnded && size < (this.pass.hasReachedRows() ? HEAD_BYTES : MAX_HEAD_BYTES); ) {
+    for (let size = 0; !this.hasEnded && size < (this.pass.hasReachedRows() ? HEAD_BYTES : MAX_HEAD_BYTES);) {
       const next = await this.pass.data.next();
       if (next.done === true) this.hasEnded = true;
       else if (next.value.length > 0) {

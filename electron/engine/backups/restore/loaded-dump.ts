@@ -50,7 +50,11 @@ export class LoadedDump {
       query: this.queryIn(names.find((name) => name === wanted) ?? names[0]),
       databases: names
         .filter((name) => name !== UNNAMED)
-        .map((name) => ({ name, role: name === 'postgres' ? 'maintenance' : 'application', query: this.queryIn(name) })),
+        .map((name) => ({
+          name,
+          role: name === 'postgres' ? 'maintenance' : 'application',
+          query: this.queryIn(name),
+        })),
       ...(hasGrants === undefined ? {} : { hasGrants }),
     };
   }

@@ -87,7 +87,11 @@ export class ServerLoad {
   }
 }
 
-function refuseClash({ names, owned }: Pick<StagedDatabase, 'names' | 'owned'>, present: readonly string[], database: string): void {
+function refuseClash(
+  { names, owned }: Pick<StagedDatabase, 'names' | 'owned'>,
+  present: readonly string[],
+  database: string,
+): void {
   // Some servers treat names as case-insensitive.
   const own = new Set(names.map((name) => name.toLowerCase()));
   const taken = present.filter((name) => owned !== undefined || own.has(name.toLowerCase()));
@@ -98,4 +102,3 @@ function refuseClash({ names, owned }: Pick<StagedDatabase, 'names' | 'owned'>, 
       { hint: 'Specify a new database, or rename the existing tables first.' },
     );
 }
-

@@ -105,8 +105,11 @@ export async function stageBackup(
   let work = await stage(false);
   const hasFailed = work.nodes.some(({ node }) => node.state === 'opened' && judge(node).outcome === 'fail');
   // Some dumps are only recognised by the application's files around them.
-  const hasDump = order.target.kind !== 'folder' && work.nodes.some(({ node }) => node.state === 'opened' && FORMATS[node.engine].transfer !== undefined);
-  if (work.isPartial && !hasFailed && !hasDump && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
+  const hasDump =
+    order.target.kind !== 'folder' &&
+    work.nodes.some(({ node }) => node.state === 'opened' && FORMATS[node.engine].transfer !== undefined);
+  if (work.isPartial && !hasFailed && !hasDump && work.staged.length === 0 && !context.signal.aborted)
+    work = await stage(true);
   if (work.refusal !== null) throw work.refusal;
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }

@@ -50,9 +50,13 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   const file = `${(table ?? 'database').replace(/^\.|[/\\]/gu, '_')}${dialect.client === undefined ? '.sqlite' : '.sql'}`;
   const missing = table === null ? await exported.findMissing?.(name) : null;
   if (missing != null)
-    throw new EngineError('refused', `This laptop cannot transfer the complete database: ${missing} would be missing.`, {
-      hint: 'Restore the backup to a folder, then load it with the printed commands.',
-    });
+    throw new EngineError(
+      'refused',
+      `This laptop cannot transfer the complete database: ${missing} would be missing.`,
+      {
+        hint: 'Restore the backup to a folder, then load it with the printed commands.',
+      },
+    );
   context.progress('exporting the data from the temporary database');
   await exported.write(join(folder, file), name, table);
   const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
@@ -69,7 +73,10 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
 
 async function stageAllDatabases({ format, copy, order, folder, context }: DatabaseStaging): Promise<StagedDatabase> {
   const { input, restored } = copy;
-  const owned = input === null ? null : await format.writeAllDatabases?.(await pathOfInput(input, context), join(folder, DUMP), context);
+  const owned =
+    input === null
+      ? null
+      : await format.writeAllDatabases?.(await pathOfInput(input, context), join(folder, DUMP), context);
   if (owned == null) throw notOfAllDatabases();
   if (restored === null) return { ...UNCOUNTED, tables: [], names: [], owned };
   const databases = databasesOf(restored);
@@ -101,7 +108,10 @@ async function countWanted(
   const isNamed = restored.exported?.isNamed === true;
   const wanted = databases.filter(({ name }) => database === undefined || !isNamed || name === database);
   if (wanted.length === 0)
-    throw databaseNotFound(database ?? '', databases.map(({ name }) => name));
+    throw databaseNotFound(
+      database ?? '',
+      databases.map(({ name }) => name),
+    );
   const counted: Counted[] = [];
   for (const one of wanted) {
     const all = await countAll(content, one.query);

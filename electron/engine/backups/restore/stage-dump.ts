@@ -30,7 +30,11 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   const file = plainName(level.name);
   const exported = copy.restored?.exported;
   if (format.isRestoredFirst !== true && copy.input !== null) {
-    const own = await format.writeOut?.(await pathOfInput(copy.input, work.context), { folder, name: file }, work.context);
+    const own = await format.writeOut?.(
+      await pathOfInput(copy.input, work.context),
+      { folder, name: file },
+      work.context,
+    );
     if (own === undefined) await writePlainCopy(copy.input, join(folder, file), work.context);
     keep({ kind: 'plain', file: own === undefined ? file : own });
   } else if (exported !== undefined && format.content.dialect?.client === undefined) {

@@ -137,7 +137,10 @@ export class TargetServer {
    */
   async run(
     [program = '', ...args]: readonly string[],
-    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput; keepBytes?: number } = {},
+    {
+      isCleanup = false,
+      ...more
+    }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput; keepBytes?: number } = {},
   ): Promise<string> {
     const host = isCleanup ? { ...this.#context, signal: AbortSignal.timeout(QUESTION_MS) } : this.#context;
     const outcome = await runProgram(host, {

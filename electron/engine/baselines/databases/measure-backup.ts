@@ -158,7 +158,12 @@ async function measureWithoutSql(source: Source, item: Item): Promise<MeasuredTa
 }
 
 /** Uses the rows that were counted while the dump was read. */
-function measureDump(dump: DumpSummary, engine: DatabaseEngine, item: Item, database: string): MeasuredTable[] | null | 'unknown' {
+function measureDump(
+  dump: DumpSummary,
+  engine: DatabaseEngine,
+  item: Item,
+  database: string,
+): MeasuredTable[] | null | 'unknown' {
   const filled = filledDatabases(dump);
   const fallback = filled.find((name) => name === UNNAMED || filled.length === 1);
   const counted = dump.databases.get(database) ?? dump.databases.get(fallback ?? database);
@@ -169,7 +174,12 @@ function measureDump(dump: DumpSummary, engine: DatabaseEngine, item: Item, data
 }
 
 /** Without SQL, the name of a table starts with that of its database. */
-function selectByPrefix(all: readonly MeasuredTable[], engine: DatabaseEngine, item: Item, database: string): MeasuredTable[] | null {
+function selectByPrefix(
+  all: readonly MeasuredTable[],
+  engine: DatabaseEngine,
+  item: Item,
+  database: string,
+): MeasuredTable[] | null {
   const byDatabase = new Map<string, MeasuredTable[]>();
   for (const { name, rows } of all) {
     const split = item.is_whole_server === true ? undefined : engine.splitTableName?.(name);

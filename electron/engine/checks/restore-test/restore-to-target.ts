@@ -11,15 +11,31 @@ import { FILES } from '../../backups/contents/content.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { backupTitle } from '../../backups/restore-points/detect-content.ts';
 import { severalDatabases } from '../../backups/restore/choose-parts.ts';
-import { concludeRestore, type Delivery, explainNothingStaged, nothingWritten } from '../../backups/restore/conclude-restore.ts';
+import {
+  concludeRestore,
+  type Delivery,
+  explainNothingStaged,
+  nothingWritten,
+} from '../../backups/restore/conclude-restore.ts';
 import { tableAskedOf } from '../../backups/names/selection.ts';
 import { type Level, partOf, type RestoreTarget } from '../../backups/plan/opened-path.ts';
 import { type Plan, plan, printPlan } from '../../backups/plan/plan.ts';
 import { putInFile, putInFolder } from '../../backups/restore/put-in-place.ts';
 import { requireFreePath, UNFINISHED } from '../../backups/restore/restore-target.ts';
 import { judgeStaging, stageBackup } from '../../backups/restore/stage-backup.ts';
-import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, type StagedDatabase } from '../../backups/restore/staged.ts';
-import { canKeepOwners, type ServerLogin, type ServerRoles, TargetServer } from '../../backups/restore/target-server.ts';
+import {
+  levelOfCopy,
+  programOfTarget,
+  type BackupRestoreRequest,
+  type Staged,
+  type StagedDatabase,
+} from '../../backups/restore/staged.ts';
+import {
+  canKeepOwners,
+  type ServerLogin,
+  type ServerRoles,
+  TargetServer,
+} from '../../backups/restore/target-server.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
@@ -110,7 +126,8 @@ export async function restoreToTarget(
     return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
   return withStagingFolder(target, given, async (scratchDir) => {
     const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
-    const loading = server && target.kind === 'server' ? new ServerLoad({ ...free, server }, target.address, context) : null;
+    const loading =
+      server && target.kind === 'server' ? new ServerLoad({ ...free, server }, target.address, context) : null;
     const restore = () => readAndDeliver({ request, copy, spec, free, loading }, context);
     if (loading === null) return restore();
     const result = await loading.supervise(restore);
@@ -130,41 +147,46 @@ interface Restore {
   loading: ServerLoad | null;
 }
 
-async function readAndDeliver({ request, copy, spec, free, loading }: Restore, context: BackupContext): Promise<PrintedRestore> {
+async function readAndDeliver(
+  { request, copy, spec, free, loading }: Restore,
+  context: BackupContext,
+): Promise<PrintedRestore> {
   const { backup, target } = request;
   const { order, isPresent } = free;
   const level = levelOfCopy(backup, copy, spec.engine);
   const hasPassphrase = (request.passphrase ?? backup.source.passphrase_env) !== undefined;
   const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
     plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
-    const asked = { ...order, delivery: loading?.delivery(request.time) };
-    const staging = await withStoredCredentials(spec, { ...context, receiver: loading?.runner }, (withKeys) => stageBackup(spec, level, asked, withKeys));
-    const { staged } = staging;
-    const findings = judgeStaging(staging);
-    if (context.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
-    if (staged.length === 0)
-      return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
-    // A full read may reveal that the backup is more recent than its name suggests.
-    const { made_at: madeAt = '', dated_by: datedBy, target_time: reached } = level.evidence;
-    if (reached === undefined && datedBy !== BY_FILE_TIME && Date.parse(madeAt) >= Date.parse(request.time ?? '')) {
-      const why = `${copy.name} was created at ${formatUtcDateTime(madeAt)}, after the requested time. Select an older one with --restore-point.`;
-      return { ...nothingWritten('unknown', why), commands: [] };
-    }
-    const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
-    const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
-    const database = soleDatabase(staged);
-    const conclude = (delivery: Delivery, commands: string[]) => ({
-      ...concludeRestore(staged, findings, delivery, target, files),
-      commands,
-    });
-    context.progress(`writing to ${target.at}`);
-    if (database !== undefined && loading !== null) {
-      const { delivery, commands } = await loading.finish(database, planFor(database.way, database));
-      return conclude(delivery, commands);
-    }
-    const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
-    if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
-    return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
+  const asked = { ...order, delivery: loading?.delivery(request.time) };
+  const staging = await withStoredCredentials(spec, { ...context, receiver: loading?.runner }, (withKeys) =>
+    stageBackup(spec, level, asked, withKeys),
+  );
+  const { staged } = staging;
+  const findings = judgeStaging(staging);
+  if (context.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
+  if (staged.length === 0)
+    return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
+  // A full read may reveal that the backup is more recent than its name suggests.
+  const { made_at: madeAt = '', dated_by: datedBy, target_time: reached } = level.evidence;
+  if (reached === undefined && datedBy !== BY_FILE_TIME && Date.parse(madeAt) >= Date.parse(request.time ?? '')) {
+    const why = `${copy.name} was created at ${formatUtcDateTime(madeAt)}, after the requested time. Select an older one with --restore-point.`;
+    return { ...nothingWritten('unknown', why), commands: [] };
+  }
+  const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
+  const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
+  const database = soleDatabase(staged);
+  const conclude = (delivery: Delivery, commands: string[]) => ({
+    ...concludeRestore(staged, findings, delivery, target, files),
+    commands,
+  });
+  context.progress(`writing to ${target.at}`);
+  if (database !== undefined && loading !== null) {
+    const { delivery, commands } = await loading.finish(database, planFor(database.way, database));
+    return conclude(delivery, commands);
+  }
+  const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
+  if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
+  return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
 }
 
 function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | undefined {

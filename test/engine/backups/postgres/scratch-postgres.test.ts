@@ -210,7 +210,9 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
     await onSmallDisk('400m', async (dataDir) => {
       const measured: unknown[] = [];
       const onOpened = async (opened: OpenedContent): Promise<void> =>
-        void measured.push(...(await measureBackupDatabase(opened, { id: 'db', name: 'db' }, { startedMs: 1, endedMs: 1 })));
+        void measured.push(
+          ...(await measureBackupDatabase(opened, { id: 'db', name: 'db' }, { startedMs: 1, endedMs: 1 })),
+        );
       const rows = [{ table: 't', min: 400_000 }];
       const found = await bench.probe({ ...probe, rows }, { dataDir, scratchDir: dataDir, onOpened });
       expect(found).toMatchObject({ outcome: 'warn', evidence: { not_loaded: true } });

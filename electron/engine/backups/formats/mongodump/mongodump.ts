@@ -12,7 +12,12 @@ import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
 import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
-import { intactByCompression, readOrDescribeFault, readCompressed, type CompressionFacts } from '../../layers/read-compressed.ts';
+import {
+  intactByCompression,
+  readOrDescribeFault,
+  readCompressed,
+  type CompressionFacts,
+} from '../../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type SequentialFormat, originBy } from '../format.ts';
 import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { MONGO_COLLECTIONS } from '../../contents/content.ts';
@@ -202,8 +207,7 @@ async function readDump<T>(read: () => Promise<T>, context: BackupContext): Prom
   try {
     return await readOrDescribeFault(read, context.signal);
   } catch (thrown) {
-    if (thrown instanceof BsonFault)
-      return describeBsonFault(thrown);
+    if (thrown instanceof BsonFault) return describeBsonFault(thrown);
     throw thrown;
   }
 }

@@ -157,5 +157,8 @@ function requireRows({ table, rows }: DumpMetadata['counts'][number], found: num
   if (found === undefined)
     throw new RestoreFailed(`table ${table} is listed in the metadata, but no file creates it`, 'cut-off');
   if (found < rows)
-    throw new RestoreFailed(`expected ${rows} rows in ${table} according to the metadata, but found ${found}`, 'cut-off');
+    throw new RestoreFailed(
+      `expected ${rows} rows in ${table} according to the metadata, but found ${found}`,
+      'cut-off',
+    );
 }

@@ -30,9 +30,7 @@ const OBJECT = startsWith(
   String.raw`CREATE (?:(?:OR REPLACE|ALGORITHM\s*=\s*\w+|${DEFINER}|SQL SECURITY \w+|AGGREGATE) )*(?:VIEW|TRIGGER|FUNCTION|PROCEDURE|EVENT|SEQUENCE|PACKAGE(?: BODY)?) ${IF_EXISTS}${NAME}(?! RETURNS \w+ SONAME)`,
 );
 const DROP = startsWith(`DROP (TABLE|VIEW|TRIGGER|FUNCTION|PROCEDURE|EVENT|SEQUENCE) ${IF_EXISTS}${NAME}$`);
-const OF_SERVER = startsWith(
-  String.raw`(?:CREATE|ALTER|DROP) (?:DATABASE|SCHEMA)\b|SET (?:@@SESSION\.)?SQL_LOG_BIN\b`,
-);
+const OF_SERVER = startsWith(String.raw`(?:CREATE|ALTER|DROP) (?:DATABASE|SCHEMA)\b|SET (?:@@SESSION\.)?SQL_LOG_BIN\b`);
 /** Percona's mysqldump wraps every dump in these, to speed up a load into MyRocks. */
 const BULK_LOAD = /^(?:(?:SELECT|SET|PREPARE) .*@(?:rocksdb_|\w+_bulk_load)|(?:EXECUTE|DEALLOCATE PREPARE) s$)/u;
 const OF_SESSION = startsWith(

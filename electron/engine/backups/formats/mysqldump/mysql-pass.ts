@@ -58,7 +58,8 @@ export function mysqlPass(
         names: [...filter.names],
         owned: selection.kind === 'all' ? describeServer(text) : { ...WITHOUT_OWNERS, database },
         dumpedFrom: dumpedFrom(text),
-        note: target !== null && foreign?.kind === 'MySQL' ? describeSubstituteServer(target, foreign, text) : undefined,
+        note:
+          target !== null && foreign?.kind === 'MySQL' ? describeSubstituteServer(target, foreign, text) : undefined,
       };
     },
     inspection: () => judge(notes.text, filter),

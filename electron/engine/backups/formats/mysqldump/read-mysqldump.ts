@@ -1,7 +1,12 @@
 /** Scans a MySQL dump to the end and collects its metadata. */
 import type { Transform } from 'node:stream';
 import type { BackupContext } from '../../core/context.ts';
-import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion, serverSeries } from '../../contents/mariadb/mysql-server.ts';
+import {
+  MYSQL_8_OR_NEWER,
+  type MysqlServer,
+  parseServerVersion,
+  serverSeries,
+} from '../../contents/mariadb/mysql-server.ts';
 import { INDEX_ON_EXPRESSION } from '../../contents/mariadb/adapt-dump.ts';
 import { type CompressionFacts, readCompressed } from '../../layers/read-compressed.ts';
 import { AdminerExport } from '../adminer-export.ts';

@@ -78,7 +78,8 @@ export class MysqlSplitter {
   }
 
   #readToken(byte: number): void {
-    if (byte === this.#delimiter.charCodeAt(0) && this.#ahead().startsWith(this.#delimiter)) return this.#endStatement();
+    if (byte === this.#delimiter.charCodeAt(0) && this.#ahead().startsWith(this.#delimiter))
+      return this.#endStatement();
     if ((byte === 0x23 || byte === 0x2d || byte === 0x2f) && this.#opensComment()) return;
     if (byte > 0x20 && this.#start < 0 && !this.#beginStatement()) return;
     if (byte === 0x27 || byte === 0x22 || byte === BACKTICK) this.#quote = byte;

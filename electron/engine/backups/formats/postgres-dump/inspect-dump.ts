@@ -29,7 +29,8 @@ export async function previewDump(input: BackupInput, context: BackupContext): P
   try {
     if ('notes' in opened)
       for await (const [item] of opened.items)
-        if (opened.notes.writtenBy !== null || item?.type === 'rows' || opened.notes.statements > HEAD_STATEMENTS) break;
+        if (opened.notes.writtenBy !== null || item?.type === 'rows' || opened.notes.statements > HEAD_STATEMENTS)
+          break;
   } catch {
     return null;
   } finally {
@@ -44,10 +45,16 @@ export function serverOf(opened: OpenedDump): ServerVersion {
 }
 
 /** Reads the whole dump once to detect truncation or corruption before a server is started. */
-export async function inspectDump(input: BackupInput, of: DumpScope, context: BackupContext): Promise<BackupInspection> {
+export async function inspectDump(
+  input: BackupInput,
+  of: DumpScope,
+  context: BackupContext,
+): Promise<BackupInspection> {
   const found = await readOrDescribeFault(async () => {
     try {
-      return await withDump(input, context, async (open) => inspectOpened(await open({ isParallel: isLocal(input) }), of));
+      return await withDump(input, context, async (open) =>
+        inspectOpened(await open({ isParallel: isLocal(input) }), of),
+      );
     } catch (thrown) {
       if (thrown instanceof CorruptDump) return thrown;
       throw thrown;
@@ -155,4 +162,3 @@ function intactByBlocks(compression: Archive['head']['compression'], format: Arc
       : `${compression} blocks in a dump have no checksum`;
   return levelUnverified('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
 }
-

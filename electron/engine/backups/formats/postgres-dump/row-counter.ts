@@ -99,7 +99,9 @@ export class RowCounter {
   /** A name without a schema depends on the search path, and one that is not ASCII on the encoding. */
   #readName(words: readonly SqlToken[]): { name: string; reference: string } {
     const start = words[0]?.raw === 'ONLY' ? 1 : 0;
-    const [schema = '', dot, table = ''] = words.slice(start, start + 3).map(({ value }) => Buffer.from(value, 'latin1').toString());
+    const [schema = '', dot, table = ''] = words
+      .slice(start, start + 3)
+      .map(({ value }) => Buffer.from(value, 'latin1').toString());
     if (dot !== '.' || (this.#isUtf8 ? /[\p{Cc}\ufffd]/u : /[^ -~]/u).test(schema + table)) this.tables.isExact = false;
     return {
       name: schema === 'public' ? table : `${schema}.${table}`,

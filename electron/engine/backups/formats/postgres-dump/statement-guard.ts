@@ -7,7 +7,8 @@ import { ROUTINE, RUNS_CODE, runsProgram } from './program-watch.ts';
 import { tokenizeSql } from './sql-words.ts';
 import { formatDumpPosition, type Statement } from './statement.ts';
 
-const FILE_FUNCTION = /\b(?:lo_(?:im|ex)port|pg_read_(?:binary_)?file|pg_ls_dir|pg_file_(?:write|rename|unlink))"?\s*\(/iu;
+const FILE_FUNCTION =
+  /\b(?:lo_(?:im|ex)port|pg_read_(?:binary_)?file|pg_ls_dir|pg_file_(?:write|rename|unlink))"?\s*\(/iu;
 const MAX_INSERT_BYTES = 256 * 1024 * 1024;
 const TRUSTED_LANGUAGES = ['sql', 'plpgsql'];
 

@@ -54,7 +54,9 @@ export const redis: FileFormat = {
 
   async writeAllDatabases(path, file, context) {
     // A file in the backup location could change after it has been verified, so only our own copy is linked.
-    await (pathBelow(context.scratchDir, path) === null ? copyFile(path, file) : link(path, file).catch(() => copyFile(path, file)));
+    await (pathBelow(context.scratchDir, path) === null
+      ? copyFile(path, file)
+      : link(path, file).catch(() => copyFile(path, file)));
     return { ...WITHOUT_OWNERS, form: 'archive' };
   },
 

@@ -19,7 +19,14 @@ import { describeCaveat, describeFinding, explainNothingStaged } from '../conclu
 import { partOf } from '../../plan/opened-path.ts';
 import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
-import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type DumpDelivery, type Staged, takes } from '../staged.ts';
+import {
+  levelOfCopy,
+  programOfTarget,
+  type BackupRestoreRequest,
+  type DumpDelivery,
+  type Staged,
+  takes,
+} from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
 import { destinationOfStep, finishFiles } from './send-files.ts';
 import type { PreparedInput } from '../prepared-input.ts';

@@ -9,7 +9,11 @@ export const OPENED_ROW = 'Open the backup';
 /** How often an interrupted transfer continues before the operator is asked. */
 export const MAX_TRANSFER_REPEATS = 20;
 
-export function readsData(action: StepAction | undefined, { prefix }: StageRequest, file: string = STAGED.data): boolean {
+export function readsData(
+  action: StepAction | undefined,
+  { prefix }: StageRequest,
+  file: string = STAGED.data,
+): boolean {
   const stdin = action?.stdin;
   return stdin !== undefined && 'file' in stdin && stdin.file === `{{${prefix}_staged}}/${file}`;
 }

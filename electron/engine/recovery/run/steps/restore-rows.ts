@@ -51,7 +51,8 @@ export async function executeRestoreRows(
   }
 }
 
-const stateOf = ({ runner }: Restore): StepState => requireStep(runner.context.runState, runner.execution.step.plan.path);
+const stateOf = ({ runner }: Restore): StepState =>
+  requireStep(runner.context.runState, runner.execution.step.plan.path);
 
 async function runActions(restore: Restore, first: RowStep): Promise<ResultData> {
   const { runner, receiver } = restore;

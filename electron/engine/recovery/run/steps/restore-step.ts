@@ -169,7 +169,11 @@ export async function findRestorePointOfRun(
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
 }
 
-function fillOrder(context: RunContext, { plan }: StepState, { shell: _shell, ...written }: StageRequest): StageRequest {
+function fillOrder(
+  context: RunContext,
+  { plan }: StepState,
+  { shell: _shell, ...written }: StageRequest,
+): StageRequest {
   const names = context.templateVariables(plan.scope);
   const filled = StageRequest.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
   if (filled.success) return filled.data;
@@ -182,11 +186,7 @@ function fillOrder(context: RunContext, { plan }: StepState, { shell: _shell, ..
  * All attempts load under the same name, so each can clean up after the previous one. The name for the retained old
  * data is never reused.
  */
-function namesOfAttempt(
-  context: RunContext,
-  { plan }: StepState,
-  { into, target }: StageRequest,
-): StageFacts {
+function namesOfAttempt(context: RunContext, { plan }: StepState, { into, target }: StageRequest): StageFacts {
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
   const isNamed = ADDRESSING[into].by !== 'path' && !['', EVERY_DATABASE].includes(target);
@@ -208,7 +208,11 @@ export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction
  * Returns the events that record the restored backup and the data loss after a successful restore. Returns none for
  * other kinds of steps.
  */
-export function restoreEvents({ runState }: RunContext, { plan }: StepState, sent: { bytes: number; ms: number; until: number }): RunEventBody[] {
+export function restoreEvents(
+  { runState }: RunContext,
+  { plan }: StepState,
+  sent: { bytes: number; ms: number; until: number },
+): RunEventBody[] {
   const order = stageRequestOf(plan.block);
   if (order === undefined) return [];
   const { captures } = requireStep(runState, plan.path);
@@ -228,7 +232,9 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState, sen
       sha256: fact('sha256') === '' ? null : fact('sha256'),
       amount: fact('amount'),
       kept: ['nothing', ''].includes(fact(PREVIOUS)) ? null : fact(PREVIOUS),
-      ...(sent.bytes === 0 ? {} : { sent_bytes: sent.bytes, sent_ms: sent.ms, sent_until: new Date(sent.until).toISOString() }),
+      ...(sent.bytes === 0
+        ? {}
+        : { sent_bytes: sent.bytes, sent_ms: sent.ms, sent_until: new Date(sent.until).toISOString() }),
     },
   };
   if (namesOwnRpo(runState, plan.scope)) return [restored];

@@ -82,7 +82,12 @@ export class RowRunner {
     const takeStdout = (bytes: Uint8Array): void => void chunks.push(Buffer.from(bytes));
     const options = { sink: discardOutput(), isUnpublished: true, isBesideReader: true, takeStdout };
     try {
-      const { ok, stderr } = await runPreparedProgram(this.context, execution, { number: this.attempt, prepared }, options);
+      const { ok, stderr } = await runPreparedProgram(
+        this.context,
+        execution,
+        { number: this.attempt, prepared },
+        options,
+      );
       return { ok, printed: ok ? Buffer.concat(chunks).toString() : stderr.text };
     } finally {
       prepared.files.remove();
@@ -136,7 +141,12 @@ export class RowRunner {
     }
   }
 
-  async #journal(row: RowStep, shown: string[][], signal: AbortSignal, work: () => Promise<Judged>): Promise<ResultData> {
+  async #journal(
+    row: RowStep,
+    shown: string[][],
+    signal: AbortSignal,
+    work: () => Promise<Judged>,
+  ): Promise<ResultData> {
     await this.context.record(
       () => [{ type: 'step.row-intent', data: { ...this.#about(row.key), commands: this.#store(shown) } }],
       signal,

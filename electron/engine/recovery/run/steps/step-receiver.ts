@@ -55,7 +55,10 @@ export class StepReceiver {
     const condition = row.action?.only_if;
     // The final facts may select another variant of the action that has already read the data.
     const isVariant = (one: RowStep): boolean =>
-      condition !== undefined && one.action?.only_if?.name === condition.name && one.action.only_if.is !== condition.is && readsData(one.action, this.#request);
+      condition !== undefined &&
+      one.action?.only_if?.name === condition.name &&
+      one.action.only_if.is !== condition.is &&
+      readsData(one.action, this.#request);
     return this.#rows.slice(this.#rows.indexOf(row) + 1).filter((one) => !isVariant(one));
   }
 
@@ -82,7 +85,9 @@ export class StepReceiver {
   /** Uses the action that counts what `loading` loads. */
   async #query(loading: RowStep | undefined, sql: string): Promise<{ ok: boolean; printed: string }> {
     const later = loading === undefined ? [] : this.#rows.slice(this.#rows.indexOf(loading));
-    const row = later.find((one) => readsData(one.action, this.#request, STAGED.counts) && !this.#runner.isLeftOut(one));
+    const row = later.find(
+      (one) => readsData(one.action, this.#request, STAGED.counts) && !this.#runner.isLeftOut(one),
+    );
     if (row === undefined) throw new Error('no action can query the loaded data');
     return this.#guard(() => this.#runner.query(row, sql));
   }
