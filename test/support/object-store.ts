@@ -169,6 +169,8 @@ export interface FaultyProxy {
   endpoint: string;
   /** Returns the number of connections so far. */
   connections(): number;
+  /** Returns the number of response bytes since the last call. */
+  takeServed(): number;
   /** Drops each later connection after this many response bytes. Pass Infinity to disable. */
   breakAfter(bytes: number): void;
   /** Flips a bit wherever a response contains these bytes. Pass null to disable. */
@@ -180,6 +182,7 @@ export interface FaultyProxy {
 export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
   let limit = Infinity;
   let count = 0;
+  let served = 0;
   let spoilt: Buffer | null = null;
   const open = new Set<Socket>();
   const server = createServer((near) => {
@@ -197,6 +200,7 @@ export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
       if (place >= 0) chunk[place] = (chunk[place] ?? 0) ^ 0x01;
       const room = limit - passed;
       passed += chunk.length;
+      served += Math.max(0, Math.min(room, chunk.length));
       if (chunk.length <= room) near.write(chunk);
       else near.end(chunk.subarray(0, Math.max(0, room)), () => near.destroy());
     });
@@ -205,6 +209,11 @@ export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
   return {
     endpoint: `http://127.0.0.1:${portOf(server)}`,
     connections: () => count,
+    takeServed() {
+      const bytes = served;
+      served = 0;
+      return bytes;
+    },
     breakAfter: (bytes) => {
       limit = bytes;
     },

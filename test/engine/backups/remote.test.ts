@@ -1,10 +1,12 @@
 // @needs rclone, sqlite3, ssh
 /** Tests remote backups against local rclone servers on ephemeral ports. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { hash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startFaultyProxy } from '../../support/object-store.ts';
 import { makeBench } from '../../support/probe.ts';
 import { proveOnce, rowsOf } from '../../support/prove.ts';
 import { backUpWithRestic, ITEMS, LAMPS_SQL, PASSPHRASE, runIn } from './conformance/sample.ts';
@@ -32,7 +34,7 @@ function serve(kind: string, ...options: string[]): Promise<string> {
   });
 }
 
-const check = (address: string, more: { credentials?: string } = {}, home = bench.folder) => {
+const check = (address: string, more: object = {}, home = bench.folder) => {
   const own = { ...bench.context().env, ...env, HOME: home };
   return bench.probe({ kind: 'backup', engine: 'sqlite', level: 'listed', at: address, ...more }, { env: own });
 };
@@ -59,6 +61,34 @@ describe('a backup over SFTP', () => {
     const { proof } = await proveOnce(env, `${sftp}/shop`);
     expect(proof).toMatchObject({ outcome: 'pass', evidence: { path: `${sftp}/shop/shop-2026-01-02.db` } });
     expect(rowsOf(proof)).toEqual({ lamps: ITEMS });
+  });
+
+  it('is read once with its checksum file, and resumed after a dropped connection', async () => {
+    const line = await startFaultyProxy(Number(new URL(sftp).port));
+    const { port } = new URL(line.endpoint);
+    appendFileSync(at('.ssh/known_hosts'), `[127.0.0.1]:${port} ${readFileSync(at('host.pub'), 'utf8')}`);
+    writeFileSync(at('photo'), randomBytes(12_000_000));
+    runIn(at('nas'), ['sh', '-c', 'tar -cf site.tar -C .. photo && md5sum site.tar >site.tar.md5']);
+    const sha256 = hash('sha256', readFileSync(at('nas/site.tar')));
+    for (const limit of [Infinity, 10_000_000]) {
+      line.breakAfter(limit);
+      const found = await check(`sftp://kim@127.0.0.1:${port}/site.tar`, { engine: 'tar', level: 'restored' });
+      expect(found.evidence, found.summary).toMatchObject({ level: 'restored', sha256 });
+      expect(found.evidence).toHaveProperty('rungs.2.by', 'sums site.tar.md5');
+      // What was under way at the cut is sent again.
+      expect(line.takeServed()).toBeLessThan(limit === Infinity ? 12_500_000 : 16_000_000);
+    }
+    await line.stop();
+  });
+
+  it('of plain files is read from its latest dated folder, including hidden files', async () => {
+    for (const name of ['2026-01-01/old', '2026-01-02/.hidden', '2026-01-02/a/Note', '2026-01-02/a/note']) {
+      mkdirSync(at('nas/files', name, '..'), { recursive: true });
+      writeFileSync(at('nas/files', name), name.endsWith('Note') ? '41' : '42');
+    }
+    const assert = [{ query: 'read a/Note', number: { equals: 41 } }];
+    const found = await check(`${sftp}/files`, { engine: 'folder', level: 'asserted', assert });
+    expect(found.evidence, found.summary).toMatchObject({ level: 'asserted', files: 3 });
   });
 
   it('fails if it is truncated or missing', async () => {

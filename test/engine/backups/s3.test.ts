@@ -1,6 +1,6 @@
 // @needs ceph, mariadb, postgres, restic, sqlite3, zstd
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -476,6 +476,27 @@ describe('a backup in a real object store', () => {
         evidence: { level: 'restored' },
       });
       line.breakAfter(Infinity);
+    });
+
+    it.each([
+      ['tar', 'once/site.tar'],
+      ['folder', 'once/files'],
+    ])('reads a %s backup once, and keeps no copy', async (engine, key) => {
+      const photo = randomBytes(14_000_000);
+      writeFileSync(at('photo'), photo);
+      if (engine === 'tar') await put(key, execFileSync('tar', ['-c', '-C', at(), 'photo'], { maxBuffer: 2 ** 24 }));
+      else await put(`${key}/2026-01-02/a/photo`, photo);
+      const kept: unknown[] = [];
+      const onOpened = async () => void kept.push(listFiles(at('data', 'scratch')));
+      line.breakAfter(engine === 'tar' ? 3_500_000 : Infinity);
+      line.takeServed();
+      const check = { engine, at: `s3://kit/${key}`, endpoint: line.endpoint };
+      const found = await probe(check, { streamsFiles: true, onOpened });
+      line.breakAfter(Infinity);
+      expect(found.evidence, found.summary).toMatchObject({ level: 'restored', files: 1 });
+      expect(factsOf(found.evidence).rungs?.[2]).toMatchObject({ level: 'intact', ok: true });
+      expect(kept).toEqual([[]]);
+      expect(line.takeServed()).toBeLessThan(1.1 * photo.length);
     });
 
     it("detects a bit flipped in transit against the store's checksum", async () => {

@@ -40,7 +40,7 @@ export const folder: FileFormat = {
   },
 };
 
-function inspectFiles(files: readonly { size: number }[]): BackupInspection {
+export function inspectFiles(files: readonly { size: number }[]): BackupInspection {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return {
     listed: levelVerified('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),

@@ -23,6 +23,8 @@ import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { withVerifiedStream } from './with-verified-stream.ts';
 import { type DumpTask, isTooLargeToLoad, readIntoTarget, readWithoutLoading } from './read-dump.ts';
+import { readerOfStoredFolder } from './read-stored-folder.ts';
+import type { BackupContext } from '../core/context.ts';
 
 export interface FoundBackup {
   taken: TakenCopy;
@@ -92,10 +94,14 @@ export async function readFile(
 async function fetchAndRead(task: FileTask): Promise<void> {
   const { spec, context, reading, found } = task;
   const { taken } = found;
-  const read = async (folder: string): Promise<void> =>
-    taken.kind === 'file'
-      ? withSharedDump(task, found.location, await taken.open(folder, context), (file) => readStored(task, file))
-      : readFolder(task, await taken.fetch(folder, context));
+  const read = async (folder: string): Promise<void> => {
+    if (taken.kind === 'file') return withSharedDump(task, found.location, await taken.open(folder, context), (file) => readStored(task, file));
+    const fetch = (own: BackupContext) => taken.fetch(folder, own);
+    const stored = spec.engine === 'folder' ? await taken.open?.(context) : undefined;
+    if (stored === undefined) return readFolder(task, await fetch(context));
+    const reader = readerOfStoredFolder(spec, stored, fetch);
+    return readFolder({ ...task, reader, isCostlyToRead: true }, { path: folder, proof: null });
+  };
   if (taken.isInPlace === true) await read('');
   else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
     await removeAfter(createTemporaryFolder(context.scratchDir), read);

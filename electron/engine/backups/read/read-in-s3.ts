@@ -30,6 +30,7 @@ import type { ReadTask } from '../core/reading.ts';
 import { factsOfFetch, type StoredFile } from '../sources/stored-file.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import type { SplitFile } from '../restore-points/split-file.ts';
+import { folderInStore } from '../sources/s3/s3-stored-folder.ts';
 
 interface Taking {
   store: S3Store;
@@ -142,6 +143,7 @@ async function takeObjects(
   return {
     kind: 'folder',
     facts,
+    open: async () => folderInStore(store, prefix, objects),
     fetch: async (folder, own) => {
       const path = join(folder, basename(at));
       mkdirSync(path, { mode: 0o700 });

@@ -15,6 +15,7 @@ import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { ListedFile } from '../sources/location.ts';
+import { folderOnRemote } from '../sources/remote/remote-folder.ts';
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
@@ -40,6 +41,7 @@ function takeFolder({ at, size }: FoundRestorePoint, credentials: string | undef
   return {
     kind: 'folder',
     facts: { path: at, size },
+    open: (context) => folderOnRemote(at, credentials, context),
     async fetch(folder, context) {
       context.progress('fetching the backup');
       const start = context.clock.uptime();

@@ -9,6 +9,7 @@ import type { BackupLocation } from '../sources/location.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { localFile, type StoredFile } from '../sources/stored-file.ts';
 import { prefixFault } from '../core/fault.ts';
+import type { StoredFolder } from '../sources/stored-folder.ts';
 
 export interface FetchedFolder {
   path: string; // Local path.
@@ -33,6 +34,8 @@ export interface TakenFile extends Taken {
 export interface TakenFolder extends Taken {
   kind: 'folder';
   fetch(folder: string, context: BackupContext): Promise<FetchedFolder>;
+  /** For plain files that are not on this laptop, which need not be fetched first. */
+  open?(context: BackupContext): Promise<StoredFolder>;
 }
 
 export type TakenCopy = TakenFile | TakenFolder;

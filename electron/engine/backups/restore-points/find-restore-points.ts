@@ -13,6 +13,7 @@ import { isPattern, seriesPattern } from '../names/series.ts';
 import { listBesidePieces } from './split-file.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { findAliases } from './duplicates.ts';
+import { findRemoteFolders } from './remote-folders.ts';
 
 export interface FoundRestorePoint extends JoinedItem {
   /** Path relative to the requested location. */
@@ -80,8 +81,11 @@ export async function findRestorePoints(
 
 async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {
   const engine = spec?.engine;
-  const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at, spec?.listedAs !== undefined) : [];
-  if (plain.length > 0) return plain.map(asFolderOfFiles);
+  if (engine === 'folder') {
+    const isOneCopy = spec?.listedAs !== undefined;
+    const plain = place.isLocal ? findFoldersOfCheck(at, isOneCopy) : await findRemoteFolders(at, place, isOneCopy);
+    if (plain.length > 0) return plain.map(asFolderOfFiles);
+  }
   const marks = engine === undefined ? undefined : FORMATS[engine].marks;
   const files = await place.list(address, marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) });
   const beside = place.isLocal ? undefined : await listBesidePieces(files, place);

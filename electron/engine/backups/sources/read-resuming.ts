@@ -39,8 +39,19 @@ export async function* readResuming(range: ResumableRange, context: BackupContex
   }
 }
 
+/** Repeats a request with the same patience. */
+export async function retry<T>(request: () => Promise<T>, context: BackupContext): Promise<T> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await request();
+    } catch (thrown) {
+      await waitToRetry(thrown, tries, context);
+    }
+  }
+}
+
 /** Rethrows the error if it is permanent, or if this was the last attempt. */
-export async function waitToRetry(thrown: unknown, tries: number, context: BackupContext): Promise<void> {
+async function waitToRetry(thrown: unknown, tries: number, context: BackupContext): Promise<void> {
   context.signal.throwIfAborted();
   const canRetry = thrown instanceof InconclusiveError && ['unreachable', 'server-error'].includes(thrown.reason);
   if (!canRetry || tries >= (context.receiver === undefined ? TRIES : TRIES_IN_RESTORE)) throw thrown;

@@ -12,6 +12,7 @@ import { readRemoteAddress } from './remote-address.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { readResuming } from '../read-resuming.ts';
 import { changedWhileRead } from '../stored-file.ts';
+import type { StoredFolder } from '../stored-folder.ts';
 
 const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
 const LISTING_BYTES = 256 * 1024 * 1024;
@@ -50,6 +51,21 @@ export class RemoteLocation implements BackupLocation {
     return entry.IsDir ? this.#below(at, depth) : [toPlaced(at, entry)];
   }
 
+  /** Unlike `list`, includes hidden files and empty folders. Both lists are sorted by name. */
+  async listTree(at: string): Promise<Pick<StoredFolder, 'files' | 'folders'>> {
+    const answer = await this.#run('lsjson', at, ['-R', '--no-mimetype']);
+    if (answer === null) throw changedWhileRead(at);
+    const entries = z.array(Entry).parse(JSON.parse(answer));
+    entries.sort((a, b) => (a.Path < b.Path ? -1 : 1));
+    if (entries.some(({ Path }) => Path.split(/[/\\]/u).includes('..')))
+      throw new InconclusiveError('refused', `A file name in ${at} points outside the folder.`);
+    const select = (isFolder: boolean) =>
+      entries
+        .filter(({ IsDir }) => IsDir === isFolder)
+        .map((entry) => ({ ...toPlaced(`${at}/${entry.Path}`, entry), name: entry.Path }));
+    return { files: select(false), folders: select(true) };
+  }
+
   async neighbours(at: string): Promise<string[]> {
     const folder = posix.dirname(at);
     const names = await this.#run('lsf', folder, ['--dir-slash=false']);
@@ -77,10 +93,9 @@ export class RemoteLocation implements BackupLocation {
     await this.#requireUnchanged(file);
   }
 
-  async #requireUnchanged({ at, size, mtimeMs }: ListedFile): Promise<void> {
-    const entry = await this.#stat(at);
-    // Some remotes list a file with a more precise time than they report for it alone.
-    if (entry?.Size !== size || Math.abs(toPlaced(at, entry).mtimeMs - mtimeMs) >= 1000) throw changedWhileRead(at);
+  async #requireUnchanged(file: ListedFile): Promise<void> {
+    const entry = await this.#stat(file.at);
+    if (entry === null || !isSameFile(toPlaced(file.at, entry), file)) throw changedWhileRead(file.at);
   }
 
   async #stat(at: string): Promise<z.infer<typeof Entry> | null> {
@@ -131,6 +146,11 @@ export class RemoteLocation implements BackupLocation {
     if (NOT_THERE.includes(outcome.stages[0]?.exitCode ?? 0)) return null;
     throw explain(outcome.stderr.text);
   }
+}
+
+/** Some remotes list a file with a more precise time than they report for it alone. */
+export function isSameFile(one: Omit<ListedFile, 'at'>, other: ListedFile): boolean {
+  return one.size === other.size && Math.abs(one.mtimeMs - other.mtimeMs) < 1000;
 }
 
 function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): ListedFile {

@@ -12,7 +12,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { localFile } from '../stored-file.ts';
 
 /** Downloads run concurrently, because latency dominates for small files. */
-const AT_ONCE = 8;
+export const AT_ONCE = 8;
 
 export interface MirrorOptions {
   /** `name` creates an empty placeholder file instead of downloading the object. */
@@ -68,10 +68,10 @@ export async function mirrorObjects(
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return wrong ?? verdict(proofs);
+  return wrong ?? sumUpProofs(proofs);
 }
 
-function verdict(proofs: readonly LevelResult[]): LevelResult {
+export function sumUpProofs(proofs: readonly LevelResult[]): LevelResult {
   const proven = proofs.filter(({ ok }) => ok === true).length;
   return proven < proofs.length || proven === 0
     ? levelUnverified('S3 checksums', `the store has checksums for ${proven} of ${proofs.length} objects`)
@@ -95,7 +95,7 @@ async function fetchOne(
 }
 
 /** A key can contain sequences that are unsafe in a file path. */
-function safeName(name: string): string {
+export function safeName(name: string): string {
   const parts = name.split('/');
   if (name === '' || /[\\\0]/u.test(name) || parts.some((part) => part === '' || part === '.' || part === '..'))
     throw new InconclusiveError('refused', `The object name "${name.slice(0, 100)}" points outside the target folder.`);
