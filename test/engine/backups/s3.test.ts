@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import {
   CreateBucketCommand,
@@ -139,7 +139,10 @@ describe('a backup in a real object store', () => {
   it('is found and recognised by `prove`', async () => {
     await put('nightly/site-2020-01-02', archive);
     await put('nightly/site-2020-01-01', Buffer.from('older'));
-    const { proofs } = await proveOnce(store.env, 's3://kit/nightly', '--endpoint', store.endpoint);
+    const line = await startFaultyProxy(store.port);
+    const { proofs } = await proveOnce(store.env, 's3://kit/nightly', '--endpoint', line.endpoint);
+    await line.stop();
+    expect(line.takeServed()).toBeLessThan(1.1 * archive.length);
     expect(proofs).toMatchObject([
       { outcome: 'pass', backup: { pattern: 's3://kit/nightly/site-*' }, choice: { among: 2 }, tables: [{ rows: 2 }] },
     ]);
@@ -481,21 +484,21 @@ describe('a backup in a real object store', () => {
     it.each([
       ['tar', 'once/site.tar'],
       ['folder', 'once/files'],
-    ])('reads a %s backup once, and keeps no copy', async (engine, key) => {
+    ])('reads a %s backup once, and writes only the restored file', async (engine, key) => {
       const photo = randomBytes(14_000_000);
       writeFileSync(at('photo'), photo);
       if (engine === 'tar') await put(key, execFileSync('tar', ['-c', '-C', at(), 'photo'], { maxBuffer: 2 ** 24 }));
       else await put(`${key}/2026-01-02/a/photo`, photo);
       const kept: unknown[] = [];
-      const onOpened = async () => void kept.push(listFiles(at('data', 'scratch')));
+      const onOpened = async () => void kept.push(listFiles(at('data', 'scratch')).map(({ path }) => basename(path)));
       line.breakAfter(engine === 'tar' ? 3_500_000 : Infinity);
       line.takeServed();
       const check = { engine, at: `s3://kit/${key}`, endpoint: line.endpoint };
-      const found = await probe(check, { streamsFiles: true, onOpened });
+      const found = await probe(check, { onOpened });
       line.breakAfter(Infinity);
       expect(found.evidence, found.summary).toMatchObject({ level: 'restored', files: 1 });
       expect(factsOf(found.evidence).rungs?.[2]).toMatchObject({ level: 'intact', ok: true });
-      expect(kept).toEqual([[]]);
+      expect(kept).toEqual([['photo']]);
       expect(line.takeServed()).toBeLessThan(1.1 * photo.length);
     });
 
