@@ -4,7 +4,14 @@ import { basename, dirname, join } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { type ChecksumEntry, type FileDigests, findChecksum, formatAlgorithm, matchesDigests, readChecksumFile } from './sums.ts';
+import {
+  type ChecksumEntry,
+  type FileDigests,
+  findChecksum,
+  formatAlgorithm,
+  matchesDigests,
+  readChecksumFile,
+} from './sums.ts';
 import { isDated } from '../names/series.ts';
 import { faultCorrupt } from './fault.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './ladder.ts';

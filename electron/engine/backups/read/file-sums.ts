@@ -31,7 +31,8 @@ export interface FileSums {
 /** Reads the checksum files before the backup, so that one pass can compute all digests. */
 export function prepareFileSums(spec: Sums, file: StoredFile, context: BackupContext): FileSums {
   const path = file.listedAs ?? file.path;
-  const algorithmsIn = (entries: readonly ChecksumEntry[]) => attempt(() => findChecksum(entries, path))?.algorithms ?? [];
+  const algorithmsIn = (entries: readonly ChecksumEntry[]) =>
+    attempt(() => findChecksum(entries, path))?.algorithms ?? [];
   if ((spec.sums ?? spec.sha256) === undefined) {
     const beside = readSumsBeside(path);
     return {
@@ -44,7 +45,9 @@ export function prepareFileSums(spec: Sums, file: StoredFile, context: BackupCon
 }
 
 /** SHA-256 is always computed. */
-export async function startHashes(algorithms: readonly string[]): Promise<{ update(chunk: Buffer): void; end(): FileDigests }> {
+export async function startHashes(
+  algorithms: readonly string[],
+): Promise<{ update(chunk: Buffer): void; end(): FileDigests }> {
   const names = [...new Set(['sha256', ...algorithms])];
   const hashes = await Promise.all(names.map(async (name) => ({ name, hash: await startHash(name) })));
   return {
@@ -55,15 +58,19 @@ export async function startHashes(algorithms: readonly string[]): Promise<{ upda
   };
 }
 
-function judgeSpecified(spec: Sums, entries: readonly ChecksumEntry[], path: string, digests: FileDigests): LevelResult {
+function judgeSpecified(
+  spec: Sums,
+  entries: readonly ChecksumEntry[],
+  path: string,
+  digests: FileDigests,
+): LevelResult {
   const sha256 = digests.get('sha256');
   if (spec.sha256 !== undefined && normalizeDigest(spec.sha256) !== sha256)
     return levelFailed(
       'sha256',
       faultCorrupt('the backup is corrupt or was modified: its SHA-256 does not match the recorded checksum'),
     );
-  if (spec.sums === undefined)
-    return levelVerified('sha256', 'the SHA-256 matches the recorded checksum');
+  if (spec.sums === undefined) return levelVerified('sha256', 'the SHA-256 matches the recorded checksum');
   const sums = basename(spec.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(entries, path, sha256);

@@ -6,10 +6,7 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import {
-  createTemporaryFolder,
-  removeRestoredFolder,
-} from '../../base/tool/temporary-folder.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -66,7 +63,9 @@ export async function withChain(
     if (links.length > 0) reading.note({ is_increment: true, depends_on: links.map(({ at }) => at) });
     const note = [describeLinks(links), chain.note ?? ''].join(' ').trim();
     if (note !== '') reading.note({ note });
-    const [attempt] = await Promise.allSettled([work({ ...chain, streams: links.flatMap(({ stream }) => stream ?? []) })]);
+    const [attempt] = await Promise.allSettled([
+      work({ ...chain, streams: links.flatMap(({ stream }) => stream ?? []) }),
+    ]);
     const broken = links.find(({ stream }) => stream?.failure != null);
     if (broken !== undefined) return failLink(task, broken);
     if (attempt.status === 'rejected') throw attempt.reason;

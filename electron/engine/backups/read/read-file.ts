@@ -95,7 +95,8 @@ async function fetchAndRead(task: FileTask): Promise<void> {
   const { spec, context, reading, found } = task;
   const { taken } = found;
   const read = async (folder: string): Promise<void> => {
-    if (taken.kind === 'file') return withSharedDump(task, found.location, await taken.open(folder, context), (file) => readStored(task, file));
+    if (taken.kind === 'file')
+      return withSharedDump(task, found.location, await taken.open(folder, context), (file) => readStored(task, file));
     const fetch = (own: BackupContext) => taken.fetch(folder, own);
     const stored = spec.engine === 'folder' ? await taken.open?.(context) : undefined;
     if (stored === undefined) return readFolder(task, await fetch(context));

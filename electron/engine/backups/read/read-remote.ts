@@ -22,7 +22,8 @@ export async function readRemote(task: ReadTask, format: Format): Promise<Verdic
   const { spec, context, reading } = task;
   const place = new RemoteLocation(spec.credentials, context);
   const found = await findRestorePoints(spec.at, place, spec);
-  const take = (copy: FoundRestorePoint): TakenCopy => (copy.folder === undefined ? takeFile : takeFolder)(copy, spec.credentials);
+  const take = (copy: FoundRestorePoint): TakenCopy =>
+    (copy.folder === undefined ? takeFile : takeFolder)(copy, spec.credentials);
   if (!('repository' in format)) return readLatest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)

@@ -26,7 +26,10 @@ export function readerOfStoredFolder(
   fetch: (context: BackupContext) => Promise<FetchedFolder>,
 ): BackupReader {
   if (sums !== undefined)
-    throw new InconclusiveError('unsupported', 'The field sums requires a folder on this laptop. Remove it, or mount the folder.');
+    throw new InconclusiveError(
+      'unsupported',
+      'The field sums requires a folder on this laptop. Remove it, or mount the folder.',
+    );
   const pass = passOverStoredFolder(folder);
   return {
     inspect: (_, context) => pass(() => null, context, false),

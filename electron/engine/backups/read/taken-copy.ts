@@ -60,7 +60,11 @@ export function takeLocalCopy({ at, size, folder, split }: FoundRestorePoint): T
 }
 
 /** Valid checksums for the pieces do not rule out a missing last piece, so only a failure counts. */
-export function joinPieces({ name, mtimeMs, fault }: SplitFile, pieces: readonly StoredFile[], folder: string): StoredFile {
+export function joinPieces(
+  { name, mtimeMs, fault }: SplitFile,
+  pieces: readonly StoredFile[],
+  folder: string,
+): StoredFile {
   let failed = fault && levelFailed('split file pieces', fault);
   return {
     name,

@@ -36,7 +36,9 @@ export const diskBytesOf = (size: number): number => Math.ceil(size / BLOCK_BYTE
 
 /** The only read of a backup must also give the restore time. A tar archive has no index that is cheaper to read. */
 export const extractsOnTheWay = (task: ReadTask): boolean =>
-  (readsOnce(task) || task.spec.engine === 'tar') && (task.context.streamsFiles !== true || task.spec.full_size !== undefined) && task.isRestore !== true;
+  (readsOnce(task) || task.spec.engine === 'tar') &&
+  (task.context.streamsFiles !== true || task.spec.full_size !== undefined) &&
+  task.isRestore !== true;
 
 /** Elsewhere, a rare second pass costs less than preparing for it each time. */
 export const readsOnce = ({ context, isRestore, isCostlyToRead }: ReadTask): boolean =>

@@ -68,7 +68,11 @@ export function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   return { nonce, ct, tag, salt: parts?.get('salt') };
 }
 
-export function createAeadDecipher(answer: Aead, key: Buffer, parts: AeadParts): DecipherGCM | DecipherChaCha20Poly1305 {
+export function createAeadDecipher(
+  answer: Aead,
+  key: Buffer,
+  parts: AeadParts,
+): DecipherGCM | DecipherChaCha20Poly1305 {
   const decipher =
     answer.alg === 'chacha20-poly1305'
       ? createDecipheriv(answer.alg, key, parts.nonce, { authTagLength: parts.tag.length })

@@ -9,11 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
 import { type KeyDerivation, type KeyProof, KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { deriveKey } from '../../../../electron/engine/keys/verify/derive-key.ts';
-import {
-  proveKnownAnswer,
-  readSample,
-  toSample,
-} from '../../../../electron/engine/keys/verify/known-answer.ts';
+import { proveKnownAnswer, readSample, toSample } from '../../../../electron/engine/keys/verify/known-answer.ts';
 import { proveSamples } from '../../../../electron/engine/keys/verify/prove.ts';
 import { decryptInChild } from '../../../../electron/engine/keys/verify/decrypt-in-child.ts';
 

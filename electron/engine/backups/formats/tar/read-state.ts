@@ -43,7 +43,13 @@ function onlySupplied({ supplies }: TarLink, visit: EntryVisitor): EntryVisitor 
     const target = entry.type === 'link' ? latestName(entry.target) : undefined;
     const rawName = entry.rawName && renamedBytes(entry.rawName, name);
     if (target === undefined) return visit({ ...entry, name, rawName });
-    return visit({ ...entry, name, rawName, target, rawTarget: entry.rawTarget && renamedBytes(entry.rawTarget, target) });
+    return visit({
+      ...entry,
+      name,
+      rawName,
+      target,
+      rawTarget: entry.rawTarget && renamedBytes(entry.rawTarget, target),
+    });
   };
   visitSupplied.ready = visit.ready;
   return visitSupplied;

@@ -46,8 +46,7 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
   if (head.encryption !== null && head.encryption !== 'AES256')
     return mismatch(`the store has no content checksum (encryption ${head.encryption})`);
   if (etag.includes('-')) {
-    if (digests.etags.includes(etag))
-      return levelVerified('S3 etag', 'the MD5 of the parts matches the ETag');
+    if (digests.etags.includes(etag)) return levelVerified('S3 etag', 'the MD5 of the parts matches the ETag');
     return certain && head.encryption === null
       ? levelFailed('S3 etag', faultCorrupt('the object is corrupt: the MD5 of its parts does not match the ETag'))
       : mismatch('the store only has a multipart checksum and does not report the part size');

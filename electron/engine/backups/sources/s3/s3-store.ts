@@ -291,7 +291,10 @@ export class S3Store {
       { abortSignal: signal },
     );
     if (!(Body instanceof Readable))
-      throw new InconclusiveError('not-understood', `${this.where} returned no content for s3://${this.bucket}/${key}.`);
+      throw new InconclusiveError(
+        'not-understood',
+        `${this.where} returned no content for s3://${this.bucket}/${key}.`,
+      );
     if (isAll || Number(/\d+/u.exec(ContentRange ?? '')?.[0]) === start) return Body;
     Body.destroy();
     throw new InconclusiveError('not-understood', `${this.where} does not support range requests.`);

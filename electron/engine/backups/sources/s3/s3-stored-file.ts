@@ -8,7 +8,10 @@ import { readObject } from './s3-read.ts';
 import type { ObjectHead, S3Store, StoredObject } from './s3-store.ts';
 
 /** @throws InconclusiveError `changed` if the object is no longer the one that was listed */
-export async function headOfListed(store: S3Store, { key, size }: Pick<StoredObject, 'key' | 'size'>): Promise<ObjectHead> {
+export async function headOfListed(
+  store: S3Store,
+  { key, size }: Pick<StoredObject, 'key' | 'size'>,
+): Promise<ObjectHead> {
   const head = await store.head(key);
   if (head?.size !== size) throw changedWhileRead(key);
   return head;
