@@ -16,7 +16,7 @@ import { tryReadText } from '../../electron/engine/base/files/file-access.ts';
 import { LAUNCHER, median, say, printGoal, secondsOf } from './bench-figures.ts';
 
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
-const RESTIC = { RESTIC_PASSWORD: 'the password of a bench' };
+export const RESTIC = { RESTIC_PASSWORD: 'the password of a bench' };
 
 /** @param words positional arguments, available as `$1`, `$2` and so on */
 export function runShell(cwd: string, line: string, words: readonly string[] = [], env: object = {}): void {
@@ -30,6 +30,7 @@ export function runShell(cwd: string, line: string, words: readonly string[] = [
 export interface Measurement {
   seconds: number;
   megabytes: number;
+  printed: string;
 }
 
 /** Measures a restore test with a fresh data folder. */
@@ -60,7 +61,7 @@ export async function measureCommand(
   clearInterval(watch);
   if (child.exitCode !== 0 || !printed.includes(expected))
     throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
-  return { seconds: (performance.now() - start) / 1000, megabytes };
+  return { seconds: (performance.now() - start) / 1000, megabytes, printed };
 }
 
 /**

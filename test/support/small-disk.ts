@@ -13,6 +13,10 @@ export interface SmallDisk {
   fill(): void;
   /** Frees the space again. */
   empty(): void;
+  /** Resizes the disk. */
+  leaveFree(bytes: number): void;
+  /** Returns how many more bytes were in use at most, while the work ran. */
+  growthDuring(work: () => Promise<unknown>): Promise<number>;
   unmount(): void;
 }
 
@@ -37,6 +41,10 @@ export function mountSmallDisk(size = '6m'): SmallDisk {
   const path = mkdtempSync(join(tmpdir(), 'bs-small-disk-'));
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size},mode=0700`, 'tmpfs', path]);
   const ballast = join(path, 'ballast');
+  const used = (): number => {
+    const { blocks, bfree, bsize } = statfsSync(path);
+    return (blocks - bfree) * bsize;
+  };
   return {
     path,
     fill() {
@@ -45,6 +53,14 @@ export function mountSmallDisk(size = '6m'): SmallDisk {
       if (statfsSync(path).bavail > 0) throw new Error('the small disk is not full');
     },
     empty: () => rmSync(ballast, { force: true }),
+    leaveFree: (bytes) => void execFileSync('mount', ['-o', `remount,size=${used() + bytes}`, path]),
+    async growthDuring(work) {
+      const before = used();
+      let peak = before;
+      const watch = setInterval(() => (peak = Math.max(peak, used())), 50);
+      await work().finally(() => clearInterval(watch));
+      return peak - before;
+    },
     unmount() {
       execFileSync('umount', ['-l', path]);
       rmSync(path, { recursive: true });

@@ -19,4 +19,11 @@ export async function cutConnectionOnce(host: Host, program: string, patterns: r
   await host.write(`/usr/local/bin/${program}`, script.join('\n'), '755');
 }
 
+/** Unplugs the host for a moment. Its sessions are gone afterwards, so the laptop need not wait for a timeout. */
+export async function cutLink(host: Host): Promise<void> {
+  await host.setLink('down');
+  await host.run(`${END_SESSIONS}; sleep 2`);
+  await host.setLink('up');
+}
+
 export const countCuts = async (host: Host): Promise<number> => Number(await host.run(`ls ${CUTS} | wc -l`));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { makeAuthority } from '../certificates.ts';
 import { bootHost, type Host, type HostOptions } from './host.ts';
 import { type MailSink, startMailSink } from './mail-sink.ts';
-import { startNetwork } from './network.ts';
+import { startNetwork, type Traffic } from './network.ts';
 import { runProgram } from './shell.ts';
 
 /** A timeout for hooks that start hosts. The first run on a machine builds the roots and images. */
@@ -24,6 +24,8 @@ export interface HostLab {
   /** The laptop's address on the network. */
   address: string;
   mail: MailSink;
+  /** The laptop's. */
+  traffic(): Traffic;
   /** @param options With `isKnown: false`, the host key is not added to the laptop's `known_hosts`. */
   startHost(options?: HostOptions & { isKnown?: boolean }): Promise<Host>;
   close(): Promise<void>;
@@ -51,6 +53,7 @@ export async function startHostLab(): Promise<HostLab> {
     folder,
     sshConfig,
     mail,
+    traffic: () => network.traffic(),
     env: { HOME: home },
     address: network.laptop,
     authority: join(folder, `${AUTHORITY}.crt`),

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { HOSTS_FOLDER, supportFile } from './cache.ts';
 import { startHolder } from './holder.ts';
-import type { Network } from './network.ts';
+import { type Network, type Traffic, trafficOf } from './network.ts';
 import { condaProgram, type DebianVersion, debianRoot } from './roots.ts';
 import { quote, retried, runProgram, type Streams, SYSTEM_PATH } from './shell.ts';
 
@@ -44,6 +44,9 @@ export interface Host {
   startDaemon(name: string, line: string): Promise<void>;
   /** Disconnects or reconnects the cable, without notifying either side. */
   setLink(state: 'up' | 'down'): Promise<void>;
+  /** Limits the speed towards the host. Null removes the limit. */
+  throttle(megabits: number | null): Promise<void>;
+  traffic(): Traffic;
   /** Kills every process and deletes the disk. */
   destroy(): Promise<void>;
 }
@@ -116,6 +119,8 @@ export async function bootHost(network: Network, authorizedKey: string, options:
       await run(`setsid -f ${line} </dev/null >/var/log/${log}.log 2>&1`);
     },
     setLink: (state) => network.setLink(holder.line, state),
+    throttle: (megabits) => network.throttle(holder.line, megabits),
+    traffic: () => trafficOf(holder.line, 'eth0'),
     async destroy() {
       await holder.release();
       await network.forget(address);

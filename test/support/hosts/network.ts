@@ -3,6 +3,7 @@
  * veth pair, which disappears with that namespace.
  */
 import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { startHolder } from './holder.ts';
 import { runProgram } from './shell.ts';
 
@@ -22,9 +23,26 @@ export interface Network {
   /** Connects the network namespace of a process, and returns its address. Addresses are never reused. */
   connect(pid: string): Promise<string>;
   setLink(pid: string, state: 'up' | 'down'): Promise<void>;
+  /** Limits the speed towards a process. Null removes the limit. */
+  throttle(pid: string, megabits: number | null): Promise<void>;
   /** Drops a lost host from the ARP cache. Otherwise the error of a connection depends on the age of that entry. */
   forget(address: string): Promise<void>;
+  /** What this machine has exchanged with the hosts. */
+  traffic(): Traffic;
   close(): Promise<void>;
+}
+
+/** In bytes, with the packets' headers. */
+export interface Traffic {
+  received: number;
+  sent: number;
+}
+
+export function trafficOf(pid: string, device: string): Traffic {
+  const table = readFileSync(`/proc/${pid}/net/dev`, 'utf8');
+  const counters = new RegExp(`^ *${device}: *(.+)$`, 'mu').exec(table)?.[1]?.split(/ +/u);
+  if (counters === undefined) throw new Error(`There is no device ${device}.`);
+  return { received: Number(counters[0]), sent: Number(counters[8]) };
 }
 
 export async function startNetwork(): Promise<Network> {
@@ -41,6 +59,11 @@ export async function startNetwork(): Promise<Network> {
       return address;
     },
     setLink: async (pid, state) => void (await onSwitch('ip', 'link', 'set', `host${pid}`, state)),
+    async throttle(pid, megabits) {
+      const queue = megabits === null ? ['pfifo'] : ['tbf', 'rate', `${megabits}mbit`, 'burst', '512k', 'limit', '8m'];
+      await onSwitch('tc', 'qdisc', 'replace', 'dev', `host${pid}`, 'root', ...queue);
+    },
+    traffic: () => trafficOf('self', `bs-hosts${number.trim()}`),
     forget: async (address) => void (await runProgram(['ip', 'neighbour', 'flush', 'to', address])),
     close: () => holder.release(),
   };
