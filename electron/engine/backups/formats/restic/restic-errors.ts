@@ -23,6 +23,8 @@ export function classifyResticError({ at, cipher }: BackupSpec, text: string, by
       detail: `the password in secret ${cipher?.secret ?? ''} is incorrect`,
     });
   if (saysDiskFull(text)) throw diskFull();
+  if (/runtime: (?:out of|cannot allocate) memory/u.test(text))
+    throw new InconclusiveError('no-memory', 'This laptop has too little memory for restic. Close other programs.');
   // A truncated pack also produces an EOF error.
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
   if (

@@ -24,7 +24,7 @@ export async function* printedBy(printer: Printer, context: BackupContext): Asyn
   const { program, words, cwd, env, stdin } = printer;
   const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
   const end = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
-  if (end.exitCode === null || (end.exitCode !== 0 && /out of memory|MemoryError/u.test(end.words)))
+  if (end.exitCode === null)
     throw new InconclusiveError(
       'unsupported',
       `The program ${basename(program)} was stopped on this laptop. Free up memory and try again.`,
