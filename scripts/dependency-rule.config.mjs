@@ -12,8 +12,12 @@ const LAYERS = [
   // A runbook and its system file are parsed together.
   ['runbooks', '(format|system-file) kit own-runbooks authoring'],
   ['keys', ''],
-  ['backups', 'servers names core commands layers file-types contents sources streamed transfer formats restore-points'],
-  ['backups', 'recognise applications parts consistency comparison tree read judge open verify plan restore key-trial'],
+  [
+    'backups',
+    'servers names core commands layers file-types contents sources streamed transfer formats restore-points',
+  ],
+  ['backups', 'recognise applications parts consistency comparison tree read judge open verify plan'],
+  ['backups', 'target-fetch restore key-trial'],
   ['baselines', ''],
   ['checks', 'readiness restore-test'],
   ['snapshots', 'compose-file store links checks inventory sources'],

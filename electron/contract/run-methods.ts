@@ -103,7 +103,6 @@ export const RUN_METHODS = {
     params: z.strictObject({
       id: z.string(),
       mode: Mode.exclude(['live']),
-      fetch_on_target: z.boolean().optional(),
       params: z.record(z.string(), z.string()),
       outage_at: z.string().optional(),
       operator: z.string().optional(),

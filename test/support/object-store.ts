@@ -171,6 +171,10 @@ export interface FaultyProxy {
   connections(): number;
   /** Returns the number of response bytes since the last call. */
   takeServed(): number;
+  /** Returns the bytes that have passed in both directions. */
+  bytes(): number;
+  /** Resolves once this many have passed. */
+  passed(bytes: number): Promise<void>;
   /** Drops each later connection after this many response bytes. Pass Infinity to disable. */
   breakAfter(bytes: number): void;
   /** Flips a bit wherever a response contains these bytes. Pass null to disable. */
@@ -184,6 +188,8 @@ export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
   let count = 0;
   let served = 0;
   let spoilt: Buffer | null = null;
+  let total = 0;
+  let awaited: { bytes: number; resolve(): void } | undefined;
   const open = new Set<Socket>();
   const server = createServer((near) => {
     count += 1;
@@ -195,12 +201,15 @@ export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
       socket.once('close', () => [near, far].forEach((one) => one.destroy()));
     }
     near.pipe(far);
+    near.on('data', (chunk: Buffer) => void (total += chunk.length));
     far.on('data', (chunk: Buffer) => {
       const place = spoilt === null ? -1 : chunk.indexOf(spoilt);
       if (place >= 0) chunk[place] = (chunk[place] ?? 0) ^ 0x01;
       const room = limit - passed;
       passed += chunk.length;
       served += Math.max(0, Math.min(room, chunk.length));
+      total += Math.max(0, Math.min(room, chunk.length));
+      if (total >= (awaited?.bytes ?? Infinity)) awaited?.resolve();
       if (chunk.length <= room) near.write(chunk);
       else near.end(chunk.subarray(0, Math.max(0, room)), () => near.destroy());
     });
@@ -214,6 +223,8 @@ export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
       served = 0;
       return bytes;
     },
+    bytes: () => total,
+    passed: (bytes) => new Promise((resolve) => void (awaited = { bytes, resolve })),
     breakAfter: (bytes) => {
       limit = bytes;
     },

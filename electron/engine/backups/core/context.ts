@@ -99,6 +99,8 @@ export interface BackupContext {
   reads?: SharedReads | undefined;
   /** In a restore, takes the data while it is being read. */
   receiver?: DataReceiver | undefined;
+  /** The operator allows the receiver's host to fetch the backup itself. */
+  fetchesOnTarget?: boolean | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */

@@ -142,7 +142,7 @@ async function stageLevel(
   const isTapped = format.content === FILES && (order.destination !== undefined || !('repository' in format));
   const tapped = delivery !== null && isTapped ? { tap: delivery.tap, accept: () => delivery.accept() } : {};
   level.isFolder ||= level.engine === 'folder';
-  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure };
+  const opening = { ...request, ...tapped, replacesData, paths, only, enclosure, read: order.fetched?.read };
   const node = await openForRestore(opening, async (copy, origin) => {
     const { input, restored } = copy;
     if (input !== null) level.isFolder = folderOfInput(input) !== null;
@@ -176,6 +176,12 @@ function mayDeliverDataFolder({ outcome, evidence }: Verdict, { restore }: Backu
   return outcome !== 'unknown' || (restore?.target === undefined && isNotTheBackupsFault('backup', evidence));
 }
 
+/** Of a part that was not kept on this laptop, only the first bytes are known. */
+function mayBeArchive(part: InnerBackup): boolean {
+  if ('spec' in part) return contentOf(part) === FILES;
+  return part.found.named === 'archive' || !['text', 'dump', 'database'].includes(part.found.sniffed);
+}
+
 /** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
 async function stageFiles(
   { work, way, delivery, keep }: LevelInWork,
@@ -187,7 +193,7 @@ async function stageFiles(
   work.isPartial ||= files.omitted !== undefined;
   const parts = await listParts(files, way, order, context);
   order.step?.wanted.see(listWholeBackup(files), above);
-  work.archivesLeft += parts.filter((part) => (contentOf(part) ?? FILES) === FILES).length;
+  work.archivesLeft += parts.filter(mayBeArchive).length;
   work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;
   if (way.length > 1) work.archivesLeft -= 1;
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
@@ -211,7 +217,7 @@ async function stageFiles(
             enclosure: { outer, found: part.found },
           }),
         );
-    const { paths, finish } = await delivery.complete(files, outer.savedPaths);
+    const { paths, finish } = order.fetched?.delivered ?? (await delivery.complete(files, outer.savedPaths));
     if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, finish });
   }
   const before = work.staged.length;

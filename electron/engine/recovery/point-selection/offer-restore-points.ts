@@ -26,7 +26,8 @@ import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contr
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';
-import { qualifyForFetch } from '../../../contract/target-fetch.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { type BackupToFetch, qualifyForFetch } from '../../../contract/target-fetch.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -120,16 +121,27 @@ async function offer(
   if (typeof limit === 'string') return { ...about, ...NO_BACKUP, problem: limit, obstacle: 'open' };
   if (chooser.value === null) return { ...about, ...NO_BACKUP, problem: FOUND_IN_RUN, obstacle: 'open' };
   const listing = await list(use, sources);
-  if (typeof listing === 'string')
-    return { ...about, ...NO_BACKUP, problem: listing, obstacle: LATEST.includes(chooser.value) ? null : 'open' };
+  if (typeof listing === 'string') {
+    const obstacle = LATEST.includes(chooser.value) ? null : 'open';
+    const fetching = fetchAccessOf(describeUnlisted(use, known.marks), all);
+    return { ...about, ...NO_BACKUP, ...fetching, problem: listing, obstacle };
+  }
   const { coverage } = listing;
   const judging = { use, value: chooser.value, limit, marks: known.marks, suspicions, now: sources.now };
   const covered = coverage && describeCoverage(coverage);
   return { ...about, coverage, covered, ...fetchAccessOf(listing, all), ...judge(listing, judging) };
 }
 
-function fetchAccessOf(listing: Listing, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
-  const found = uses.map(({ step }) => qualifyForFetch(listing, step?.into ?? '')).find((one) => 'access' in one);
+/** A repository's password may only arrive during the run. An earlier test shows whether it has restic's snapshot ids. */
+function describeUnlisted({ backup, values }: CopyUse, marks: readonly RestoreTestMark[]): BackupToFetch {
+  const at = nullIfRefused(() => fillTemplate(backup?.at ?? '', values, { in: 'text' })) ?? '';
+  const isOfRestic = ({ path, evidence }: RestoreTestMark): boolean =>
+    (at === path || at === `${path}/`) && /^[\da-f]{64}$/u.test(factsOf(evidence).snapshot ?? '');
+  return { at, engine: backup?.engine === 'restic' || marks.some(isOfRestic) ? 'restic' : null };
+}
+
+function fetchAccessOf(backup: BackupToFetch, uses: readonly CopyUse[]): Pick<CopySlot, 'fetch_access'> {
+  const found = uses.map(({ step }) => qualifyForFetch(backup, step?.into ?? '')).find((one) => 'access' in one);
   return found === undefined ? {} : { fetch_access: found.access };
 }
 

@@ -122,7 +122,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
       <section className="card start-section" aria-label={START.who}>
         <h2>{START.who}</h2>
         <div className="acks">
-          <FetchOnTarget {...form} />
+          {mode === 'live' && <FetchOnTarget {...form} />}
           {mode === 'live' && <Confirmations {...form} />}
           <StartWarnings draft={draft} onChange={onChange} systems={runs} />
           <OperatorPicker
@@ -179,13 +179,12 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     const [only] = outlook.systems;
     if (isLoneRehearsal(plan) && only !== undefined) {
       const { runbook: id, params } = only;
-      const { outage_at, fetch_on_target } = request;
+      const { outage_at } = request;
       const { run } = await client.call('run.start', {
         id,
         mode: 'rehearsal',
         params,
         outage_at,
-        fetch_on_target,
         ...takeOperator(operator),
       });
       values.forget(id);

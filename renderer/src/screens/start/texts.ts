@@ -180,7 +180,7 @@ export const FETCH = {
   label: 'Let the target fetch the files directly from the backup store.',
   access: {
     repository:
-      'The target receives the restic password and any S3 keys. It can then read the whole repository, and do whatever those keys allow.',
+      'For restic, the target receives the password and any S3 keys. It can then read the whole repository, and do whatever those keys allow.',
     object: 'For a tar archive in S3, the target receives a presigned URL that reads only that archive.',
   },
   rest: 'Databases and other backups still pass through this laptop.',

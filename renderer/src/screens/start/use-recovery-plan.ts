@@ -81,7 +81,10 @@ function inheritFromIncident(
 
 function listFetchAccess(outlook: IncidentOutlook | null) {
   const slots = outlook?.systems.flatMap(({ run }) => run?.copies ?? []) ?? [];
-  return [...new Set(slots.flatMap(({ fetch_access }) => fetch_access ?? []))];
+  const access = new Set(slots.flatMap(({ fetch_access }) => fetch_access ?? []));
+  // A backup that cannot be listed yet may turn out to be a repository.
+  if (access.size > 0 && slots.some(({ copies }) => copies.length === 0)) access.add('repository');
+  return [...access];
 }
 
 export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {

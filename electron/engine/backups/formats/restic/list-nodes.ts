@@ -43,13 +43,18 @@ export async function listNodes({ print, context }: Repository, snapshot: string
   const nodes: ResticNode[] = [];
   let otherLines = 0;
   await splitOutput(print(context, 'ls', '--json', snapshot), '\n', (line) => {
-    const node = Node.safeParse(parseJson(line)).data;
-    if (node === undefined) otherLines += 1;
-    else nodes.push(describe(node));
+    const node = parseNode(line);
+    if (node === null) otherLines += 1;
+    else nodes.push(node);
   });
   // The first line describes the snapshot.
   if (otherLines !== 1) throw notUnderstood();
   return nodes;
+}
+
+export function parseNode(line: string): ResticNode | null {
+  const node = Node.safeParse(parseJson(line)).data;
+  return node === undefined ? null : describe(node);
 }
 
 function describe({ path, type, size, uid, gid, mode, mtime, ctime, inode }: z.infer<typeof Node>): ResticNode {

@@ -29,6 +29,7 @@ import {
 } from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
 import { destinationOfStep, finishFiles } from './send-files.ts';
+import { stageOnTarget } from './fetch-on-target.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
@@ -70,6 +71,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   if (mismatch !== null) return mismatch;
   const wanted = new WantedPaths(holds);
   const step = { newest: order.newest, wanted };
+  const source = `${copy.name}\n${copy.made_at}`;
   const asked: BackupRestoreRequest = {
     target,
     only: only === '.' ? null : only,
@@ -77,13 +79,15 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     takesOwners: () => true,
     delivery: deliveryOf(choice, context.scratchDir),
     step,
-    destination: destinationOfStep(order, `${copy.name}\n${copy.made_at}`),
+    destination: destinationOfStep(order, source),
   };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
     const staging = await withStoredCredentials(spec, { ...context, scratchDir }, (withKeys) =>
-      stageBackup(spec, level, asked, withKeys),
+      context.fetchesOnTarget === true
+        ? stageOnTarget({ order, copy, spec, level, asked, source }, withKeys)
+        : stageBackup(spec, level, asked, withKeys),
     );
     context.signal.throwIfAborted();
     const findings = judgeStaging(staging);

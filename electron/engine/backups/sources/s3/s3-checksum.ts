@@ -21,11 +21,11 @@ export async function prepareComparison(head: ObjectHead, store: S3Store): Promi
   if (algorithms.length === 0 && multipart === null) algorithms.push('MD5');
   return () => {
     const digests = startS3Digests(algorithms, parts?.sizes ?? []);
-    return { update: digests.update, judge: () => judge(head, digests.end(), parts?.certain ?? false) };
+    return { update: digests.update, judge: () => judgeDigests(head, digests.end(), parts?.certain ?? false) };
   };
 }
 
-function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
+export function judgeDigests(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   const [first] = head.checksums;
   if (first !== undefined) {
     const wrong = head.checksums.find(({ algorithm, value }) => digests.whole[algorithm] !== value);
@@ -63,7 +63,7 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
  * `certain` is true if the store reported the sizes. Otherwise, they are the common part sizes that result in `count`
  * parts.
  */
-async function partSizes(
+export async function partSizes(
   head: ObjectHead,
   count: number,
   store: S3Store,

@@ -104,6 +104,7 @@ export async function readBackup(
     productionOwners: () => production?.owners() ?? null,
     namespaces: findNamespaces(context, step),
     digestsFile: observer?.digestsFile,
+    fetchesOnTarget: context.runState.created.fetch_on_target,
   });
   if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return staged;
   if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
