@@ -288,8 +288,7 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     expect(run.rebuild?.comparison).toMatchObject({ measured_at: null, rows: [{ result: 'not-compared' }] });
     expect(await countCuts(fresh)).toBe(3);
     expect(run.steps.some(({ id, attempts }) => id.startsWith('load-') && attempts > 1)).toBe(true);
-    for (const id of ['install', 'start'])
-      expect(stepOf(run, id)?.attempts, id).toBeGreaterThan(1);
+    for (const id of ['install', 'start']) expect(stepOf(run, id)?.attempts, id).toBeGreaterThan(1);
     if (engine === 'docker') {
       const format = '{{range .IPAM.Config}}{{.Subnet}}{{end}} {{range .Containers}}{{.Name}}{{end}}';
       expect(await fresh.run(`docker network inspect --format '${format}' edge`)).toBe(`${EDGE_SUBNET} shop-proxy-1\n`);

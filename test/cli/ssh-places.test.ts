@@ -170,12 +170,22 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     const host = await lab.onLoopback();
     const at = (name: string): string => join(host.home, name);
     const sh = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: host.home, encoding: 'utf8' });
-    sh('mkdir bin old backups; for n in $(seq 24); do head -c 1M /dev/urandom >old/$n; done; tar -C old -cf backups/a.tar .');
+    sh(
+      'mkdir bin old backups; for n in $(seq 24); do head -c 1M /dev/urandom >old/$n; done; tar -C old -cf backups/a.tar .',
+    );
     // The first tar is slow, and never notices the cut. Then two connections fail.
     const slowly = '{ sleep 2.5; head -c 8M; } | /bin/tar "$@"; touch ~/away ~/down; sleep 600';
-    writeFileSync(at('bin/tar'), `#!/bin/sh\nif [ "$1" = -x ] && mkdir ~/once 2>/dev/null; then ${slowly}; fi\nexec /bin/tar "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      at('bin/tar'),
+      `#!/bin/sh\nif [ "$1" = -x ] && mkdir ~/once 2>/dev/null; then ${slowly}; fi\nexec /bin/tar "$@"\n`,
+      { mode: 0o755 },
+    );
     writeFileSync(at('.bashrc'), 'PATH=~/bin:$PATH\n');
-    lab.configure(`IdentityFile ${lab.identity}`, `Match exec "rm ${at('away')} || rm ${at('down')}"`, 'ProxyCommand false');
+    lab.configure(
+      `IdentityFile ${lab.identity}`,
+      `Match exec "rm ${at('away')} || rm ${at('down')}"`,
+      'ProxyCommand false',
+    );
     const places = { server: direct(host), files: { folder: at('live'), on: 'server' } };
     const step = { id: 'restore', kind: 'restore', backup: 'files', on: 'files', replace: false };
     write({}, [step], { places, backups: { files: { at: at('backups') } } });

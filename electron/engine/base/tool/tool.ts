@@ -118,9 +118,11 @@ export interface ToolOutcome {
  * `lost` means that the command started and its outcome is unknown; it may still be running. All other kinds mean that
  * it did not start.
  */
-export type SshProblem = { kind: 'unreachable' | 'busy' | 'lost' } | { kind: 'host-key'; key: HostKey };
-
-export const OUTCOME_UNKNOWN = 'The outcome is unknown, and the program may still be running on the host.';
+export type SshProblem =
+  | { kind: 'unreachable' | 'busy' }
+  /** `event` says what happened, for a caller that knows the outcome. */
+  | { kind: 'lost'; event?: string }
+  | { kind: 'host-key'; key: HostKey };
 
 /** Masked output kept in memory for assertions. `truncated` is true if it exceeded `keepBytes`. */
 export interface CapturedText {

@@ -4,7 +4,7 @@ import type { Clock } from '../platform/clock.ts';
 
 const SAMPLE_MS = 2_000;
 const KEPT_SAMPLES = 150;
-/** The lines are stored, so they become rarer as the transfer goes on. */
+/** The lines are stored, so they become rarer as the transfer continues. */
 const LONGEST_PAUSE_MS = 30_000;
 const PAUSE_SHARE = 1 / 30;
 /** A rate that stays this many times higher or lower has changed, and is not noise. */
@@ -88,11 +88,7 @@ function recentRate(samples: readonly Sample[]): number {
   return rateOf(samples);
 }
 
-export async function* withProgress(
-  context: MeterContext,
-  total: number,
-  stream: Chunks,
-): AsyncGenerator<Uint8Array> {
+export async function* withProgress(context: MeterContext, total: number, stream: Chunks): AsyncGenerator<Uint8Array> {
   const meter = new TransferMeter(context, total);
   yield* meter.count(stream);
   meter.report(total);

@@ -286,7 +286,9 @@ function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPl
     };
     return;
   }
-  const replaced = replaceStages(plan.runbook, before.stages, after.stages) ?? replaceStages(plan.runbook, before.serialStages, after.stages);
+  const replaced =
+    replaceStages(plan.runbook, before.stages, after.stages) ??
+    replaceStages(plan.runbook, before.serialStages, after.stages);
   if (replaced !== null) {
     plan.runbook = replaced;
   } else {
@@ -305,7 +307,8 @@ function fillInPlace(
 ): void {
   if (plan.replaces !== null) {
     const known = before.inPlace.map(({ id }) => id);
-    for (const step of inPlace) if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep({ ...step, needs: undefined });
+    for (const step of inPlace)
+      if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep({ ...step, needs: undefined });
     return;
   }
   const scenario = `${title} has lost its data. Its ${site} and the backups are still available.`;

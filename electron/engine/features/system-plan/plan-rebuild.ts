@@ -91,13 +91,13 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const groups = new Map(restores.map(({ item, step }) => [step.id, groupOf(item, items, deployment)]));
   const order = { databases, files, isFilesFirst, groups, lanes: MAX_LANES };
   const inPlace = withParallelRestores(planInPlace(request, places.application, restores, order), order);
-    const stagesWith = (lanes: number): PlannedStage[] => [
-      { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
-      ...buildStages(loaded, { ...order, lanes }),
-      ...importStages,
-      { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
-      { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },
-    ];
+  const stagesWith = (lanes: number): PlannedStage[] => [
+    { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
+    ...buildStages(loaded, { ...order, lanes }),
+    ...importStages,
+    { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
+    { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },
+  ];
   return {
     places: places.added,
     secrets: places.secrets,
@@ -190,9 +190,19 @@ function withParallelRestores(steps: readonly PlannedStep[], order: RestoreOrder
       series.push(id);
       continue;
     }
-    const all = [order.databases, order.files].map((restores) => arrange(order, restores.filter((one) => series.includes(one.id)), start));
+    const all = [order.databases, order.files].map((restores) =>
+      arrange(
+        order,
+        restores.filter((one) => series.includes(one.id)),
+        start,
+      ),
+    );
     for (const [restore, waitsFor] of all.flatMap((lanes) => [...lanes.needs])) needs.set(restore, waitsFor);
-    if (series.length > 0) needs.set(id, all.flatMap(({ ends }) => ends));
+    if (series.length > 0)
+      needs.set(
+        id,
+        all.flatMap(({ ends }) => ends),
+      );
     start = [id];
     series = [];
   }

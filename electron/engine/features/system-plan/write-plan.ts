@@ -107,7 +107,8 @@ function withSteps(plan: SystemPlan, texts: PlanTexts, untried: Untried | null):
   const last = steps.findLast(({ id, block }) => stageRequestOf(block) !== undefined || id.startsWith('restore'));
   const join = steps.find(({ block }) => last !== undefined && block.needs?.includes(last.id) === true);
   const isJoined = join !== undefined && last !== undefined && last.block.restores_service !== true;
-  const joined = isJoined && last.block.when === undefined ? withStepsAtJoin(plan, texts, { last, join }, untried) : null;
+  const joined =
+    isJoined && last.block.when === undefined ? withStepsAtJoin(plan, texts, { last, join }, untried) : null;
   if (joined !== null) return joined;
   const ways = last?.block.restores_service === true ? (['before'] as const) : (['after', 'before'] as const);
   for (const where of last?.block.when === undefined ? ways : []) {

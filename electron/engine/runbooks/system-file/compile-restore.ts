@@ -77,7 +77,7 @@ export function compileRestore(
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
-    shell: hasShell(place, database) ? loadTarget.onMachine(['sh', '-c', '{{row.script}}'], true) : undefined,
+    shell: shellOf(place, loadTarget),
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -97,8 +97,10 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
 }
 
 /** A server whose client runs on this laptop can be anywhere. */
-function hasShell(place: ResolvedTarget, database: BoundDatabase | undefined): boolean {
-  return database === undefined || database.by === 'path' || (machineOf(place)?.definition ?? 'laptop') !== 'laptop';
+function shellOf(place: ResolvedTarget, target: LoadTarget): StageRequest['shell'] {
+  const isServer = (databaseOf(place.definition)?.by ?? 'path') !== 'path';
+  const isHere = (machineOf(place)?.definition ?? 'laptop') === 'laptop';
+  return isServer && isHere ? undefined : target.onMachine(['sh', '-c', '{{row.script}}'], true);
 }
 
 function isInFolder(database: BoundDatabase | undefined, { system }: ResolvedTargets): boolean {

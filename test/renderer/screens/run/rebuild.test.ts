@@ -17,7 +17,10 @@ const health = (part: Partial<StepView> = {}): StepView =>
 it('reads the bytes and the time left from the output of a transfer', () => {
   const output = `web:1.5: 3.2 GB\n${formatTransfer(2.5e9, 3.2e9, 2.8e6)}\n`;
   expect(readProgress(output)).toMatchObject({ done: 78, words: '2.5 GB of 3.2 GB, 4 min 10 s left (2.8 MB/s)' });
-  expect(readProgress(formatTransfer(3.3e9, 3.2e9, 2.8e6))).toMatchObject({ done: 100, words: '3.2 GB of 3.2 GB (2.8 MB/s)' });
+  expect(readProgress(formatTransfer(3.3e9, 3.2e9, 2.8e6))).toMatchObject({
+    done: 100,
+    words: '3.2 GB of 3.2 GB (2.8 MB/s)',
+  });
 });
 
 it('expects the next input after the transfer has ended', () => {

@@ -35,7 +35,9 @@ export function explainFailure(failed: FailedConnection): ConnectFailure {
     : '';
   return {
     problem: { kind: 'unreachable' },
-    isAway: !/Permission denied|Host key verification failed|Bad configuration|authentication failures/u.test(failed.stderr),
+    isAway: !/Permission denied|Host key verification failed|Bad configuration|authentication failures/u.test(
+      failed.stderr,
+    ),
     reason: `Could not connect to ${failed.destination}: ${why}. Nothing was started on the host.${hint}`,
   };
 }

@@ -1,6 +1,6 @@
 /** Runs one pipeline stage on a remote host: uploads it, executes it and queries its outcome. */
 import { createHash } from 'node:crypto';
-import { OUTCOME_UNKNOWN, type SshProblem, type ToolInput, type ToolRequest } from '../tool.ts';
+import type { SshProblem, ToolInput, ToolRequest } from '../tool.ts';
 import { scriptFile } from '../../shell/script-file.ts';
 import { type Connection, randomId } from './connection.ts';
 import { endScript, type HostCommand, uploadScript, readyScript, stopScript } from './host-scripts.ts';
@@ -14,7 +14,8 @@ export interface StageProblem {
 
 type Preparation = Pick<ToolRequest, 'exclusive' | 'owner'> & { input: HostCommand['input']; signal: AbortSignal };
 
-const digestOf = (text: string, length: number): string => createHash('sha256').update(text).digest('hex').slice(0, length);
+const digestOf = (text: string, length: number): string =>
+  createHash('sha256').update(text).digest('hex').slice(0, length);
 
 const ANSWER_MS = 30_000;
 
@@ -78,9 +79,10 @@ export class RemoteStage {
     const answer = (await this.#connection.ask(endScript(this.#command), ANSWER_MS))?.trim();
     if (answer === '255') return null;
     if (answer === 'not-begun') return notStarted(this.#stage, 'The SSH session could not be opened.');
+    const event = `The connection to ${this.#stage.destination} was lost.`;
     return {
-      problem: { kind: 'lost' },
-      reason: `The connection to ${this.#stage.destination} was lost. ${OUTCOME_UNKNOWN}`,
+      problem: { kind: 'lost', event },
+      reason: `${event} The outcome is unknown, and the program may still be running on the host.`,
     };
   }
 
@@ -98,7 +100,10 @@ export class RemoteStage {
   }
 }
 
-async function* withMarker(chunks: AsyncIterable<Uint8Array> | Uint8Array[], marker: string): AsyncGenerator<Uint8Array> {
+async function* withMarker(
+  chunks: AsyncIterable<Uint8Array> | Uint8Array[],
+  marker: string,
+): AsyncGenerator<Uint8Array> {
   yield* chunks;
   yield Buffer.from(marker);
 }

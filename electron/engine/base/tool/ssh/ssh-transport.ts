@@ -123,10 +123,12 @@ export class SshTransport {
     const names = request.stages.map((argv, index) =>
       remote.has(index) ? `ssh ${argv.at(-2) ?? ''}` : basename(argv[0] ?? ''),
     );
-    const outcome = await this.#deps.runTool({ ...request, ...marked, stages, names }).catch(async (thrown: unknown) => {
-      await Promise.all([...remote.values()].map((stage) => stage.stop()));
-      throw thrown;
-    });
+    const outcome = await this.#deps
+      .runTool({ ...request, ...marked, stages, names })
+      .catch(async (thrown: unknown) => {
+        await Promise.all([...remote.values()].map((stage) => stage.stop()));
+        throw thrown;
+      });
     if (request.letGo?.aborted === true) return outcome;
     const asked = [...remote].map(async ([index, stage]) => {
       if (outcome.how !== 'exited') return stage.stop();

@@ -66,12 +66,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.undoing = null;
       return halts(run, step, 'failed', event.data.reason, at);
     case 'step.unknown':
-      close(run, step, run.before); // it is unknown how long the step kept running
-      step.survivors = event.data.survivors;
-      step.isLinkLost = event.data.is_link_lost === true;
-      step.output = event.data.output ?? step.output;
-      step.undoing = null;
-      return halts(run, step, 'unknown', event.data.reason, at);
+      return interrupted(run, step, event.data, at);
     case 'step.survivors':
       return event.data.gone ? markProcessesExited(step) : undefined;
     case 'step.simulated':
@@ -272,6 +267,15 @@ function applyServiceEvent(
     run.lookout.push(
       `The service started by step ${step.plan.number} (${step.plan.title}) exited unexpectedly: ${detail}`,
     );
+}
+
+function interrupted(run: RunState, step: StepState, data: RunEventOf<'step.unknown'>['data'], at: ClockReading): void {
+  close(run, step, run.before); // it is unknown how long the step kept running
+  step.survivors = data.survivors;
+  step.isLinkLost = data.is_link_lost === true;
+  step.output = data.output ?? step.output;
+  step.undoing = null;
+  halts(run, step, 'unknown', data.reason, at);
 }
 
 function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {

@@ -74,7 +74,8 @@ function inspectProgress(context: RunContext, step: StepState): Inspection {
   const isAtomic = engineOfKind(order?.into)?.loading.isAtomic ?? true;
   const isSwapping = next.action?.capture?.[`${order?.prefix}_${PREVIOUS}`] !== undefined;
   const isBeforeSwap = later.length > 0 && !isSwapping && names.values[`${order?.prefix}_cron`] !== 'true';
-  const isUntouched = isTransferring(step) || (order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap);
+  const isUntouched =
+    isTransferring(step) || (order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap);
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const isStreaming = order !== undefined && next.action?.stage !== undefined && step.rowsDone.includes(OPENED_ROW);
   const action = isStreaming ? actionsOf(step.plan.block).find((one) => readsData(one, order)) : next.action;

@@ -7,7 +7,10 @@ import { TransferMeter } from '../../../base/tool/transfer-meter.ts';
 const SILENT_MS = 10_000;
 
 /** Passes can overlap, such as those over an archive and a dump in it. Only the largest is measured. */
-export function printProgress(clock: Pick<Clock, 'uptime'>, printText: (text: string) => void): BackupContext['progress'] {
+export function printProgress(
+  clock: Pick<Clock, 'uptime'>,
+  printText: (text: string) => void,
+): BackupContext['progress'] {
   const print = (line: string): void => printText(`${line}\n`);
   const announced = new Set<string>();
   let pass: { doing: string; meter: TransferMeter; at: number } | undefined;

@@ -5,7 +5,6 @@ import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { Verdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
-import { OUTCOME_UNKNOWN } from '../../../base/tool/tool.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -46,7 +45,7 @@ export async function executeRestoreRows(
   } catch (thrown) {
     const step = stateOf(restore);
     if (!(thrown instanceof ConnectionLost) || !isTransferring(step)) throw thrown;
-    const cause = thrown.message.replace(` ${OUTCOME_UNKNOWN}`, '');
+    const cause = runner.context.redactor().text(thrown.event);
     throw new ConnectionLost(`${cause} ${UNCHANGED} ${runner.describe(describeResumable(step) ?? '')}`.trimEnd());
   }
 }

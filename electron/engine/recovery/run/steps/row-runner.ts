@@ -173,8 +173,9 @@ export class RowRunner {
       takeStdout: streams?.takeStdout,
     };
     const printed = await runPreparedProgram(context, execution, attempt, options);
-    // The input of a script may only be the instructions for a target that fetches the data itself.
-    if (streams?.stdin !== undefined && action !== undefined && printed.ok) {
+    // Any other input of a script is a list of names, or the instructions for a target that fetches the data itself.
+    const isData = action !== undefined || streams?.stdin?.isSelfChecking === true;
+    if (streams?.stdin !== undefined && isData && printed.ok) {
       this.sent.bytes += streams.stdin.stream.bytes;
       this.sent.ms += printed.durationMs;
       this.sent.until = context.clock.now();

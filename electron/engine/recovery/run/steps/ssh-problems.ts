@@ -30,9 +30,12 @@ export class HostKeyNeeded extends EngineError {
 export class ConnectionLost extends EngineError {
   /** The step's output up to the disconnect. */
   output: BlobReference | undefined;
-  constructor(reason: string, output?: BlobReference) {
+  /** The reason, without a statement about the outcome. */
+  readonly event: string;
+  constructor(reason: string, output?: BlobReference, event = reason) {
     super('bad', reason);
     this.output = output;
+    this.event = event;
   }
 }
 
@@ -42,7 +45,7 @@ export class ConnectionLost extends EngineError {
  */
 export function throwSshProblem({ ssh, reason, output }: ToolOutcome): void {
   if (ssh?.kind === 'host-key') throw new HostKeyNeeded(ssh.key);
-  if (ssh?.kind === 'lost') throw new ConnectionLost(reason ?? '', output.size === 0 ? undefined : output);
+  if (ssh?.kind === 'lost') throw new ConnectionLost(reason ?? '', output.size === 0 ? undefined : output, ssh.event);
 }
 
 /** Converts an SSH error to an event. Returns null for any other error. */
@@ -55,7 +58,14 @@ export function createSshEvent(context: RunContext, path: string, thrown: unknow
   const attempt = effect?.attempt ?? attempts;
   return {
     type: 'step.unknown',
-    data: { step: path, attempt, survivors: [], reason, is_link_lost: true, ...(output === undefined ? {} : { output }) },
+    data: {
+      step: path,
+      attempt,
+      survivors: [],
+      reason,
+      is_link_lost: true,
+      ...(output === undefined ? {} : { output }),
+    },
   };
 }
 
