@@ -43,18 +43,23 @@ describe.runIf(mayMount)('a full disk', () => {
   it.each([
     ['a folder', 'tar -C old -czf backups/up-1.tar.gz uploads', 'folder', 'site'],
     ['an SQLite file', 'sqlite3 backups/a.db "CREATE TABLE t AS SELECT zeroblob(3000000)"', 'sqlite', 'site/old'],
-  ])("removes the step's partial data for %s, and is reported by the command", async (_, make, kind, path) => {
-    const disk = mountSmallDisk('1m');
-    onTestFinished(() => disk.unmount());
-    sh(`seq 400000 > old/uploads/large; ${make}; mkdir ${disk.path}/site; echo old > ${disk.path}/site/old`);
-    write({}, { [kind]: `${disk.path}/${path}` });
-    expect((await bench.run('live')).steps).toMatchObject([
-      { state: 'failed', reason: expect.stringContaining('The incomplete data was removed.') },
-    ]);
-    const to = `${disk.path}/${kind === 'folder' ? 'new' : 'new.db'}`;
-    expect((await restoreIn(bench.cli, 'backups', '--to', to)).summary).toContain(`disk that contains ${disk.path}`);
-    expect(sh(`cd ${disk.path}; find . -mindepth 1; cat site/old`)).toBe('./site\n./site/old\nold');
-  });
+  ])(
+    'is reported for %s by the step, which only keeps what can resume, and by the command',
+    async (_, make, kind, path) => {
+      const disk = mountSmallDisk('1m');
+      onTestFinished(() => disk.unmount());
+      sh(`seq 400000 > old/uploads/large; ${make}; mkdir ${disk.path}/site; echo old > ${disk.path}/site/old`);
+      write({}, { [kind]: `${disk.path}/${path}` });
+      const left = kind === 'folder' ? `are in ${disk.path}/site.blackstart-new` : 'The incomplete data was removed.';
+      expect((await bench.run('live')).steps).toMatchObject([
+        { state: 'failed', reason: expect.stringContaining(left) },
+      ]);
+      if (kind === 'folder') sh(`rm -r ${disk.path}/site.blackstart-new*`);
+      const to = `${disk.path}/${kind === 'folder' ? 'new' : 'new.db'}`;
+      expect((await restoreIn(bench.cli, 'backups', '--to', to)).summary).toContain(`disk that contains ${disk.path}`);
+      expect(sh(`cd ${disk.path}; find . -mindepth 1; cat site/old`)).toBe('./site\n./site/old\nold');
+    },
+  );
 });
 
 describe('a folder', () => {
