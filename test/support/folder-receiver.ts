@@ -17,6 +17,8 @@ export class FolderReceiver implements DataReceiver {
   cutAt = Infinity;
   /** Changes the input of each command on its way, without any error. */
   garble = (input: Buffer): Buffer => input;
+  /** The account on the target, if it is not the test's. */
+  account: { uid?: number; gid?: number } = {};
   readonly values: Record<string, string> = { new: 'new_1', kept: 'before_1' };
   readonly #actions: StepAction[];
   readonly #path: string | undefined;
@@ -67,7 +69,7 @@ export class FolderReceiver implements DataReceiver {
   }
 
   #execute([program = '', ...args]: string[], input: Buffer = Buffer.of()): Buffer {
-    const { status, stdout, stderr } = spawnSync(program, args, { input, env: { PATH: this.#path } });
+    const { status, stdout, stderr } = spawnSync(program, args, { ...this.account, cwd: '/', input, env: { PATH: this.#path } });
     if (this.sentBytes === this.cutAt) throw new ReceiverFailed('The link was cut.');
     if (status !== 0) throw new ReceiverFailed(stderr.toString());
     return stdout;

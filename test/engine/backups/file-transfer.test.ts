@@ -131,6 +131,17 @@ it.runIf(process.getuid?.() === 0)('corrects the owners that only the end of the
   expect(sh('stat -c %u:%g live/a live/b')).toBe('0:0\n33:33');
 });
 
+it.runIf(process.getuid?.() === 0)('resumes a read-only file in a read-only folder without root', async () => {
+  sh(`mkdir -p app/a/b; head -c 1M /dev/urandom > app/a/b/large; ln -s /etc app/a/b/link; chmod -R a-w app/a/b
+    tar -cf app.tar app; chown -hR 4711:4711 .`);
+  const account = { uid: 4711, gid: 4711 };
+  await restore(receiverWith({ account, cutAt: MB / 2 }));
+  const last = receiverWith({ account });
+  expect(await restore(last)).toBe(RESTORED);
+  expectSameAs('app');
+  expect(last.sentBytes).toBeLessThan(0.6 * MB);
+});
+
 it('keeps the modes in a zip archive, and calls a corrupt one corrupt', async () => {
   sh('seq 9000 | tee srv/app/a > srv/app/b; chmod 750 srv/app/a; 7z a app.zip srv');
   expect(await restore(receiverWith(), { name: 'app.zip' })).toBe(RESTORED);

@@ -39,7 +39,7 @@ export async function prepareDatabase(
   const source = join(staged.folder, staged.file);
   const data = join(context.scratchDir, STAGED.data);
   if (owned.form === 'folder')
-    await writeTar({ top: source, names: null, ownerOf: () => PRIVATE }, data, context.signal);
+    await writeTar(source, data, context.signal);
   else if (staged.sent === undefined) renameSync(source, data);
   const { facts: early, notes } = prepareLoad(owned, demands.content, { ...demands, folder: context.scratchDir });
   const amount = tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts';
@@ -94,8 +94,6 @@ export function prepareLoad(
     notes,
   };
 }
-
-const PRIVATE = { uid: 0, gid: 0, mode: 0o700 };
 
 /** Returns minimum row counts for a dump that this laptop could read but not restore. */
 function minimumCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {

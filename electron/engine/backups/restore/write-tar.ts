@@ -1,31 +1,16 @@
 /**
- * Writes a folder as a tar archive with caller-supplied owners. It uses GNU long names, which preserve every byte and
- * which BusyBox can read. Only attributes and ACLs are pax records, which BusyBox skips.
+ * Writes tar archives. They use GNU long names, which preserve every byte and which BusyBox can read. Only attributes and
+ * ACLs are pax records, which BusyBox skips.
  */
-import {
-  chmodSync,
-  createReadStream,
-  createWriteStream,
-  lstatSync,
-  readdirSync,
-  readlinkSync,
-  type Stats,
-} from 'node:fs';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { FileOwner } from '../core/restored-files.ts';
+import { listTree } from '../transfer/pass-over-tree.ts';
 
 const BLOCK = 512;
 const NAME_BYTES = 100;
 const END = Buffer.alloc(2 * BLOCK);
-const SLASH = Buffer.from('/');
-
-export interface Packing {
-  top: string;
-  /** Entries of `top` to include, or null for all. */
-  names: readonly string[] | null;
-  /** @param name path relative to `top`, or an empty string for `top` itself */
-  ownerOf(name: string, staged: { mode: number; isFolder: boolean }): FileOwner;
-}
 
 export interface Entry extends FileOwner {
   name: Buffer;
@@ -35,47 +20,22 @@ export interface Entry extends FileOwner {
   target: Buffer;
 }
 
-/**
- * Devices and pipes are skipped.
- * @returns the number and total size of the regular files
- */
-export async function writeTar(
-  packing: Packing,
-  file: string,
-  signal: AbortSignal,
-): Promise<{ files: number; bytes: number }> {
-  const total = { files: 0, bytes: 0 };
-  const firstNames = new Map<number, Buffer>();
-  async function* pack(name: Buffer): AsyncGenerator<Buffer, void, void> {
-    const path = Buffer.concat([Buffer.from(packing.top), SLASH, name]);
-    const state = lstatSync(path);
-    const entry = describe(name, state, packing);
-    if (state.isSymbolicLink()) return yield tarHeaders({ ...entry, flag: '2', target: readlinkSync(path, 'buffer') });
-    if (!state.isFile() && !state.isDirectory()) return;
-    const readable = state.mode | (state.isFile() ? 0o400 : 0o700);
-    if (readable !== state.mode) chmodSync(path, readable);
-    if (state.isDirectory()) {
-      yield tarHeaders({ ...entry, flag: '5', name: Buffer.concat([name, SLASH]) });
-      const named = name.length === 1 ? packing.names?.map((one) => Buffer.from(one)) : undefined;
-      for (const inner of named ?? readdirSync(path, 'buffer')) yield* pack(Buffer.concat([name, SLASH, inner]));
-      return;
+/** Packs the files and folders of a dump, which only their owner can then open. */
+export async function writeTar(top: string, file: string, signal: AbortSignal): Promise<void> {
+  const common = { uid: 0, gid: 0, mode: 0o700, target: Buffer.alloc(0) };
+  async function* pack(): AsyncGenerator<Buffer, void, void> {
+    for (const { name, type, size, mtimeMs } of listTree(top, false)) {
+      const entry = { ...common, name: Buffer.from(`./${name}`), size, mtime: Math.max(0, Math.floor(mtimeMs / 1000)) };
+      if (type === 'folder') yield tarHeaders({ ...entry, flag: '5' });
+      if (type !== 'file') continue;
+      yield tarHeaders({ ...entry, flag: '0' });
+      const content: AsyncIterable<Buffer> = createReadStream(join(top, name));
+      yield* content;
+      yield tarPadding(size);
     }
-    total.files += 1;
-    total.bytes += state.size;
-    const first = firstNames.get(state.ino);
-    if (first !== undefined) return yield tarHeaders({ ...entry, flag: '1', target: first });
-    if (state.nlink > 1) firstNames.set(state.ino, name);
-    yield tarHeaders({ ...entry, size: state.size });
-    const content: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: Math.min(state.size + 1, 1 << 20) });
-    yield* content;
-    yield tarPadding(state.size);
-  }
-  async function* whole(): AsyncGenerator<Buffer, void, void> {
-    yield* pack(Buffer.from('.'));
     yield END;
   }
-  await pipeline(whole, createWriteStream(file, { mode: 0o600 }), { signal });
-  return total;
+  await pipeline(pack, createWriteStream(file, { mode: 0o600 }), { signal });
 }
 
 export interface TarFile {
@@ -93,18 +53,6 @@ export function* tarOfFiles(files: Iterable<TarFile>, { isEnded = true } = {}): 
     yield tarPadding(size);
   }
   if (isEnded) yield END;
-}
-
-function describe(name: Buffer, state: Stats, packing: Packing): Entry {
-  const owner = packing.ownerOf(name.toString().slice(2), { mode: state.mode & 0o7777, isFolder: state.isDirectory() });
-  return {
-    ...owner,
-    name,
-    flag: '0',
-    size: 0,
-    mtime: Math.max(0, Math.floor(state.mtimeMs / 1000)),
-    target: Buffer.alloc(0),
-  };
 }
 
 export const tarPadding = (size: number): Buffer => END.subarray(0, (BLOCK - (size % BLOCK)) % BLOCK);

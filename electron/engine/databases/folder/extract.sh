@@ -17,7 +17,7 @@ if [ -n "$messages" ]; then
   printf '%s\n' "$messages" | tail -n 20 >&2
   outcome=lost
 fi
-if [ -n "$transfer" ]; then
+if [ -n "$transfer" ] && [ -d "$1/$transfer" ]; then
   case $status:$outcome:$messages in
     0:lost:* | *acl_* | *setxattr*) touch "$1/lost" ;;
   esac

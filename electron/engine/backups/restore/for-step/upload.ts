@@ -4,14 +4,16 @@ const MAX_WAITING = 2;
 
 export class Upload {
   readonly #waiting: Buffer[] = [];
+  /** Fresh buffers would keep the garbage collector busy. */
+  readonly #spare: Buffer[] = [];
   readonly #done: Promise<void>;
-  #batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
+  #batch: Buffer = Buffer.allocUnsafeSlow(BATCH_BYTES);
   #length = 0;
   #isEnded = false;
   #failure: { thrown: unknown } | null = null;
   #change = Promise.withResolvers<void>();
 
-  /** @param send Reads the stream to its end, or throws. */
+  /** @param send Reads the stream to its end, or throws. A chunk is only valid until it asks for the next. */
   constructor(send: (stream: AsyncIterable<Buffer>) => Promise<void>) {
     this.#done = send(this.#batches()).catch((thrown: unknown) => this.#fail(thrown));
   }
@@ -43,7 +45,7 @@ export class Upload {
 
   async #handOver(): Promise<void> {
     this.#waiting.push(this.#batch.subarray(0, this.#length));
-    this.#batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
+    this.#batch = this.#spare.pop() ?? Buffer.allocUnsafeSlow(BATCH_BYTES);
     this.#length = 0;
     this.#notify();
     while (this.#waiting.length >= MAX_WAITING && this.#failure === null) await this.#change.promise;
@@ -55,8 +57,10 @@ export class Upload {
       this.#throwIfFailed();
       const batch = this.#waiting.shift();
       this.#notify();
-      if (batch !== undefined) yield batch;
-      else if (this.#isEnded) return;
+      if (batch !== undefined) {
+        yield batch;
+        if (batch.length === BATCH_BYTES) this.#spare.push(batch);
+      } else if (this.#isEnded) return;
       else await this.#change.promise;
     }
   }
