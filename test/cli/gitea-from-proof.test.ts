@@ -90,7 +90,10 @@ it.runIf(CAN_RUN_SSHD)(
 
     await gitea.destroy();
     const cutOff = live();
-    await Promise.race([cutOff, gitea.sh('until find /srv/gitea.blackstart-new_* -name large 2>/dev/null | grep -q .; do sleep 0.02; done')]);
+    await Promise.race([
+      cutOff,
+      gitea.sh('until find /srv/gitea.blackstart-new_* -name large 2>/dev/null | grep -q .; do sleep 0.02; done'),
+    ]);
     jump.dropConnections();
     const cut = await cutOff;
     expect(cut.steps.find(({ id }) => id === 'restore-gitea')?.state, cut.said).toBe('unknown');

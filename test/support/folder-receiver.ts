@@ -69,7 +69,12 @@ export class FolderReceiver implements DataReceiver {
   }
 
   #execute([program = '', ...args]: string[], input: Buffer = Buffer.of()): Buffer {
-    const { status, stdout, stderr } = spawnSync(program, args, { ...this.account, cwd: '/', input, env: { PATH: this.#path } });
+    const { status, stdout, stderr } = spawnSync(program, args, {
+      ...this.account,
+      cwd: '/',
+      input,
+      env: { PATH: this.#path },
+    });
     if (this.sentBytes === this.cutAt) throw new ReceiverFailed('The link was cut.');
     if (status !== 0) throw new ReceiverFailed(stderr.toString());
     return stdout;

@@ -17,7 +17,8 @@ const RESTORED = 'restored';
 const STAGING = 'live.blackstart-new_1';
 
 let folder = '';
-const sh = (script: string): string => execFileSync('bash', ['-ec', script], { cwd: folder, encoding: 'latin1' }).trim();
+const sh = (script: string): string =>
+  execFileSync('bash', ['-ec', script], { cwd: folder, encoding: 'latin1' }).trim();
 const receiverWith = (settings: Partial<FolderReceiver> = {}, path?: string): FolderReceiver =>
   Object.assign(new FolderReceiver(join(folder, 'live'), path), settings);
 
@@ -41,7 +42,14 @@ async function restore(receiver: FolderReceiver, { name = 'app.tar', only, conte
   sh(`touch -d 2026-01-02 ${name}`);
   const backup = { kind: 'backup', at: join(folder, name), only, level: 'restored' };
   const unset = { needs_alive: [], secrets: [], before: '', newest: '', owner: '', target: '' };
-  const request = StageRequest.parse({ ...unset, name: 'app', prefix: 'app', backup, into: 'folder', known_as: '/srv/app' });
+  const request = StageRequest.parse({
+    ...unset,
+    name: 'app',
+    prefix: 'app',
+    backup,
+    into: 'folder',
+    known_as: '/srv/app',
+  });
   const staged = await stageForStep(request, false, { ...bench.context(), receiver, ...context });
   if ('outcome' in staged) return `${staged.outcome}: ${staged.summary}`;
   receiver.swap(staged.facts);

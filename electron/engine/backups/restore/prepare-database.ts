@@ -38,8 +38,7 @@ export async function prepareDatabase(
   const { dialect, units } = demands.content;
   const source = join(staged.folder, staged.file);
   const data = join(context.scratchDir, STAGED.data);
-  if (owned.form === 'folder')
-    await writeTar(source, data, context.signal);
+  if (owned.form === 'folder') await writeTar(source, data, context.signal);
   else if (staged.sent === undefined) renameSync(source, data);
   const { facts: early, notes } = prepareLoad(owned, demands.content, { ...demands, folder: context.scratchDir });
   const amount = tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts';

@@ -121,7 +121,9 @@ const isSameAccess = (a: FileOwner, b: FileOwner | undefined): boolean =>
 
 /** Unlike the owner, attributes can only be set when the file is written. */
 const isAsPlanned = (file: PlannedPath | null, planned: PlannedPath | undefined): boolean =>
-  file !== null && file.listed === planned?.listed && isDeepStrictEqual(file.owner.attributes, planned.owner.attributes);
+  file !== null &&
+  file.listed === planned?.listed &&
+  isDeepStrictEqual(file.owner.attributes, planned.owner.attributes);
 
 function inDepthFirstOrder(entries: readonly StructureEntry[]): StructureEntry[] {
   const keyed = entries.map((entry) => ({ entry, key: entry.path.replaceAll('/', '\0') }));

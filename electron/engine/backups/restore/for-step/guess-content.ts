@@ -74,7 +74,8 @@ export class ContentGuess {
   /** Whether this seems to be the backup of a whole server, in which the target's folder is still to come. */
   #isOfServer(path: string, { size }: ListedPath, soFar: FileListing): boolean {
     const { request, production } = this.#rules;
-    if (request.backup.only !== undefined || !this.#knownAs.includes('/') || soFar.isFolder(this.#knownAs)) return false;
+    if (request.backup.only !== undefined || !this.#knownAs.includes('/') || soFar.isFolder(this.#knownAs))
+      return false;
     const root = rootOf(path);
     const isSystem = SYSTEM_FOLDER.test(root) || root === rootOf(this.#knownAs);
     this.#mayBeServer &&= isSystem || root === path || OTHER_ROOT_FOLDER.test(root);

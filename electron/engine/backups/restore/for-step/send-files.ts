@@ -33,7 +33,11 @@ export function destinationOfStep(request: StageRequest, source: string): Create
 }
 
 /** Call this once the backup has been verified. A dump or a data folder is only sent now. */
-export async function finishFiles(staged: Staged, request: StageRequest, context: BackupContext): Promise<PreparedInput> {
+export async function finishFiles(
+  staged: Staged,
+  request: StageRequest,
+  context: BackupContext,
+): Promise<PreparedInput> {
   const { finish } = staged.kind === 'files' ? staged : await sendPlain(staged, request, context);
   if (finish === undefined) throw new Error('no files were sent');
   const { facts, notes } = await finish();
@@ -52,7 +56,12 @@ function sendPlain(
   return sendAll(passOverExtracted(folder), { request, isWanted, savedPaths: [], selected }, source, context);
 }
 
-async function sendAll(pass: FilePass, rules: ContentRules, source: string, context: BackupContext): Promise<DeliveredFiles> {
+async function sendAll(
+  pass: FilePass,
+  rules: ContentRules,
+  source: string,
+  context: BackupContext,
+): Promise<DeliveredFiles> {
   const started = startTransfer(pass, rules, source, context);
   const { transfer } = started;
   try {

@@ -38,7 +38,8 @@ export class TarOutput {
 
   /** @param markers Empty files that end the archive. */
   async end(...markers: string[]): Promise<void> {
-    for (const bytes of tarOfFiles(markers.map((name) => ({ name, size: 0, content: [] })))) await this.upload.write(bytes);
+    for (const bytes of tarOfFiles(markers.map((name) => ({ name, size: 0, content: [] }))))
+      await this.upload.write(bytes);
     await this.upload.end();
   }
 

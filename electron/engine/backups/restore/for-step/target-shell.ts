@@ -54,7 +54,8 @@ export class TargetShell {
   async listLeftovers(): Promise<Map<string, Leftover>> {
     const found = new Map<string, Leftover>();
     const onOutput = splitRecords('//\n', (record) => {
-      const [, bits = '', uid, gid, size, mtime, name = ''] = /^(\w+) (\d+) (\d+) (\d+) (\S+) (.*)$/msu.exec(record) ?? [];
+      const [, bits = '', uid, gid, size, mtime, name = ''] =
+        /^(\w+) (\d+) (\d+) (\d+) (\S+) (.*)$/msu.exec(record) ?? [];
       const path = plainPath(name);
       if (path === null || path === '') return;
       const mode = Number.parseInt(bits, 16);

@@ -15,7 +15,10 @@ const isOnlyOuter = (ranges: Ranges, id: number): boolean =>
   toInner(ranges, id) !== id && !ranges.some(({ inner, count }) => id >= inner && id < inner + count);
 
 /** @param namespaces Those that production has had, the most likely first. */
-export function findUnshift(owners: readonly FileOwner[], namespaces: readonly NamespaceIds[] = []): (owner: FileOwner) => FileOwner {
+export function findUnshift(
+  owners: readonly FileOwner[],
+  namespaces: readonly NamespaceIds[] = [],
+): (owner: FileOwner) => FileOwner {
   const namespace = namespaces.find(({ users, groups }) =>
     owners.some(({ uid, gid }) => isOnlyOuter(users, uid) || isOnlyOuter(groups, gid)),
   );
