@@ -163,7 +163,9 @@ describe('a streamed restore test', () => {
   });
 
   it('is inconclusive if the backup is replaced before a second pass', async () => {
-    run('tar', '-cf', at('replaced.tar'), 'uploads');
+    // The start of a backup is cached.
+    write('padding', Buffer.alloc(12_000_000));
+    run('tar', '-cf', at('replaced.tar'), at('padding'), 'uploads');
     const found = await prove({ at: 'replaced.tar' }, { streamsFiles: true }, async (files) => {
       run('tar', '-cf', at('replaced.tar'), 'state');
       await files.onDisk(['uploads/5.txt']);
