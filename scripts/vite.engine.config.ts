@@ -4,6 +4,7 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { prepareRunbooks } from '../electron/engine/runbooks/format/prepare-runbooks.ts';
+import { packPrepared } from '../electron/engine/runbooks/format/prepared-form.ts';
 import { engineChunks } from './engine-chunks.ts';
 import { inlineApplications } from './inline-applications.ts';
 import { inlineScripts } from './inline-scripts.ts';
@@ -54,35 +55,38 @@ function placeKeeper(): Plugin {
   };
 }
 
-function toAsciiJson(value: unknown): string {
-  return JSON.stringify(value).replace(
-    /[\u0080-\uffff]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+/** The bundler evaluates a required module when the call is reached, and an imported one at startup. */
+function deferredCel(): Plugin {
+  const carrier = resolve(ROOT, 'electron/engine/runbooks/format/load-cel.ts');
+  const library = JSON.stringify(resolve(ROOT, 'node_modules/@marcbachmann/cel-js/lib/index.js'));
+  return {
+    name: 'blackstart-cel',
+    load: (id) => (id === carrier ? `let cel; export const loadCel = () => (cel ??= require(${library}));` : null),
+  };
 }
 
 /**
- * Parses the built-in runbooks at build time, so startup only compares digests. The result is a separate JSON file,
+ * Parses the built-in runbooks at build time, so startup only compares digests. The result is a separate file,
  * which Node loads faster than inline data.
  */
 function runbookKeeper(): Plugin {
   const carrier = resolve(ROOT, 'electron/engine/runbooks/format/prepared.ts');
-  const fileName = 'prepared-runbooks.json';
+  const fileName = 'prepared-runbooks.txt';
   return {
     name: 'blackstart-runbooks',
     load: (id) =>
       id === carrier
-        ? `import { readFileSync } from 'node:fs'; import { join } from 'node:path'; export const preparedRunbooks = () => JSON.parse(readFileSync(join(import.meta.dirname, '${fileName}'), 'utf8'));`
+        ? `import { readFileSync } from 'node:fs'; import { join } from 'node:path'; export const preparedRunbooks = () => readFileSync(join(import.meta.dirname, '${fileName}'));`
         : null,
     generateBundle() {
-      this.emitFile({ type: 'asset', fileName, source: toAsciiJson(prepareRunbooks(resolve(ROOT, 'runbooks'))) });
+      this.emitFile({ type: 'asset', fileName, source: packPrepared(prepareRunbooks(resolve(ROOT, 'runbooks'))) });
     },
   };
 }
 
 export default defineConfig({
   root: ROOT,
-  plugins: [inlineApplications(), inlineScripts(), placeKeeper(), runbookKeeper(), verifierPage()],
+  plugins: [inlineApplications(), inlineScripts(), placeKeeper(), runbookKeeper(), deferredCel(), verifierPage()],
   publicDir: false,
   // Verifier keys for the runbooks shipped with this build. They are not stored in git.
   define: {

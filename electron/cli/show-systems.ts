@@ -1,16 +1,23 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
-import { readSystems } from '../engine/data-folder/open/systems-reader.ts';
+import { codeCacheFolder } from '../engine/base/tool/code-cache.ts';
+import { readSystems, type SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { loadKitStatus } from '../engine/features/recovery-plan/load-kit-status.ts';
 import { readPlanStatus } from '../engine/features/recovery-plan/plan-status.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
 import { loadOpenNormalLists } from '../engine/features/status/open-normal-lists.ts';
+import { enableParseCache } from '../engine/runbooks/format/parse-cache.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';
 
+function openSystems(session: BasicSession): SystemsReader {
+  enableParseCache(codeCacheFolder());
+  return session.keep(readSystems(session.folderOptions));
+}
+
 export async function showSystems(session: BasicSession): Promise<ExitStatus> {
-  const folder = session.keep(readSystems(session.folderOptions));
+  const folder = openSystems(session);
   const now = Date.now();
   const home = await folder.library.withOneListing(async () => ({
     ...(await loadHome(folder, now)),
@@ -23,6 +30,6 @@ export async function showSystems(session: BasicSession): Promise<ExitStatus> {
 
 /** @param asRun The error from looking up the name as a run. */
 export async function showSystem(session: BasicSession, name: string, asRun: unknown): Promise<ExitStatus> {
-  const folder = session.keep(readSystems(session.folderOptions));
+  const folder = openSystems(session);
   return printSystem(session, folder, requireSystem(folder.library, name, asRun));
 }

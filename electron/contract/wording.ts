@@ -131,7 +131,9 @@ export function systemName(id: string): string {
 
 /** Like `pluralize`, but with thousands separators, as in "1,204 rows". */
 export function countOf(count: number, one: string, many: string): string {
-  return `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+  // The first `toLocaleString` loads locale data, which slows down startup.
+  const digits = /^\d{1,3}$/u.test(String(count)) ? count : count.toLocaleString('en-US');
+  return `${digits} ${count === 1 ? one : many}`;
 }
 
 /** Joins names as in `Ada, Ben and Cy`. The first `Intl.ListFormat` would add about 25 ms to `status`. */

@@ -6,7 +6,7 @@ import { parseTypedDay, parseTypedTime } from '../../../contract/typed-time.ts';
 import { closestWord } from './lint-finding.ts';
 
 /** Parsers keyed by the field's pattern. Each returns several suggestions if the input is ambiguous. */
-const READERS: ReadonlyMap<unknown, (written: string) => string[]> = new Map(
+const readers = (): ReadonlyMap<unknown, (written: string) => string[]> => new Map(
   (
     [
       [Duration, readDuration],
@@ -26,7 +26,7 @@ export function textPatternOf(schema: z.ZodType): unknown {
 
 /** @param pattern the field's pattern from its JSON Schema */
 export function suggestTexts(pattern: unknown, written: string): string[] {
-  return (READERS.get(pattern)?.(written) ?? []).filter((one) => new RegExp(String(pattern), 'u').test(one));
+  return (readers().get(pattern)?.(written) ?? []).filter((one) => new RegExp(String(pattern), 'u').test(one));
 }
 
 /** For a number without a unit, each unit is suggested. */

@@ -80,7 +80,7 @@ export function toPlainUtf8(bytes: Uint8Array): Buffer {
  */
 function isPlainText(text: string, isMarked: boolean): boolean {
   return isMarked
-    ? !RARE_HAN.test(text) && SCRIPTS.some((script) => script.test(text))
+    ? !RARE_HAN.test(text) && SCRIPTS.some((script) => textInScript(script).test(text))
     : /^[\t\n\u0020-\u007e]*$/u.test(text);
 }
 
@@ -100,13 +100,13 @@ const SCRIPTS = [
   'Thai',
   'Hangul',
   'Han}\\p{Script=Hiragana}\\p{Script=Katakana',
-].map(
-  (script) =>
+];
+
+const textInScript = (script: string): RegExp =>
     new RegExp(
       `^[\\t\\n\\p{Script=${script}}\\p{Script=Latin}\\p{Script=Inherited}[\\p{Script=Common}--\\p{C}]]*$`,
       'v',
-    ),
-);
+    );
 
 /**
  * Decodes Notepad's "ANSI" encoding, if plausible. The result is only tried for decryption and never used to encrypt.

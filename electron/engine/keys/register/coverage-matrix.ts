@@ -91,7 +91,7 @@ function findOtherKeyUse(key: RegisteredKey, version: KeyVersion, id: string): O
 /** A repository can have several passwords, so only a test with the shares can tell whether they are outdated. */
 export function listOtherKeyUses(key: RegisteredKey): { set: BackupSetView; usedAt: string }[] {
   const version = currentVersion(key);
-  if (version.retired !== null) return [];
+  if (version.retired !== null || version.otherKeyUses.size === 0) return [];
   return backupSetsOf(key).flatMap((set) => {
     const use = findOtherKeyUse(key, version, set.id);
     return use === undefined ? [] : [{ set, usedAt: use.usedAt }];

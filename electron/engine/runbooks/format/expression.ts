@@ -1,5 +1,5 @@
 /** Type-checks and evaluates `when` conditions, which are CEL expressions over parameters, decisions and captures. */
-import { Environment, EvaluationError } from '@marcbachmann/cel-js';
+import type { Environment } from '@marcbachmann/cel-js';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import { DEPTH_LIMITS } from '../../../contract/limits.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -8,6 +8,7 @@ import { parseTypedTime } from '../../../contract/typed-time.ts';
 import { runWithTimeLimit } from '../../base/assertion/within-limit.ts';
 import { attempt, errorMessage } from '../../base/platform/attempt.ts';
 import { capturesOf } from '../../../contract/step.ts';
+import { loadCel } from './load-cel.ts';
 
 export type ValueType = 'string' | 'int' | 'number' | 'bool' | 'datetime' | 'duration';
 export type ValueTypes = ReadonlyMap<string, ValueType>;
@@ -36,7 +37,8 @@ const LIMITS = {
 };
 
 function environment(types: ValueTypes): Environment {
-  const made = new Environment({ limits: LIMITS });
+  const cel = loadCel();
+  const made = new cel.Environment({ limits: LIMITS });
   for (const [name, type] of types) made.registerVariable(name, CEL_TYPES[type]);
   return made;
 }
@@ -73,6 +75,8 @@ export function evaluateExpression(
     if (read === null) unread.set(name, `${name} is "${value}", which is not a valid ${type}`);
     else context.set(name, read);
   }
+  // The time limit must not interrupt the library while it loads.
+  const { EvaluationError } = loadCel();
   try {
     const evaluated = runWithTimeLimit(
       (): unknown => environment(types).evaluate(text, Object.fromEntries(context)),
@@ -122,10 +126,8 @@ function celValue(text: string, type: ValueType): unknown {
   }
 }
 
-const durations = new Environment();
-
 function celDuration(text: string): unknown {
-  return attempt((): unknown => durations.evaluate(`duration("${durationSeconds(text)}s")`));
+  return attempt((): unknown => loadCel().evaluate(`duration("${durationSeconds(text)}s")`));
 }
 
 /** Parses an RFC 3339, PostgreSQL or Unix timestamp. Returns null for any other format. */

@@ -1,5 +1,6 @@
 /** Expands `yaml include` blocks, which insert text from a file shared by several runbooks. */
 import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { BLOCKS, type LintFinding } from '../../../contract/runbook.ts';
@@ -15,8 +16,11 @@ export type ReadBeside = (file: string) => Uint8Array | null;
 
 export function readBesideOnDisk(runbookPath: string): ReadBeside {
   return (file) => {
+    const path = join(dirname(runbookPath), file);
+    // Most candidates for a system file do not exist, and an error is slow to create.
+    if (!existsSync(path)) return null;
     try {
-      return readRunbookBytes(join(dirname(runbookPath), file));
+      return readRunbookBytes(path);
     } catch (thrown) {
       if (thrown instanceof EngineError) return null;
       throw thrown;

@@ -18,10 +18,11 @@ import {
   findManifestFolder,
 } from './manifest.ts';
 import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
-import { parseRunbook, type RunbookReadResult } from './parse.ts';
+import { loadOrParse } from './parse-cache.ts';
+import type { RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
 import { preparedRunbooks } from './prepared.ts';
-import { fromPrepared, type PreparedRunbooks } from './prepared-form.ts';
+import { fromPrepared, unpackPrepared } from './prepared-form.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
@@ -193,7 +194,7 @@ function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): R
   const isSame = Object.entries({ ...before?.included, ...before?.passedOver }).every(
     ([file, digest]) => digestOf(readBeside(file)) === digest,
   );
-  const read = before !== undefined && isSame ? before : parseRunbook(bytes, path, readBeside);
+  const read = before !== undefined && isSame ? before : loadOrParse(bytes, path, readBeside);
   known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
@@ -201,12 +202,12 @@ function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): R
   return read;
 }
 
-let prepared: PreparedRunbooks | undefined;
+let prepared: Map<string, Buffer> | undefined;
 
 /** Returns the result that was parsed at build time for identical bytes, if any. */
 function readAhead(sha256: string, path: string): RunbookReadResult | undefined {
-  prepared ??= preparedRunbooks();
-  const read = prepared[sha256];
+  prepared ??= unpackPrepared(preparedRunbooks());
+  const read = prepared.get(sha256);
   return read === undefined ? undefined : fromPrepared(read, path);
 }
 

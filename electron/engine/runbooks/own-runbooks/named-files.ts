@@ -68,14 +68,16 @@ function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
   const folders = params.flatMap((param) => (param.type === 'directory' ? [param.default, param.rehearsal] : []));
   const credentials = probes.flatMap((probe) => (probe.kind === 'credential' ? [probe.path] : []));
   const named = (...values: [value: unknown, as: Context][]): Reference[] => {
-    const words = values.flatMap(([value, as]) => wordsIn(value, as, runbook));
-    return [...Map.groupBy(words, ({ word }) => word)].flatMap(([word, uses]) =>
-      toReference(
-        word,
-        uses.every(({ isFileOnly }) => isFileOnly),
-        folder,
-      ),
-    );
+    const texts: Texts = { path: new Set(), command: new Set(), text: new Set() };
+    for (const [value, as] of values) collectTexts(value, as, texts);
+    const filled = (as: Context): string[] => [...texts[as]].map((text) => withDefaults(text, runbook));
+    const paths = new Set(filled('path').map((text) => text.replace(/#[\w-]+$/u, '')));
+    const words = new Set(paths);
+    for (const as of ['command', 'text'] as const)
+      for (const text of filled(as))
+        for (const word of wordsIn(text)) if (as === 'command' || word.startsWith(OWN_FOLDER)) words.add(word);
+    // A bare word such as `backup` rarely refers to a folder of that name.
+    return [...words].flatMap((word) => toReference(word, !paths.has(word) && !word.includes('/'), folder));
   };
   // A bare word in a generated command, such as `env`, only names a file if it comes from the system file.
   const written = new Set(named([runbook.system?.definition, 'command']).map(({ pattern }) => pattern));
@@ -89,21 +91,22 @@ function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
 }
 
 type Context = 'path' | 'command' | 'text';
+type Texts = Record<Context, Set<string>>;
 
-function wordsIn(value: unknown, as: Context, runbook: Runbook): { word: string; isFileOnly: boolean }[] {
-  if (Array.isArray(value)) return value.flatMap((item) => wordsIn(item, as, runbook));
-  if (isRecord(value))
-    return Object.entries(value).flatMap(([field, item]) =>
-      wordsIn(item, PATH_FIELD.test(field) ? 'path' : COMMAND_FIELD.test(field) ? 'command' : as, runbook),
-    );
-  if (typeof value !== 'string') return [];
-  const text = withDefaults(value, runbook);
-  if (as === 'path') return [{ word: text.replace(/#[\w-]+$/u, ''), isFileOnly: false }];
-  // The whole argument may be a file name with spaces. A bare word such as `backup` rarely refers to a folder of that
-  // name.
-  return [text, text.replace(/^[\w-]+=/u, ''), ...text.split(/file:\/\/|[\s=@'"<>|;&()]+/u)]
-    .filter((word) => word.startsWith(OWN_FOLDER) || (as === 'command' && !GLOB.test(word)))
-    .map((word) => ({ word, isFileOnly: !word.includes('/') }));
+function collectTexts(value: unknown, as: Context, texts: Texts): void {
+  if (typeof value === 'string') {
+    // Other text can only name a file through a variable.
+    if (as !== 'text' || value.includes('{')) texts[as].add(value);
+  } else if (Array.isArray(value)) for (const item of value) collectTexts(item, as, texts);
+  else if (isRecord(value))
+    for (const field of Object.keys(value))
+      collectTexts(value[field], PATH_FIELD.test(field) ? 'path' : COMMAND_FIELD.test(field) ? 'command' : as, texts);
+}
+
+/** The whole argument may be a file name with spaces. */
+function wordsIn(text: string): string[] {
+  const words = new Set([text, text.replace(/^[\w-]+=/u, ''), ...text.split(/file:\/\/|[\s=@'"<>|;&()]+/u)]);
+  return [...words].filter((word) => word.startsWith(OWN_FOLDER) || !GLOB.test(word));
 }
 
 /** A parameter at the start of a path is replaced with its default. One later in the path can match any value. */
@@ -120,7 +123,8 @@ function toReference(written: string, isFileOnly: boolean, folder: string): Refe
   if (!isOwn && written.startsWith('{{')) return [];
   const pattern = (isOwn ? written.slice(OWN_FOLDER.length) : written).replace(/\{\{.*?\}\}/gu, '*');
   if (isAbsolute(pattern) || /^[./*]*$/u.test(pattern)) return [];
-  const [first = ''] = relative(folder, resolve(folder, pattern)).split(sep);
+  const isOneName = !/[/\\:]/u.test(pattern);
+  const [first = ''] = isOneName ? [pattern] : relative(folder, resolve(folder, pattern)).split(sep);
   return [{ pattern, isFileOnly, entry: ['', '..'].includes(first) || GLOB.test(pattern) ? null : fold(first) }];
 }
 

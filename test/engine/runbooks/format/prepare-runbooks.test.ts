@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { Runbook } from '../../../../electron/contract/runbook.ts';
 import { loadRunbook } from '../../../support/load-runbook.ts';
 import { prepareRunbooks } from '../../../../electron/engine/runbooks/format/prepare-runbooks.ts';
+import { fromPrepared, unpackPrepared } from '../../../../electron/engine/runbooks/format/prepared-form.ts';
 import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { BUILD, ROOT } from '../../../../scripts/places.mjs';
 import { compose, step } from './compose.ts';
@@ -36,7 +37,8 @@ function shown(path: string): Runbook {
 
 describe('runbooks parsed at build time', () => {
   it('include all shipped runbooks', () => {
-    expect(Object.values(prepareRunbooks(join(ROOT, 'runbooks'))).map(({ id }) => id)).toContain('first-drill');
+    const prepared = unpackPrepared(readFileSync(join(BUILD, 'engine', 'prepared-runbooks.txt')));
+    expect([...prepared.values()].map((one) => fromPrepared(one, '').id)).toContain('first-drill');
   });
 
   it('equal the result of parsing the file', () => {
@@ -52,6 +54,6 @@ describe('runbooks parsed at build time', () => {
 
   it('do not include an invalid one', () => {
     writeFileSync(join(folder, 'broken.runbook.md'), compose({ body: step('a', 'run: [x, 1]') }));
-    expect(prepareRunbooks(folder)).toEqual({});
+    expect(prepareRunbooks(folder).size).toBe(0);
   });
 });

@@ -17,7 +17,9 @@ const TABLES_PER_QUERY = 50;
 const CELLS_PER_QUERY = 40_000;
 
 const Values = z.array(z.unknown());
-const byAge = new Intl.Collator('en', { numeric: true });
+/** Created on first use, because loading a collator slows down startup. */
+let collator: Intl.Collator | undefined;
+const byAge = (): Intl.Collator => (collator ??= new Intl.Collator('en', { numeric: true }));
 
 export interface SampledDatabase {
   name: string;
@@ -111,7 +113,7 @@ function digestTable(table: PlannedTable, rows: readonly SampledRow[], secret: s
       );
       return { age: values[age] ?? '', row: encodeRow(own, digest(identity), cells) };
     });
-    const sorted = encoded.toSorted((a, b) => byAge.compare(a.age, b.age) || (a.row < b.row ? -1 : 1));
+    const sorted = encoded.toSorted((a, b) => byAge().compare(a.age, b.age) || (a.row < b.row ? -1 : 1));
     return { anchor: anchor.map((column) => column.name), level, rows: sorted.map(({ row }) => row) };
   });
   const seen = complete.flatMap(({ sampled }) => sampled);

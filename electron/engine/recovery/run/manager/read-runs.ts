@@ -73,6 +73,7 @@ export function readIncidentRunViews(
   dataDir: string,
   incidents?: readonly string[],
 ): RunView[] {
+  if (incidents?.length === 0) return [];
   const index = new RunIndex(reader);
   return index
     .incidentIds(incidents)

@@ -1,0 +1,79 @@
+/**
+ * Keeps parsed runbooks on disk between starts. An entry is encrypted with a key derived from the build and from every
+ * file that the parser read. It therefore only opens for identical input, and reveals nothing once those files are gone.
+ */
+import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { attempt } from '../../base/platform/attempt.ts';
+import { digestOf, type ReadBeside } from './includes.ts';
+import { parseRunbook, type RunbookReadResult } from './parse.ts';
+import { fromPrepared, toPrepared } from './prepared-form.ts';
+
+const CIPHER = 'aes-256-gcm';
+/** The name of a bundle file has a digest of its code and of all that it imports, which includes the parser. */
+const BUILD = import.meta.url;
+
+/** The first line of an entry. The ciphertext follows. */
+const Header = z.object({ files: z.array(z.string()), nonce: z.string(), tag: z.string() });
+
+let folder: string | null = null;
+
+/** Only for a process that never runs or signs a runbook. Sources have no digest, so they do not use the cache. */
+export function enableParseCache(codeCache: string | null): void {
+  if (codeCache !== null && BUILD.endsWith('.mjs')) folder = join(codeCache, 'runbooks');
+}
+
+/** An entry that is missing, corrupt or unwritable only costs time. */
+export function loadOrParse(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
+  if (folder === null) return parseRunbook(bytes, path, readBeside);
+  const entry = join(folder, hash('sha256', path));
+  const stored = attempt(() => fromPrepared(readEntry(entry, bytes, readBeside), path));
+  if (stored != null) return stored;
+  const inputs: Input[] = [];
+  const read = parseRunbook(bytes, path, (file) => {
+    const content = readBeside(file);
+    inputs.push({ file, digest: digestOf(content) });
+    return content;
+  });
+  const prepared = toPrepared(read);
+  if (prepared !== null) attempt(() => writeEntry(entry, bytes, inputs, prepared));
+  return read;
+}
+
+/** A file that the parser asked for. It may not exist. */
+interface Input {
+  file: string;
+  digest: string;
+}
+
+function keyOf(entry: string, bytes: Uint8Array, inputs: readonly Input[]): Buffer {
+  return hash('sha256', JSON.stringify([BUILD, entry, digestOf(bytes), inputs]), 'buffer');
+}
+
+function readEntry(entry: string, bytes: Uint8Array, readBeside: ReadBeside): Buffer {
+  const stored = readFileSync(entry);
+  const end = stored.indexOf('\n');
+  const { files, nonce, tag } = Header.parse(JSON.parse(stored.toString('utf8', 0, end)));
+  const inputs = files.map((file) => ({ file, digest: digestOf(readBeside(file)) }));
+  const key = keyOf(entry, bytes, inputs);
+  const decipher = createDecipheriv(CIPHER, key, Buffer.from(nonce, 'hex'), { authTagLength: 16 });
+  decipher.setAuthTag(Buffer.from(tag, 'hex'));
+  const prepared = decipher.update(stored.subarray(end + 1));
+  decipher.final();
+  return prepared;
+}
+
+function writeEntry(entry: string, bytes: Uint8Array, inputs: readonly Input[], prepared: Buffer): void {
+  const nonce = randomBytes(12);
+  const cipher = createCipheriv(CIPHER, keyOf(entry, bytes, inputs), nonce);
+  const ciphertext = [cipher.update(prepared), cipher.final()];
+  const header: z.infer<typeof Header> = {
+    files: inputs.map(({ file }) => file),
+    nonce: nonce.toString('hex'),
+    tag: cipher.getAuthTag().toString('hex'),
+  };
+  mkdirSync(dirname(entry), { recursive: true, mode: 0o700 });
+  writeFileSync(entry, Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), ...ciphertext]), { mode: 0o600 });
+}
