@@ -25,6 +25,7 @@ export default defineConfig({
     // Use a larger heap, or garbage collection takes a quarter of a worker's time.
     execArgv: [
       '--min-semi-space-size=16',
+      '--no-flush-bytecode', // Otherwise later files compile the same functions again.
       '--initial-old-space-size=768',
       ...(Number.parseInt(process.versions.node) >= 24 ? ['--external-memory-accounted-in-global-limit'] : []),
     ],

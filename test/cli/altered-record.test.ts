@@ -14,6 +14,7 @@ import { toResult, type CommandResult } from '../integration/command-line.ts';
 import { callCommand } from '../support/call-command.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const ALTER = fileURLToPath(new URL('../support/record/alter_bundle.py', import.meta.url));
 const BOOK = wikiRunbook(
@@ -184,9 +185,12 @@ describe('a bundle that another program repacked', () => {
     expect(readdirSync(join(root, 'unpacked')).length).toBeGreaterThan(6);
   });
 
+  const CHANGES = ['flip-first', 'flip-middle', 'flip-last', 'cut', 'grow', 'empty', 'drop'];
+
+  // The manifest has the digests of the other files, so a few changes of each are enough for them.
   it.each(
-    FILES.flatMap((name) =>
-      ['flip-first', 'flip-middle', 'flip-last', 'cut', 'grow', 'empty', 'drop'].map((how) => [name, how] as const),
+    FILES.flatMap((name) => CHANGES.map((how) => [name, how] as const)).filter(
+      ([name], index) => isLongRun || name === 'MANIFEST' || index % 3 === 0,
     ),
   )('fails both verifiers: %s, %s', async (name, how) => {
     const file = join(root, `${name.replace(/\W/gu, '-')}-${how}.zip`);

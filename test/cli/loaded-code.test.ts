@@ -21,6 +21,7 @@ import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { BUILD, MODULES } from '../../scripts/places.mjs';
 import { writeRunbook } from '../support/bench-figures.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-loaded-'));
 const installed = join(folder, 'installed');
@@ -61,6 +62,27 @@ it.each([
   const { stdout, kilobytes } = blackstart(command.split(' '));
   expect(stdout.toLowerCase()).toContain(prints.toLowerCase());
   expect(kilobytes).toBeLessThan(limit);
+});
+
+it('never shows a cached runbook for changed files, and ignores a corrupt cache', () => {
+  const home = join(folder, 'cached');
+  const books = join(folder, 'shop');
+  const step = { id: 'announce', kind: 'manual', budget: '1m', confirm: 'Users have been told.' };
+  const write = (title: string, id: string) => writeSystem(books, { title }, { shop: runbookText(id, [step]) });
+  const status = (): string => blackstart(['status', '--runbooks', books], home).stdout;
+  write('Lanterns', 'shop-one');
+  const first = status();
+  const [entry = ''] = globSync(join(home, '.local/share/blackstart-programs/compiled/*/runbooks/*'));
+  const stored = readFileSync(entry);
+  expect(stored.includes('Lanterns')).toBe(false);
+  expect(status()).toBe(first);
+  expect(readFileSync(entry), 'the entry was used').toEqual(stored);
+  writeFileSync(entry, stored.fill(7, stored.length - 20));
+  expect(status()).toBe(first);
+  write('Candles', 'shop-one');
+  expect(status()).toContain('Candles');
+  write('Candles', 'shop-two');
+  expect(status()).toContain('shop-two');
 });
 
 describe('the compile cache of an installation', () => {

@@ -111,7 +111,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await billing.backUp(at('nas'));
     const input = 'CREATE DATABASE unused; CREATE DATABASE payroll;\n\\c payroll\nCREATE TABLE wages AS SELECT 1;';
     await old.run('cd /; runuser -u postgres -- psql -q', { input });
-    expect((await add('billing')).shown).toMatch(/Not protected: database payroll[^]*Billing: Ready/u);
+    expect((await add('billing', '--no-rehearse')).shown).toContain('Not protected: database payroll');
     const unprotected = (await cli.run('status')).stdout.match(/(?<=! database:\S+\/)\w+/gu);
     expect(unprotected).toEqual(['payroll']);
     await old.destroy();
@@ -121,6 +121,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const rehearsal = await rehearseAndVisit();
     expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
     expectMatch(rehearsal);
+    expect((await cli.run('status')).stdout).toContain('Billing: Ready');
 
     const fresh = await lab.startHost({ systemd: true });
     await takeBillingUid(fresh);

@@ -21,9 +21,12 @@ import {
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { installMongoDb } from '../support/mongodb.ts';
 import { flatSteps, followSteps, shellCheck, stepsIn } from '../support/printed-steps.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
+
+useCheapScryptStandIn();
 
 const SETTINGS = [
   '--not-needed=tls=Internal',

@@ -69,7 +69,7 @@ network_backend = "netavark"
 firewall_driver = "iptables"
 `;
 /** Podman leaves health checks to systemd's timers. Without these, a container never becomes healthy. */
-const HEALTH_TIMER_STAND_IN = `while sleep 2; do
+const HEALTH_TIMER_STAND_IN = `while sleep 4; do
   podman ps --quiet --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done`;
 // While it boots, systemd removes empty control groups.
 const ENTER = `for group in $(cat "$0/cgroups"); do for try in 1 2 3; do

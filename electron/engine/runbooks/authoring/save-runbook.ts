@@ -10,7 +10,7 @@ import { readRunbookBytes } from '../format/read-runbook.ts';
 import type { CheckedText } from '../../../contract/authoring.ts';
 import { lintRunbook } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
-import { parseRunbook } from '../format/parse.ts';
+import { parseOrReuse } from '../format/parse-recent.ts';
 import { readBesideOnDisk } from '../format/includes.ts';
 import { findSystem, SYSTEM_FILE } from '../system-file/read-system.ts';
 
@@ -74,7 +74,7 @@ export function checkRunbookText(text: string, path: string | null, at: Date): C
   const bytes = Buffer.from(text);
   const file = path ?? 'unsaved.runbook.md';
   const { id, findings } = lintRunbook(bytes, file, { at });
-  return { id, findings, runbook: parseRunbook(bytes, file).runbook };
+  return { id, findings, runbook: parseOrReuse(bytes, file).runbook };
 }
 
 /** @returns The text with the step's `unreviewed` flag removed, and the source of that step. */

@@ -6,7 +6,7 @@ import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { programBaseName } from '../../base/shell/placed-command.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
-import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
+import { guessCommands, readShell, type ShellCommand } from '../../base/shell/read-shell.ts';
 
 export interface StartedProgram {
   /** Base name, without directory or `.exe`. */
@@ -95,6 +95,17 @@ const programIndex = (argv: readonly string[]): number =>
     argv.findIndex((word) => !ASSIGNMENT.test(word)),
   );
 
+/** Generated steps repeat the same few scripts, and each step is examined several times. */
+const parsedScripts = new Map<string, readonly ShellCommand[]>();
+const MAX_PARSED_SCRIPTS = 256;
+
+function commandsOf(script: string): readonly ShellCommand[] {
+  const commands = parsedScripts.get(script) ?? [...readShell(script)];
+  if (parsedScripts.size >= MAX_PARSED_SCRIPTS) parsedScripts.clear();
+  parsedScripts.set(script, commands);
+  return commands;
+}
+
 function collect(argv: readonly string[], index: number, inside: readonly string[], input?: string): StartedProgram[] {
   const word = argv[index];
   if (word === undefined || inside.length > 8) return [];
@@ -105,7 +116,7 @@ function collect(argv: readonly string[], index: number, inside: readonly string
     program === 'eval' ? args.join(' ') : (inlineShellScript(program, args) ?? remoteScript(program, argv, index));
   const script = given ?? (isShell(program) || program === 'ssh' ? (input ?? null) : null);
   if (script !== null) {
-    const commands = OTHER_LANGUAGES.has(program) ? guessCommands(script) : [...readShell(script)];
+    const commands = OTHER_LANGUAGES.has(program) ? guessCommands(script) : commandsOf(script);
     const started = commands.flatMap(({ words, input: own }) =>
       collect(words, programIndex(words), [...inside, program], own ?? (given === null ? undefined : input)),
     );

@@ -32,6 +32,20 @@ export function digestOf(bytes: Uint8Array | null): string {
   return bytes === null ? '' : hash('sha256', bytes);
 }
 
+/** A file that the parser asked for. It may not exist. */
+export interface Input {
+  file: string;
+  digest: string;
+}
+
+export function recordingInputs(readBeside: ReadBeside, inputs: Input[]): ReadBeside {
+  return (file) => {
+    const content = readBeside(file);
+    inputs.push({ file, digest: digestOf(content) });
+    return content;
+  };
+}
+
 /**
  * Source of a line in the expanded text. `line` refers to the runbook file, and points to the include block for
  * included text.

@@ -1,7 +1,7 @@
 /** Lists every `*.runbook.md` in the given folders with its signature status, including invalid runbooks. */
 import { hash } from 'node:crypto';
 import { readdirSync, type Dirent } from 'node:fs';
-import { basename, isAbsolute, join, posix, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { UnloadedRunbooks } from '../../../contract/home.ts';
 import type { LintFinding, Runbook, SignatureState } from '../../../contract/runbook.ts';
@@ -135,11 +135,15 @@ function judgeFolder(folder: string, options: LibraryOptions): RunbookSignatures
     : checkRunbookSignatures(folder, options.verifiers ?? [], options.verify);
 }
 
+/** The digests of the files that one listing has read, by path. The runbooks of a system share most of their files. */
+type Digests = Map<string, string>;
+
 function readFolder(folder: string, options: LibraryOptions): LibraryEntry[] {
   const paths = runbookPaths(folder);
   const judged = judgeFolder(folder, options);
+  const digests: Digests = new Map();
   return [
-    ...paths.map((relative) => entryOf(join(folder, relative), judged, relative)),
+    ...paths.map((relative) => entryOf(join(folder, relative), judged, relative, digests)),
     ...misnamedRunbooks(folder).map(({ path, finding }) => misnamedEntry(path, finding)),
   ];
 }
@@ -158,12 +162,12 @@ function misnamedEntry(path: string, finding: LintFinding): LibraryEntry {
 }
 
 /** For a signed folder, uses only the verified bytes, including for included files. */
-export function entryOf(path: string, { files, signature }: RunbookSignatures, relative = ''): LibraryEntry {
+export function entryOf(path: string, { files, signature }: RunbookSignatures, relative = '', digests: Digests = new Map()): LibraryEntry {
   const readBeside: ReadBeside =
     files === null ? readBesideOnDisk(path) : (file) => files.get(posix.join(posix.dirname(relative), file)) ?? null;
   try {
     const bytes = files?.get(relative) ?? readRunbookBytes(path);
-    const { runbook, findings, id, sha256, parts, included } = parseCached(bytes, path, readBeside);
+    const { runbook, findings, id, sha256, parts, included } = parseCached(bytes, path, readBeside, digests);
     return {
       path,
       id,
@@ -187,19 +191,32 @@ const known = new Map<string, RunbookReadResult>();
 const MAX_KNOWN = 512;
 
 /** Caches results by content and path, because parsing is about 100 times slower than hashing. */
-function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
+function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside, digests: Digests): RunbookReadResult {
   const sha256 = hash('sha256', bytes);
   const key = `${sha256} ${path}`;
   const before = known.get(key) ?? readAhead(sha256, path);
+  const folder = dirname(path);
+  const currentDigest = (file: string): string => {
+    const place = `${folder}/${file}`;
+    const digest = digests.get(place) ?? digestOf(readBeside(file));
+    digests.set(place, digest);
+    return digest;
+  };
   const isSame = Object.entries({ ...before?.included, ...before?.passedOver }).every(
-    ([file, digest]) => digestOf(readBeside(file)) === digest,
+    ([file, digest]) => currentDigest(file) === digest,
   );
-  const read = before !== undefined && isSame ? before : loadOrParse(bytes, path, readBeside);
+  const read = before !== undefined && isSame ? before : withoutDraft(loadOrParse(bytes, path, readBeside));
   known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
   if (known.size > MAX_KNOWN && oldest !== undefined) known.delete(oldest);
   return read;
+}
+
+/** The parser's draft holds syntax trees, which only the linter needs. */
+function withoutDraft(read: RunbookReadResult): RunbookReadResult {
+  const { runbook, findings, id, sha256, included, passedOver, parts } = read;
+  return { runbook, findings, id, sha256, included, passedOver, parts };
 }
 
 let prepared: Map<string, Buffer> | undefined;

@@ -15,7 +15,7 @@ import { dependenciesOfRunbooks, lintDependencies } from './lint/dependency-rule
 import { DRAFT_RULES } from './lint/plan-rules.ts';
 import { SUBJECT_RULES } from './lint/step-rules.ts';
 import { isMain, type LintSubject, lintSubjectsOf } from './lint/subject.ts';
-import { parseRunbook } from './parse.ts';
+import { parseOrReuse } from './parse-recent.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 
@@ -79,7 +79,7 @@ function lintFile(path: string, options: LintOptions, known: RunbookCache): Lint
 
 /** @param path Location of the file, used to resolve the files that it references. */
 export function lintRunbook(bytes: Uint8Array, path: string, options: LintOptions, known?: RunbookCache): LintedFile {
-  const { findings, draft, id, sha256, origins } = parseRunbook(bytes, path);
+  const { findings, draft, id, sha256, origins } = parseOrReuse(bytes, path);
   const advice =
     draft === null
       ? []

@@ -7,7 +7,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { attempt } from '../../base/platform/attempt.ts';
-import { digestOf, type ReadBeside } from './includes.ts';
+import { digestOf, type Input, type ReadBeside, recordingInputs } from './includes.ts';
+import { parseOrReuse } from './parse-recent.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { fromPrepared, toPrepared } from './prepared-form.ts';
 
@@ -27,25 +28,15 @@ export function enableParseCache(codeCache: string | null): void {
 
 /** An entry that is missing, corrupt or unwritable only costs time. */
 export function loadOrParse(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
-  if (folder === null) return parseRunbook(bytes, path, readBeside);
+  if (folder === null) return parseOrReuse(bytes, path, readBeside);
   const entry = join(folder, hash('sha256', path));
   const stored = attempt(() => fromPrepared(readEntry(entry, bytes, readBeside), path));
   if (stored != null) return stored;
   const inputs: Input[] = [];
-  const read = parseRunbook(bytes, path, (file) => {
-    const content = readBeside(file);
-    inputs.push({ file, digest: digestOf(content) });
-    return content;
-  });
+  const read = parseRunbook(bytes, path, recordingInputs(readBeside, inputs));
   const prepared = toPrepared(read);
   if (prepared !== null) attempt(() => writeEntry(entry, bytes, inputs, prepared));
   return read;
-}
-
-/** A file that the parser asked for. It may not exist. */
-interface Input {
-  file: string;
-  digest: string;
 }
 
 function keyOf(entry: string, bytes: Uint8Array, inputs: readonly Input[]): Buffer {

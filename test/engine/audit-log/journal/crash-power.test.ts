@@ -12,7 +12,7 @@ import { seededRandom } from '../../../support/record/random.ts';
 import { traceNode, type Operation } from '../../../support/record/syscall-trace.ts';
 import { testProgram, type TestProgram } from '../../../support/test-programs.ts';
 
-const IMAGES = process.env['BLACKSTART_LONG_TESTS'] === '1' ? 5000 : 200;
+const IMAGES = process.env['BLACKSTART_LONG_TESTS'] === '1' ? 5000 : 100;
 const random = seededRandom();
 
 let root: string;

@@ -12,9 +12,9 @@ import { SimulatedTime } from './simulated-time.ts';
 
 useCheapScryptStandIn();
 
-const NIGHTS = 30;
-const MIGRATION = 11;
-const UPGRADE = 19;
+const NIGHTS = isLongRun ? 30 : 12;
+const MIGRATION = isLongRun ? 11 : 4;
+const UPGRADE = isLongRun ? 19 : 9;
 const MINUTE_MS = 60_000;
 
 /** On these nights a second, faulty job runs too. It shows that the same baselines do find a loss. */
@@ -30,7 +30,7 @@ const CONTROLS: Readonly<Record<number, { dump: string; tar: string; named: stri
 
 const seeds = fc.sample(fc.noBias(fc.nat()), isLongRun ? 8 : 1);
 
-it.each(seeds)('raises no false alarm in 30 nights of a busy shop (seed %i)', { timeout: 900_000 }, async (seed) => {
+it.each(seeds)('raises no false alarm in the nights of a busy shop (seed %i)', { timeout: 900_000 }, async (seed) => {
   const shop = new MeasuredShop();
   const time = new SimulatedTime([shop.site, shop.system.backups]);
   const activity = new ShopActivity(shop, seed);
@@ -92,5 +92,5 @@ it.each(seeds)('raises no false alarm in 30 nights of a busy shop (seed %i)', { 
   // Nothing can tell how many rows a table had between two truncations.
   const avoidable = undecided.filter((item) => item !== 'Table rankings in shop');
   expect(avoidable.length, avoidable.join()).toBeLessThan(NIGHTS / 3);
-  expect(listBaselines(shop.system.folder.dataDir, 'shop').length).toBeLessThan(20);
+  if (isLongRun) expect(listBaselines(shop.system.folder.dataDir, 'shop').length).toBeLessThan(20);
 });

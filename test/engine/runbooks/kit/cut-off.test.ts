@@ -3,7 +3,7 @@
  * Simulates power loss by sending SIGKILL at each system call of an import in turn. Either the old or the new kit must
  * remain intact.
  */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -66,9 +66,11 @@ describe('an interrupted import', () => {
       'rmdir:when=2',
       'unlink:when=2',
     ];
+    const withOldKit = join(root, 'data');
+    expect(bring(withOldKit, old, null)).toBeNull();
     for (const [index, point] of points.entries()) {
       const dataDir = join(root, `data-${index}`);
-      expect(bring(dataDir, old, null)).toBeNull();
+      execFileSync('cp', ['-a', withOldKit, dataDir]);
       const signal = bring(dataDir, newer, point);
       const found = kitFiles(dataDir);
       const which = found['toolbox/bell']?.includes('dong') === true ? newer : old;

@@ -11,7 +11,7 @@ import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
 import { checkMessageTemplate } from '../rules/text-rules.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
-import { parseRunbook } from '../parse.ts';
+import { parseOrReuse } from '../parse-recent.ts';
 import { readRunbookBytes } from '../read-runbook.ts';
 import { findUnrehearsedSteps } from './rehearsed-calls.ts';
 import { findEarlyMessage } from './message-rules.ts';
@@ -44,7 +44,7 @@ export function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
 /** Treats an unreadable neighbour as missing. Its own errors are reported when it is linted. */
 function readNeighbour(path: string): Runbook[] {
   try {
-    return runbooksIn(parseRunbook(readRunbookBytes(path), path));
+    return runbooksIn(parseOrReuse(readRunbookBytes(path), path));
   } catch (error) {
     if (error instanceof EngineError) return [];
     throw error;
