@@ -55,13 +55,15 @@ function placeKeeper(): Plugin {
   };
 }
 
-/** The bundler evaluates a required module when the call is reached, and an imported one at startup. */
+/** Conditions are evaluated synchronously, so their library is an entry point that `require` loads on first use. */
 function deferredCel(): Plugin {
   const carrier = resolve(ROOT, 'electron/engine/runbooks/format/load-cel.ts');
-  const library = JSON.stringify(resolve(ROOT, 'node_modules/@marcbachmann/cel-js/lib/index.js'));
   return {
     name: 'blackstart-cel',
-    load: (id) => (id === carrier ? `let cel; export const loadCel = () => (cel ??= require(${library}));` : null),
+    load: (id) =>
+      id === carrier
+        ? `import { createRequire } from 'node:module'; let cel; export const loadCel = () => (cel ??= createRequire(import.meta.url)('./cel.mjs'));`
+        : null,
   };
 }
 
@@ -107,6 +109,7 @@ export default defineConfig({
         blackstart: resolve(ROOT, 'electron/cli/main.ts'),
         'command-line': resolve(ROOT, 'electron/cli/command-line.ts'),
         'engine-host': resolve(ROOT, 'electron/engine/window-api/engine-host.ts'),
+        cel: resolve(ROOT, 'node_modules/@marcbachmann/cel-js/lib/index.js'),
         ...programs(),
       },
       preserveEntrySignatures: 'allow-extension',

@@ -58,7 +58,10 @@ const ROWS = [
   { command: 'status, 30 systems', words: ['status', '--data-dir', company] },
 ];
 for (const { command, words, goal } of ROWS) {
-  const rounds = Array.from({ length: ROUNDS }, () => ({ own: timeOf(ours(...words)), peer: timeOf(['-e', '0'], process.env) }));
+  const rounds = Array.from({ length: ROUNDS }, () => ({
+    own: timeOf(ours(...words)),
+    peer: timeOf(['-e', '0'], process.env),
+  }));
   const own = median(rounds.map((one) => one.own));
   const peer = median(rounds.map((one) => one.peer));
   console.log(

@@ -54,9 +54,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 // The whole engine has about 6,000 kB. If a limit is exceeded, see docs/dev/startup.md.
 it.each([
   { command: '--version', prints: VERSION, limit: 30 },
-  { command: 'status last', prints: 'succeeded: steps-1', limit: 1360 },
-  { command: 'status', prints: 'Bench', limit: 2500 },
-  { command: 'status bench', prints: 'The same, often', limit: 2500 },
+  { command: 'status last', prints: 'succeeded: steps-1', limit: 1290 },
+  { command: 'status', prints: 'Bench', limit: 2460 },
+  { command: 'status bench', prints: 'The same, often', limit: 2460 },
   { command: 'window --help', prints: 'Chromium', limit: 1000 },
 ])('$command loads less than $limit kB of code', ({ command, prints, limit }) => {
   const { stdout, kilobytes } = blackstart(command.split(' '));
@@ -68,20 +68,21 @@ it('never shows a cached runbook for changed files, and ignores a corrupt cache'
   const home = join(folder, 'cached');
   const books = join(folder, 'shop');
   const step = { id: 'announce', kind: 'manual', budget: '1m', confirm: 'Users have been told.' };
-  const write = (title: string, id: string) => writeSystem(books, { title }, { shop: runbookText(id, [step]) });
-  const status = (): string => blackstart(['status', '--runbooks', books], home).stdout;
-  write('Lanterns', 'shop-one');
+  const write = (rto: string, id: string) =>
+    writeSystem(books, { targets: { rto } }, { shop: runbookText(id, [step]) });
+  const status = (...flags: string[]): string => blackstart(['status', '--runbooks', books, ...flags], home).stdout;
+  write('2h', 'shop-one');
   const first = status();
   const [entry = ''] = globSync(join(home, '.local/share/blackstart-programs/compiled/*/runbooks/*'));
   const stored = readFileSync(entry);
-  expect(stored.includes('Lanterns')).toBe(false);
+  expect(stored.includes('shop-one')).toBe(false);
   expect(status()).toBe(first);
   expect(readFileSync(entry), 'the entry was used').toEqual(stored);
   writeFileSync(entry, stored.fill(7, stored.length - 20));
   expect(status()).toBe(first);
-  write('Candles', 'shop-one');
-  expect(status()).toContain('Candles');
-  write('Candles', 'shop-two');
+  write('7h', 'shop-one');
+  expect(status('--json')).toMatch(/\b25200\b/u);
+  write('7h', 'shop-two');
   expect(status()).toContain('shop-two');
 });
 

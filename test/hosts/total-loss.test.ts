@@ -40,8 +40,10 @@ it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
     const backups = laptop.backupDigests();
     const mails = lab.mail.messages.length;
 
-    const added = await laptop.add(old);
-    expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
+    // In CI, whole-server and behind-login rehearse Gitea.
+    const added = await laptop.add(old, ...(isLongRun ? [] : ['--no-rehearse']));
+    const verdict = isLongRun ? 'ready' : 'not-rehearsed';
+    expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict });
     await Promise.all([old.destroy(), registry.host.destroy()]);
 
     const empty = await lab.startHost({ engine: 'docker', ...row.to });

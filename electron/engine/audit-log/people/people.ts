@@ -82,11 +82,17 @@ export function readPeople(journal: Pick<JournalReader, 'events'>): Map<string, 
 
 /** Returns the people without key material, for display in the window and the CLI. */
 export function withoutKeys(people: ReadonlyMap<string, EnrolledPerson>): Person[] {
-  return [...people.values()].map((person) => Person.parse(person)).sort((a, b) => compareCodeUnits(sortKey(a), sortKey(b)));
+  return [...people.values()]
+    .map((person) => Person.parse(person))
+    .sort((a, b) => compareCodeUnits(sortKey(a), sortKey(b)));
 }
 
 /** Ignores case and accents. Loading a collator would slow down `status`. */
-const sortKey = ({ name }: Person): string => name.normalize('NFD').replace(/[\u0300-\u036f]/gu, '').toLowerCase();
+const sortKey = ({ name }: Person): string =>
+  name
+    .normalize('NFD')
+    .replace(/[\u0300-\u036f]/gu, '')
+    .toLowerCase();
 
 /**
  * Returns true if the person can approve in a run whose incident started at `outageAt`. A person enrolled after that

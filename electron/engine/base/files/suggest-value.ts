@@ -6,19 +6,20 @@ import { parseTypedDay, parseTypedTime } from '../../../contract/typed-time.ts';
 import { closestWord } from './lint-finding.ts';
 
 /** Parsers keyed by the field's pattern. Each returns several suggestions if the input is ambiguous. */
-const readers = (): ReadonlyMap<unknown, (written: string) => string[]> => new Map(
-  (
-    [
-      [Duration, readDuration],
-      [Period, (written) => readMonths(written) ?? readDuration(written)],
-      [Size, readSize],
-      [Day, readDay],
-      [Timestamp, readTimestamp],
-      [Id, (written) => slug(written, '-')],
-      [Name, (written) => slug(written, '_')],
-    ] satisfies [z.ZodType, (written: string) => string[]][]
-  ).map(([schema, read]) => [textPatternOf(schema), read]),
-);
+const readers = (): ReadonlyMap<unknown, (written: string) => string[]> =>
+  new Map(
+    (
+      [
+        [Duration, readDuration],
+        [Period, (written) => readMonths(written) ?? readDuration(written)],
+        [Size, readSize],
+        [Day, readDay],
+        [Timestamp, readTimestamp],
+        [Id, (written) => slug(written, '-')],
+        [Name, (written) => slug(written, '_')],
+      ] satisfies [z.ZodType, (written: string) => string[]][]
+    ).map(([schema, read]) => [textPatternOf(schema), read]),
+  );
 
 export function textPatternOf(schema: z.ZodType): unknown {
   return z.toJSONSchema(schema, { io: 'input' }).pattern;

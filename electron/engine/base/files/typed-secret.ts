@@ -103,10 +103,7 @@ const SCRIPTS = [
 ];
 
 const textInScript = (script: string): RegExp =>
-    new RegExp(
-      `^[\\t\\n\\p{Script=${script}}\\p{Script=Latin}\\p{Script=Inherited}[\\p{Script=Common}--\\p{C}]]*$`,
-      'v',
-    );
+  new RegExp(`^[\\t\\n\\p{Script=${script}}\\p{Script=Latin}\\p{Script=Inherited}[\\p{Script=Common}--\\p{C}]]*$`, 'v');
 
 /**
  * Decodes Notepad's "ANSI" encoding, if plausible. The result is only tried for decryption and never used to encrypt.

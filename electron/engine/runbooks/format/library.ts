@@ -162,7 +162,12 @@ function misnamedEntry(path: string, finding: LintFinding): LibraryEntry {
 }
 
 /** For a signed folder, uses only the verified bytes, including for included files. */
-export function entryOf(path: string, { files, signature }: RunbookSignatures, relative = '', digests: Digests = new Map()): LibraryEntry {
+export function entryOf(
+  path: string,
+  { files, signature }: RunbookSignatures,
+  relative = '',
+  digests: Digests = new Map(),
+): LibraryEntry {
   const readBeside: ReadBeside =
     files === null ? readBesideOnDisk(path) : (file) => files.get(posix.join(posix.dirname(relative), file)) ?? null;
   try {

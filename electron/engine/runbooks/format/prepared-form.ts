@@ -24,7 +24,7 @@ export function toPrepared(read: RunbookReadResult): Buffer | null {
   if (runbook === null) return null;
   const values: unknown[] = [];
   const runbooks = [runbook, ...parts].map((one) => {
-    const fields = Object.entries<unknown>(one).filter(([, value]) => value !== undefined);
+    const fields = Object.entries<unknown>({ ...one }).filter(([, value]) => value !== undefined);
     return Object.fromEntries(fields.map(([name, value]) => [name, values.push(value)]));
   });
   const head: z.infer<typeof Head> = { runbooks, findings, id, sha256, included, passedOver };
