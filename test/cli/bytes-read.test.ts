@@ -62,7 +62,6 @@ async function expectSingleRead(cwd: string, backups: readonly string[], argv: r
     const stored = listFiles(join(cwd, 'nas')).filter(({ path }) => path.includes(`/nas/${backup}`));
     const read = reads.reduce((sum, [, name, bytes]) => sum + (name === backup ? Number(bytes) : 0), 0);
     const passes = read / stored.reduce((sum, { size }) => sum + size, 0);
-    console.log('MEASURED', argv[0], backup, passes);
     // `restic check` reads the repository too.
     const extra = passes - (backup === 'restic' ? 2 : 1);
     expect.soft(Math.abs(extra), `${backup}: ${stdout}${stderr}`).toBeLessThan(0.1);
