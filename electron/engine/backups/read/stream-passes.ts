@@ -57,7 +57,7 @@ export class StreamPasses {
     return this.#passes.length > 0;
   }
 
-  async *read(): AsyncGenerator<Buffer> {
+  async *read(): AsyncGenerator<Buffer, void> {
     for (let index = 0; ; index += 1) {
       if (index === this.#head.length && this.#room > 0) await (this.#filling ??= this.#fillHead());
       const chunk = this.#head[index];
@@ -79,7 +79,7 @@ export class StreamPasses {
   }
 
   /** Reads to the end from where the last reader has stopped. */
-  async *finish(): AsyncGenerator<Buffer> {
+  async *finish(): AsyncGenerator<Buffer, void> {
     const pass = this.#passes.at(-1);
     if (pass === undefined || pass === this.#atHead) return yield* this.read();
     pass.hasReader = false;
