@@ -54,5 +54,6 @@ it('says what access the target gets, and starts with that choice', { timeout: 2
   await takePictures(opened, PICTURES, 'chosen');
   await expectAccessible(page, 'chosen');
   await enterUntil(page, async () => !(await page.locator('.startpage').isVisible()));
-  expect((await cli.run('report', 'last', '--json')).stdout).toContain('Allowed the target to access');
+  await cli.run('report', 'last');
+  expect(shellIn(cli, 'cat report-*.html')).toContain('Allowed the target to access');
 });
