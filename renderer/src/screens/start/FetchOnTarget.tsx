@@ -8,13 +8,13 @@ export function FetchOnTarget({ plan, draft, onChange }: DraftProps & { plan: Pr
   const { fetchAccess } = plan;
   if (fetchAccess.length === 0) return null;
   return (
-    <div>
+    <>
       <CheckField
         label={FETCH.label}
         value={draft.fetchOnTarget}
         onChange={(fetchOnTarget) => onChange({ fetchOnTarget })}
       />
       <p className="s13 t2">{[...fetchAccess.map((access) => FETCH.access[access]), FETCH.rest].join(' ')}</p>
-    </div>
+    </>
   );
 }
