@@ -275,7 +275,10 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await look('start');
   await submitStart(page);
 
-  const loading = page.locator('.line-item', { hasText: 'Load images' }).getByText(/MB of .* MB/u);
+  const loading = page
+    .locator('.line-item', { hasText: 'Load images' })
+    .getByText(/MB of .* MB/u)
+    .first();
   expect.soft(await drive(page, () => loading.isVisible())).toEqual(['check-target secret']);
   await fresh.setLink('down');
   await look('run');

@@ -30,6 +30,7 @@ import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
 import { NoReturnQuestion } from './questions/NoReturnQuestion.tsx';
 import { stepSeconds } from './step-list.ts';
 import { STEP, describeStepResult, reasonLine, stateLine } from './texts.ts';
+import { usePrintedProgress } from './lines/use-printed-progress.ts';
 import { RunCompletion } from '../completion/RunCompletion.tsx';
 import { END } from '../completion/texts.ts';
 import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
@@ -41,7 +42,8 @@ import { actionsShown } from '../../../../electron/contract/run/step-commands.ts
  */
 const CLOCK_LAG_MS = 2000;
 
-function Time({ step }: { step: StepView }) {
+function Time({ run, step }: { run: string; step: StepView }) {
+  const [printed] = usePrintedProgress(run, step.state === 'running' && step.rows !== undefined ? [step] : []);
   const now = useNow();
   const spent = stepSeconds(step, now);
   if (spent === null)
@@ -49,7 +51,7 @@ function Time({ step }: { step: StepView }) {
   const over = step.budget_s !== null && spent > step.budget_s;
   const isOnTime = step.forecast !== null && Date.parse(step.forecast.end) > now + CLOCK_LAG_MS;
   // A transfer prints its own estimate, which is measured. The forecast comes from the budget.
-  const isTransfer = step.verb === 'load-images' || step.verb === 'load-database-images';
+  const isTransfer = printed?.isTransfer === true;
   return (
     <div className="end">
       <span className={`semi tn${over ? ' tx c-amber' : ''}`}>{formatDuration(spent)}</span>
@@ -77,7 +79,7 @@ function Body({
   const says = hasOutput(step);
   const head = (
     <StepHead step={step} detail={failed ? describeStepResult(step).how : stateLine(step)}>
-      <Time step={step} />
+      <Time run={view.id} step={step} />
     </StepHead>
   );
   const gate = inlineConfirmation(view, step);

@@ -4,6 +4,7 @@ import type { RunView } from '../../../../electron/contract/run.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
+import { useTransferForecast } from './lines/use-printed-progress.ts';
 import { type ObjectiveReading, readRpo, readRto } from './objectives.ts';
 import { runClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';
@@ -31,9 +32,14 @@ export function Objective({ name, target, reading: { used_s, ...reading } }: Obj
 /** @param children Shown after the clocks. */
 export function RunClocksPanel({ view, received, children }: { view: RunView; received: number; children: ReactNode }) {
   const now = useNow();
+  const expected = useTransferForecast(view, now);
   return (
     <section className="clocks" aria-label={CLOCKS.clocks}>
-      <Objective name="RTO" target={view.rto.target_s} reading={readRto(view, runClocks(view, received, now), now)} />
+      <Objective
+        name="RTO"
+        target={view.rto.target_s}
+        reading={readRto(expected, runClocks(expected, received, now), now)}
+      />
       <Objective name="RPO" target={view.rpo.target_s} reading={readRpo(view)} />
       {children}
     </section>

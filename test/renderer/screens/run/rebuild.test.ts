@@ -39,6 +39,11 @@ it('expects the next input after the transfer has ended', () => {
   };
   expect(cutoverWith(1e9)).toBe(at(42));
   expect(cutoverWith(20.5e9)).toBe(at(17));
+  const onTrack = runView({ steps, forecast_restored: at(32), slack_s: 600 });
+  expect(withTransferEnd(onTrack, 'restore', 45 * 60_000, 0)).toMatchObject({
+    forecast_restored: at(62),
+    slack_s: -1200,
+  });
 });
 
 it('a name with a line break cannot add an item to the review', () => {

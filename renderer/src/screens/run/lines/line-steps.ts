@@ -104,7 +104,20 @@ export function withTransferEnd(view: RunView, transfer: string, end: number, no
     ends.set(step.id, finish);
     return { ...step, forecast: { start: new Date(start).toISOString(), end: new Date(finish).toISOString() } };
   });
-  return { ...view, steps };
+  return { ...view, steps, ...delayRecovery(view, ends) };
+}
+
+/** Keeps the RTO clock from saying "on track" while a transfer will end too late. */
+function delayRecovery(view: RunView, ends: ReadonlyMap<string, number>): Partial<RunView> {
+  if (view.forecast_restored == null) return {};
+  const planned = Date.parse(view.forecast_restored);
+  const restoring = view.steps.filter((step) => step.restores_service === true);
+  const deciding = restoring.length > 0 ? restoring : view.steps;
+  const restored = Math.max(planned, ...deciding.map(({ id }) => ends.get(id) ?? planned));
+  return {
+    forecast_restored: new Date(restored).toISOString(),
+    slack_s: view.slack_s === null ? null : view.slack_s - Math.round((restored - planned) / 1000),
+  };
 }
 
 /** Returns the upcoming steps that need operator input, earliest first. */
