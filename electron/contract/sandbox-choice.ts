@@ -15,4 +15,4 @@ export const SandboxChoice = z.strictObject({
 export type SandboxChoice = z.infer<typeof SandboxChoice>;
 
 export const SANDBOX_EFFECTS =
-  'Rehearsals, including nightly ones, send production’s data and secrets to this server, and remove them afterwards. The rebuilt system has no network access there, so it cannot send mail or reach other services.';
+  'Rehearsals, including nightly ones, send production’s data and secrets to the sandbox server, and remove them afterwards. The rebuilt system has no network access there, so it cannot send mail or reach other services.';

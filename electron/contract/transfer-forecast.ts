@@ -22,7 +22,7 @@ export const TransferForecast = Transfer.extend({
 });
 export type TransferForecast = z.infer<typeof TransferForecast>;
 
-/** The data that one restore step has sent. `until` is Unix time in milliseconds. */
+/** The data that one step has sent. `until` is Unix time in milliseconds. */
 export const SentData = z.object({ bytes: z.int(), ms: z.int(), until: z.int() });
 export type SentData = z.infer<typeof SentData>;
 

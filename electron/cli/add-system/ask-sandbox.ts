@@ -7,10 +7,10 @@ import { chooseSandbox, findOversized } from '../../engine/features/tasks/choose
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { type LoginContext, withHostKeys } from './ask-host-keys.ts';
 
-export async function saveSandbox(context: LoginContext, choice: Omit<SandboxChoice, 'by'>) {
+export async function saveSandbox(context: LoginContext, choice: Omit<SandboxChoice, 'by'>, notice = [SANDBOX_EFFECTS]) {
   const { session, options } = context;
   const folder = await session.signing();
-  if (choice.address !== null) session.terminal.progress(SANDBOX_EFFECTS, 'Testing the sandbox server…');
+  if (choice.address !== null) session.terminal.progress(...notice, 'Testing the sandbox server…');
   const saved = await withHostKeys(context, () => chooseSandbox(folder, { ...choice, by: options.by }));
   const names = joinWithAnd(saved.systems.map(systemName));
   return { ...saved, summary: `${names} will be rehearsed on ${choice.address ?? 'this laptop'}.` };
@@ -24,11 +24,12 @@ export async function offerSandbox(context: LoginContext, systems: string[], giv
   const oversized = dialog === null ? null : findOversized(session.writer(), systems);
   if (dialog === null || oversized === null) return;
   dialog.say(describeLaptopShortage('a full rehearsal', oversized.needed, oversized.free));
+  dialog.say(SANDBOX_EFFECTS);
   await dialog.discardTypedLines();
   for (;;) {
     try {
       const address = await dialog.ask('Sandbox server for rehearsals (ssh://USER@HOST, or Enter for none): ');
-      if (address !== '') dialog.say((await saveSandbox(context, { systems: oversized.systems, address })).summary);
+      if (address !== '') dialog.say((await saveSandbox(context, { systems: oversized.systems, address }, [])).summary);
       return;
     } catch (thrown) {
       if (thrown instanceof QuestionCancelled || !(thrown instanceof EngineError)) throw thrown;

@@ -19,7 +19,7 @@ import { AD_HOC_EVENTS } from './unplanned.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
 import { ComparisonSummary } from '../production-comparison.ts';
-import { Transfer } from '../transfer-forecast.ts';
+import { Transfer, SentData } from '../transfer-forecast.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -178,6 +178,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     ...step,
   }),
   defineEvent('backup.restored', RestoredCopy.shape),
+  /** A task has sent images or programs. They share the link with the restores. */
+  defineEvent('run.sent', SentData.shape),
   defineEvent('run.compared', { ...step, comparison: ComparisonSummary }),
   /**
    * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.

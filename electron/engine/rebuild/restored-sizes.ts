@@ -143,7 +143,7 @@ function sizeOfStep(
   const { sent, staged } = measured;
   const restored = measured.restored ?? Math.max(sent, inProduction);
   const ofUntested = chosen == null || chosen.restore_sizes !== undefined ? 0 : (unpacked ?? whole?.size ?? 0);
-  return { sent, staged, restored: Math.max(restored, ofUntested), isMeasured: true };
+  return { sent, staged, restored: Math.max(restored, ofUntested), isMeasured: into !== 'folder' || measured.restored !== null };
 }
 
 function isRemote(system: SystemFile | undefined, name: string | undefined): boolean {

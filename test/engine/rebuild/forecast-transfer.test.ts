@@ -66,9 +66,9 @@ it('lets a sandbox verify only the dump that it has restored', () => {
   const copies = [{ copy: 'shop.dump', source: '/nas/shop.dump', sha256: 'a', made_at: '' }];
   const restores = [{ system: 'shop', snapshot: null, copies, has_verified_keys: true }];
   const outcomeOf = (evidence: Record<string, string>) =>
-    afterSandboxRestores({ outcome: 'unknown', summary: '', evidence }, restores).outcome;
+    afterSandboxRestores({ outcome: 'warn', summary: '', evidence }, restores).outcome;
   expect(outcomeOf({ if_loaded: 'pass', sha256: 'a' })).toBe('pass');
-  expect(outcomeOf({ if_loaded: 'pass', sha256: 'b' })).toBe('unknown');
-  expect(outcomeOf({ if_loaded: 'pass', sha256: 'a', judged_for: 'wiki' })).toBe('unknown');
-  expect(outcomeOf({ sha256: 'a' })).toBe('unknown');
+  expect(outcomeOf({ if_loaded: 'pass', sha256: 'b' })).toBe('warn');
+  expect(outcomeOf({ if_loaded: 'pass', sha256: 'a', judged_for: 'wiki' })).toBe('warn');
+  expect(outcomeOf({ sha256: 'a' })).toBe('warn');
 });

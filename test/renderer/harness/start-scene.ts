@@ -104,6 +104,7 @@ function outlookOf(names: readonly string[], operators: Person[]): IncidentOutlo
     is_attack: true,
     tampering: null,
     outage: null,
+    transfer: { bytes: 19.7e9, is_lower_bound: false, speed: null, seconds: null, required_bits_per_s: 12e6 },
     finish_at: iso(Date.now() + HOUR_MS),
     is_within_rto: true,
     choices: systems.map(({ system, site }) => ({

@@ -42,6 +42,14 @@ const BY_KEYS = {
   system: async (page) => {
     await page.getByRole('button', { name: 'AKKO', exact: true }).click();
   },
+  objectives: async (page) => {
+    await BY_KEYS.system(page);
+    await page.getByRole('button', { name: 'Edit objectives…' }).click();
+  },
+  sandbox: async (page) => {
+    await BY_KEYS.system(page);
+    await page.getByRole('button', { name: 'Choose sandbox server…' }).click();
+  },
   images: async (page) => {
     await BY_KEYS.system(page);
     await page.getByRole('button', { name: 'View images' }).click();

@@ -12,7 +12,7 @@ import { isCountedExactly } from '../core/dump-summary.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { hasRoom } from '../core/with-free-space.ts';
 
-const NOT_LOADED =
+export const NOT_LOADED =
   'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server';
 
 export interface DumpTask extends ReadTask {

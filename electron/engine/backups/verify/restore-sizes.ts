@@ -6,22 +6,11 @@ import type { BackupSpec } from '../core/spec.ts';
 import { listRestoredPaths } from '../judge/judge-restored-parts.ts';
 import { pathPattern } from '../names/selection.ts';
 import type { BackupNode, OpenedNode } from '../tree/node.ts';
+import { folderOfInput } from '../core/backup-input.ts';
+import { FORMATS } from '../formats/formats.ts';
 
 const DISK_BLOCK = 4096;
 const TAR_BLOCK = 512;
-
-const STREAMED: ReadonlySet<BackupEngine> = new Set([
-  'tar',
-  'folder',
-  'restic',
-  'borg',
-  'postgres-custom',
-  'postgres-plain',
-  'postgres-dumpall',
-  'mysqldump',
-  'mydumper',
-  'mongodump',
-]);
 
 const roundUp = (size: number, block: number): number => Math.ceil(size / block) * block;
 const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
@@ -35,6 +24,8 @@ interface Selection {
 
 export class RestoreSizes {
   readonly #spec: BackupSpec;
+  /** The formats that were found as a folder instead of one file. */
+  readonly #folders = new Set<BackupEngine>();
   readonly #selections = new Map<PartRestore, Selection>();
 
   constructor(spec: BackupSpec) {
@@ -42,7 +33,8 @@ export class RestoreSizes {
   }
 
   /** An archive is reported after its parts, so the outermost match counts, as in a restore. */
-  see({ name, isPart, restored }: OpenedContent): void {
+  see({ name, isPart, engine, input, restored }: OpenedContent): void {
+    if (input !== null && folderOfInput(input) !== null) this.#folders.add(engine);
     const above = isPart ? `${name}/` : '';
     for (const restore of this.#spec.restores ?? []) {
       const { into, only = '' } = restore;
@@ -66,16 +58,16 @@ export class RestoreSizes {
       const part = files?.part ?? listRestoredPaths(tree, restore, this.#spec.database)[0] ?? '';
       const levels = levelsDownTo(tree, part);
       const { facts } = levels.at(-1) ?? tree;
-      const isReached =
-        files !== undefined ||
-        (facts.files_bytes === undefined && (facts.sent_bytes ?? facts.restored_bytes) !== undefined);
-      if (!isReached) return [];
+      const staged = sum(levels.map((level) => stagedBytes(level, level !== tree, this.#folders.has(level.engine))));
+      const isDump = facts.files_bytes === undefined && (facts.sent_bytes ?? facts.restored_bytes) !== undefined;
+      // A backup that was too large to unpack still shows how much space is missing at least.
+      if (files === undefined && !isDump && staged === 0) return [];
       return {
         into: restore.into,
         only: restore.only ?? '',
         sent: files?.sent ?? contentBytes({ facts }),
         restored: files?.restored ?? facts.database_bytes ?? null,
-        staged: sum(levels.map((level) => stagedBytes(level, level !== tree))),
+        staged,
       };
     });
   }
@@ -89,11 +81,17 @@ function levelsDownTo(outer: OpenedNode, path: string): OpenedNode[] {
 }
 
 const contentBytes = ({ facts }: Pick<OpenedNode, 'facts'>): number =>
-  facts.sent_bytes ?? facts.files_bytes ?? Math.max(facts.restored_bytes ?? 0, facts.database_bytes ?? 0);
+  facts.sent_bytes ?? facts.files_bytes ?? Math.max(facts.restored_bytes ?? 0, facts.database_bytes ?? 0, facts.size ?? 0);
 
 /** A format with random access is unpacked on the laptop, and is copied there first unless it is a local file. */
-function stagedBytes(level: OpenedNode, isPart: boolean): number {
-  if (STREAMED.has(level.engine)) return 0;
-  const { size = 0, fetched_bytes: fetched = 0 } = level.facts;
-  return contentBytes(level) + (isPart ? size : fetched);
+function stagedBytes(level: OpenedNode, isPart: boolean, isFolder: boolean): number {
+  const { engine, facts } = level;
+  const format = FORMATS[engine];
+  if (engine === 'restic' || engine === 'folder' || (format.isSequential === true && !isFolder)) return 0;
+  const copy = isPart || facts.fetch_ms !== undefined ? (facts.fetched_bytes ?? facts.size ?? 0) : 0;
+  const isReadInPlace = engine === 'borg' || (format.transfer !== undefined && engine !== 'mongodump');
+  if (isReadInPlace) return copy;
+  // These are checked in a second copy.
+  const isDoubled = ['sqlite', 'sqlite-text', 'redis'].includes(engine);
+  return copy + contentBytes(level) * (isDoubled ? 2 : 1);
 }

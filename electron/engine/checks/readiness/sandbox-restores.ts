@@ -22,7 +22,7 @@ type Result = Pick<CheckResult, 'outcome' | 'summary' | 'evidence'>;
 
 /** A later comparison with the previous backup can have found something worse. */
 export const awaitsSandbox = ({ outcome, evidence }: Result): boolean =>
-  'if_loaded' in evidence && !('changes' in evidence) && (outcome === 'unknown' || outcome === 'warn');
+  'if_loaded' in evidence && !('changes' in evidence) && outcome === 'warn';
 
 function hasRestored({ system, copies }: SandboxRestore, evidence: Evidence): boolean {
   const { judged_for: owner = system, sha256, snapshot, path, made_at: madeAt } = factsOf(evidence);
@@ -38,7 +38,7 @@ function hasRestored({ system, copies }: SandboxRestore, evidence: Evidence): bo
 /** Returns the result of a backup check as it is after these rehearsals. */
 export function afterSandboxRestores<T extends Result>(result: T, restores: readonly SandboxRestore[]): T {
   if (!awaitsSandbox(result) || !restores.some((restore) => hasRestored(restore, result.evidence))) return result;
-  const { if_loaded: outcome, reason: _reason, reason_of_part: _ofPart, ...facts } = result.evidence;
+  const { if_loaded: outcome, ...facts } = result.evidence;
   const summary = 'The backup was read in full on this laptop, and restored in a rehearsal in the sandbox.';
   const evidence = { ...facts, level: 'restored', is_restored_in_sandbox: true };
   return outcome === 'pass'

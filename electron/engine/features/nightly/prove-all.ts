@@ -238,7 +238,7 @@ export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
 
 /** The rehearsal may have loaded a dump that did not fit on this laptop. */
 function withSandboxResult({ library, readiness }: DataFolder, item: NightlyItem): NightlyItem {
-  if (item.copy !== 'newest' || (item.outcome !== 'unknown' && item.outcome !== 'warn')) return item;
+  if (item.copy !== 'newest' || item.outcome !== 'warn') return item;
   const runbook = library.runbooks().find(({ front }) => front.id === item.runbook);
   if (runbook === undefined || !hasSandbox(runbook.system?.definition)) return item;
   const check = readiness.view(runbook).checks.find(({ id }) => id === item.check);
@@ -390,8 +390,8 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
   const { by, signal, reads, draws, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // An older dump would not fit on this laptop either.
-  const { checks } = folder.readiness.view(own.runbook);
-  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['is_restored_in_sandbox'] === true))
+  const checks = hasSandbox(own.runbook.system?.definition) ? folder.readiness.view(own.runbook).checks : [];
+  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['not_loaded'] === true))
     return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;

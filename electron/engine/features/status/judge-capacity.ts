@@ -44,9 +44,11 @@ export function judgeCapacity(
   const [largest] = (runbooks.some(isRebuild) ? runbooks.filter(isRebuild) : runbooks)
     .map((one) => ({ runbook: one, sizes: capacity.sizesOf(one, checks) }))
     .toSorted((a, b) => b.sizes.target - a.sizes.target);
-  if (largest === undefined || largest.sizes.target === 0) return unsized;
+  if (largest === undefined) return unsized;
   const { runbook, sizes } = largest;
   const { freeBytes: free } = capacity;
+  const recovery = findLaptopShortage(sizes, free);
+  if (sizes.target === 0 && recovery === null) return unsized;
   const transfer = forecastTransfer(runbook, sizes, [...runs, ...capacity.nightly]);
   const definition = runbook.system?.definition;
   const needsSandbox = free < sizes.rehearsal && isRebuild(runbook) && !hasSandbox(definition);
@@ -64,7 +66,7 @@ export function judgeCapacity(
       },
     },
     shortages: {
-      recovery: findLaptopShortage(sizes, free),
+      recovery,
       rehearsal: needsSandbox ? describeLaptopShortage('a full rehearsal', sizes.rehearsal, free) : null,
     },
   };

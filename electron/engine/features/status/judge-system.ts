@@ -95,10 +95,10 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
         // Without snapshots, a system's own findings come first.
         (facts.snapshot === undefined ? null : findFailedDependency(facts.dependencies ?? [])) ??
         findWrongClock(facts) ??
+        findUnloaded(facts) ??
         findRisk(facts, prerequisites) ??
         differences ??
         findUnrehearsedChange(facts) ??
-        findUnloaded(facts) ??
         findUnchecked(facts, prerequisites) ??
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
@@ -245,12 +245,13 @@ function findUnrehearsedChange({ system, attempts, snapshot, shortages, now }: V
 }
 
 /** Running the checks again would not help. */
-function findUnloaded({ system, checks, snapshot, hasSandbox, isInCluster }: VerdictFacts): Finding | null {
+function findUnloaded({ system, checks, backups, snapshot, hasSandbox, isInCluster }: VerdictFacts): Finding | null {
   const check = checks.find(awaitsSandbox);
   if (check === undefined || snapshot === undefined || isInCluster === true) return null;
+  if (backups.problem?.state === 'warning') return null;
   const rehearse: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
   return {
-    verdict: 'not-checked',
+    verdict: 'at-risk',
     because: 'The latest dump is too large to load on this laptop. A rehearsal on a sandbox server verifies it.',
     fix: hasSandbox === true ? rehearse : chooseSandbox(system),
   };

@@ -86,7 +86,9 @@ function ofChosenCopy(
   if (chosen === null || at === null) return check;
   const own = toMark(evidence, { at, outcome: 'pass', summary, check: id });
   if (isChosen(own) && (mark === null || Date.parse(mark.at) <= Date.parse(at))) return check;
-  if (mark === null || chosen.standing === 'none') {
+  // That a dump does not fit on this laptop is no reason to doubt it.
+  const isOnlyUnloaded = mark?.evidence['not_loaded'] === true && !mark.isDoubted;
+  if (mark === null || (chosen.standing === 'none' && !isOnlyUnloaded)) {
     const unproven = `Backup ${chosen.name} is not verified. ${chosen.note}`.trim();
     return { ...check, outcome: 'unknown', summary: unproven, evidence: {}, expired: false, remedy: null };
   }

@@ -53,7 +53,7 @@ export function summarize(findings: readonly Finding[]): ProbeResult {
     sorted.filter((one) => one.outcome !== 'pass').map((one) => one.evidence?.['reason'] ?? one.outcome),
   );
   // A rehearsal in a sandbox can complete the check, unless something else is open too.
-  if (reasons.has('not-restored')) evidence['open_reasons'] = [...reasons];
+  if (reasons.has('not-restored') || reasons.has('no-proof')) evidence['open_reasons'] = [...reasons];
   const all = sorted.slice(0, MAX_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
   return { outcome, summary: [...shown, ...more].join(' '), evidence: { ...evidence, findings: all } };
 }

@@ -74,11 +74,13 @@ function transfersOf({
   mode,
   created: { transfer },
   restoredCopies,
+  sentImages,
 }: RunState): Pick<RunCoverage, 'transfer' | 'sent'> {
   if (transfer === undefined) return {};
   const sent = [...restoredCopies.values()].flatMap(({ sent_bytes: bytes, sent_ms: ms, sent_until: until }) =>
     bytes === undefined || ms === undefined || until === undefined ? [] : { bytes, ms, until: Date.parse(until) },
   );
+  sent.push(...sentImages);
   return mode === 'live' ? { sent } : { sent, transfer };
 }
 

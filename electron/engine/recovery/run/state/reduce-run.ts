@@ -73,6 +73,7 @@ export function createRunState(
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     restoredCopies: new Map(),
+    sentImages: [],
     keptData: [],
     chosenCopies: new Map(),
     replacedCopies: [],
@@ -247,6 +248,9 @@ function applyRun(
     case 'backup.restored':
       run.restoredCopies.set(event.data.step, event.data);
       if (event.data.kept !== null) run.keptData.push({ step: event.data.step, copy: event.data.kept });
+      return;
+    case 'run.sent':
+      run.sentImages.push(event.data);
       return;
     case 'run.compared':
       run.compared = event.data;

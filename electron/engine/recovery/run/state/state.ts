@@ -166,6 +166,7 @@ export interface RunState {
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   /** Keyed by step path. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
+  sentImages: RunEventOf<'run.sent'>['data'][];
   /** The last comparison with production. */
   compared?: RunEventOf<'run.compared'>['data'];
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */

@@ -21,6 +21,7 @@ import type { HealthCheck } from '../../../../contract/application.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
 import { readSizes } from '../../../rebuild/read-sizes.ts';
+import { recordSent } from './record-sent.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -81,10 +82,12 @@ async function createTaskContext(
       return opened;
     },
     async run(stdin, timeoutMs, lane) {
-      const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin } };
       const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
       const hidden = { sink: discardOutput(), isUnpublished: true, print, lane, ...limit };
-      const outcome = await runPreparedProgram(context, execution, withInput, hidden);
+      const outcome = await recordSent(context, stdin, (measured) => {
+ const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
+ return runPreparedProgram(context, execution, withInput, hidden);
+});
       throwSshProblem(outcome);
       return toCommandResult(outcome, mask);
     },
