@@ -2,7 +2,7 @@
 import type { ClosingAnswers } from './closing.ts';
 import { type Assessment, type IncidentSummary, type IncidentSystem, metRpo, metRto } from './incident-summary.ts';
 import { mergeNotes, nameSystems } from './outage-open-items.ts';
-import { isComplete } from './recovery-time.ts';
+import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
 import { describeOverrides, isRecoveryVerified, judgeRun, type RunOutcome } from './run/outcome.ts';
@@ -37,7 +37,7 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
   return {
     result,
     is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
-    ...(run?.rto.met === false && run.coverage?.transfer?.speed != null && { is_late_with_upload: true }),
+    ...(isLateWithUpload(run) && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
     warnings: listWarnings(system, run),
     overrides: run === undefined ? [] : describeOverrides(run),

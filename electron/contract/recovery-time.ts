@@ -133,3 +133,8 @@ export function formatRecoveryTime(time: RecoveryTime | null): string {
     ? 'not measured'
     : `${formatRecoveryDuration(time)}, ${describeCoverage(time)}${describeUpload(time)}`;
 }
+
+/** An incident measures its own downtime, which lacks the upload of a rehearsal. */
+export function isLateWithUpload(run: MeasuredRun | null | undefined): boolean {
+  return run?.coverage?.transfer?.speed != null && run.rto.target_s !== null && secondsOverRto(run) > 0;
+}

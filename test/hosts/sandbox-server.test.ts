@@ -46,16 +46,18 @@ it('rehearses on a sandbox server, also at night', { timeout: FIRST_START_MS }, 
   disk.leaveFree(350 * MB);
   await run('ready', 'shop-rebuild');
   expect(await status()).toMatchObject({ verdict: 'at-risk', fix: { action: 'choose-sandbox' } });
-  expect((await run('rehearse', 'shop')).shown).toContain('blackstart system sandbox shop');
+  expect((await run('rehearse', 'shop')).shown).toContain('system sandbox shop');
 
   expect((await run('system', 'sandbox', 'shop', old.url)).shown).toContain("production's host key");
   expect((await run('system', 'sandbox', 'shop', server.url)).shown).toContain(server.fingerprint);
   const mails = lab.mail.messages.length;
   const rehearsed = await run('rehearse', 'shop', '--sandbox', server.url, '--accept-host-key', server.fingerprint);
   expect(rehearsed.status, rehearsed.shown).toBe(0);
-  const { verdict, because, transfer } = await status();
+  const { verdict, because, transfer, recovery_time: time } = await status();
   expect(verdict, because).toBe('ready');
   expect(Math.abs((transfer?.speed?.bits_per_s ?? 0) / (MEGABITS * 1e6) - 1)).toBeLessThan(0.2);
+  const sent = (time?.sent ?? []).reduce((sum, { bytes }) => sum + bytes, 0);
+  expect((transfer?.bytes ?? 0) / sent).toBeCloseTo(1, 1);
 
   await server.throttle(null);
   await shop.backUp(join(folder, 'nas'));

@@ -7,7 +7,11 @@ import { chooseSandbox, findOversized } from '../../engine/features/tasks/choose
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { type LoginContext, withHostKeys } from './ask-host-keys.ts';
 
-export async function saveSandbox(context: LoginContext, choice: Omit<SandboxChoice, 'by'>, notice = [SANDBOX_EFFECTS]) {
+export async function saveSandbox(
+  context: LoginContext,
+  choice: Omit<SandboxChoice, 'by'>,
+  notice = [SANDBOX_EFFECTS],
+) {
   const { session, options } = context;
   const folder = await session.signing();
   if (choice.address !== null) session.terminal.progress(...notice, 'Testing the sandbox server…');

@@ -2,11 +2,22 @@
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { isRebuild } from '../../contract/step.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
-import { estimateSizes, type RecoverySizes, type SizeFacts } from './restored-sizes.ts';
+import { estimateSizes, type RecoverySizes, type SizeFacts, type ImageBytes } from './restored-sizes.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 
-export function readLayerBytes({ images }: SnapshotStore, snapshot: Snapshot): number {
+export function readLayerBytes({ images }: SnapshotStore, snapshot: Pick<Snapshot, 'stored_images'>): number {
   const layers = snapshot.stored_images.flatMap((image) => images.read(image)?.content.layers ?? []);
   return [...new Map(layers.map(({ digest, size }) => [digest, size])).values()].reduce((a, b) => a + b, 0);
+}
+
+/** A host gets the images of its databases in an archive of their own, so a layer that others share is sent twice. */
+function readImageBytes(store: SnapshotStore, snapshot: Snapshot): ImageBytes {
+  const stored = readLayerBytes(store, snapshot);
+  const { workloads, database_servers: servers } = snapshot;
+  const early = workloads.filter(({ name }) => servers.some(({ id }) => id === name)).map(({ image }) => image?.id);
+  if (early.length === 0 || modelOf(snapshot).site !== 'server') return { stored, sent: stored };
+  const archives = [...Map.groupBy(snapshot.stored_images, ({ id }) => early.includes(id)).values()];
+  return { stored, sent: archives.reduce((sum, images) => sum + readLayerBytes(store, { stored_images: images }), 0) };
 }
 
 /** @param selected Defaults to the latest snapshot. */
@@ -16,5 +27,8 @@ export function readSizes(
   selected?: Snapshot,
 ): RecoverySizes {
   const snapshot = selected ?? (isRebuild(facts.runbook) ? store.latest(facts.runbook.front.system) : null);
-  return estimateSizes({ ...facts, snapshot }, snapshot === null ? 0 : readLayerBytes(store, snapshot));
+  return estimateSizes(
+    { ...facts, snapshot },
+    snapshot === null ? { stored: 0, sent: 0 } : readImageBytes(store, snapshot),
+  );
 }

@@ -38,6 +38,7 @@ export interface StepSize {
   staged: number;
   isMeasured: boolean;
   isFetchable: boolean;
+  isDumpSize?: boolean;
 }
 
 /** In bytes. */
@@ -54,18 +55,25 @@ export interface RecoverySizes {
   /** The part of it that the targets could fetch themselves. It is only known with `slots`. */
   fetchable: number;
   isLowerBound: boolean;
+  /** Also true if only the dump of a database has been measured. */
+  isSpaceLowerBound: boolean;
 }
 
 const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
 
-/** @param layerBytes The stored size of the snapshot's images, counting shared layers once. */
-export function estimateSizes(facts: SizeFacts, layerBytes: number): RecoverySizes {
+export interface ImageBytes {
+  /** Shared layers count once. */
+  stored: number;
+  sent: number;
+}
+
+export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySizes {
   const { runbook, snapshot } = facts;
   const steps = listStepSizes(facts);
   const remote = steps.filter(({ place }) => snapshot !== null || isRemote(runbook.system?.definition, place));
   const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
   const data = sum(steps.map(({ restored }) => restored));
-  const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, layerBytes));
+  const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images.stored));
   // Independent steps run in parallel, so their staged data adds up.
   const staged = sum(steps.map((step) => step.staged));
   const laptop = steps.length === 0 ? 0 : RESERVE + staged + Math.min(WORKING_BYTES, data);
@@ -75,8 +83,9 @@ export function estimateSizes(facts: SizeFacts, layerBytes: number): RecoverySiz
     rehearsal: Math.max(RESERVE, laptop) + target,
     data,
     target,
-    sent: layerBytes + config + sum(remote.map(({ sent }) => sent)),
+    sent: images.sent + config + sum(remote.map(({ sent }) => sent)),
     fetchable: sum(remote.map(({ sent, isFetchable }) => (isFetchable ? sent : 0))),
+    isSpaceLowerBound: steps.some(({ isMeasured, isDumpSize }) => !isMeasured || isDumpSize === true),
     isLowerBound: steps.some(({ isMeasured }) => !isMeasured),
   };
 }
@@ -117,18 +126,21 @@ function listStepSizes(facts: SizeFacts): StepSize[] {
 const slotOf = ({ slots }: SizeFacts, { copy }: StageRequest): CopySlot | undefined =>
   slots?.find(({ name }) => copy === `{{${name}}}`);
 
+function latestFactsOf({ runbook, checks }: SizeFacts, backup: string): BackupFacts {
+  const definition = runbook.system?.definition.backups?.[backup];
+  const check = definition && checks.find(({ id }) => id === checkIdOfBackup(backup, definition));
+  return factsOf(check?.evidence ?? {});
+}
+
 function sizeOfStep(
   facts: SizeFacts,
   request: StageRequest,
   inProduction: number,
 ): Omit<StepSize, 'place' | 'item' | 'isFetchable'> {
-  const { runbook, checks } = facts;
   const { name, into, backup } = request;
-  const definition = runbook.system?.definition.backups?.[name];
-  const check = definition && checks.find(({ id }) => id === checkIdOfBackup(name, definition));
-  const latest: BackupFacts = factsOf(check?.evidence ?? {});
+  const latest = latestFactsOf(facts, name);
   const chosen = slotOf(facts, request)?.chosen;
-  const only = fillValues(backup.only ?? '', defaultsOf(runbook.front));
+  const only = fillValues(backup.only ?? '', defaultsOf(facts.runbook.front));
   const measured = [chosen, latest]
     .flatMap((tested) => tested?.restore_sizes ?? [])
     .find((one) => one.into === into && one.only === only);
@@ -143,7 +155,13 @@ function sizeOfStep(
   const { sent, staged } = measured;
   const restored = measured.restored ?? Math.max(sent, inProduction);
   const ofUntested = chosen == null || chosen.restore_sizes !== undefined ? 0 : (unpacked ?? whole?.size ?? 0);
-  return { sent, staged, restored: Math.max(restored, ofUntested), isMeasured: into !== 'folder' || measured.restored !== null };
+  return {
+    sent,
+    staged,
+    restored: Math.max(restored, ofUntested),
+    isDumpSize: measured.restored === null && inProduction === 0,
+    isMeasured: into !== 'folder' || measured.restored !== null,
+  };
 }
 
 function isRemote(system: SystemFile | undefined, name: string | undefined): boolean {

@@ -86,7 +86,19 @@ export function systemView(row: SystemRow): SystemView {
   const tested = { outcome: 'pass', at: iso(Date.now() - DAY_MS / 6), summary: '' } as const;
   const signature = { state: 'signed' as const, signers: ['Tomas Berg'] };
   return {
-    row: { ...row, rpo_s: 86_400, transfer: { bytes: 19.7e9, is_lower_bound: false, speed: null, seconds: null, required_bits_per_s: 12e6 }, disk_space: { recovery_bytes: 336e6, rehearsal_bytes: 9.7e9, target_bytes: 9.4e9, is_lower_bound: false, fits_recovery: true, fits_rehearsal: false } },
+    row: {
+      ...row,
+      rpo_s: 86_400,
+      transfer: { bytes: 19.7e9, is_lower_bound: false, speed: null, seconds: null, required_bits_per_s: 12e6 },
+      disk_space: {
+        recovery_bytes: 336e6,
+        rehearsal_bytes: 9.7e9,
+        target_bytes: 9.4e9,
+        is_lower_bound: false,
+        fits_recovery: true,
+        fits_rehearsal: false,
+      },
+    },
     sandbox_server: null,
     backups: [backup('database', 6.4e9, 'failed'), backup('uploads', 2e9, 'proven'), backup('settings', 4e4, 'proven')],
     places: [{ name: 'db', title: 'standby-2:5432 as deploy', fields, tested }],

@@ -81,13 +81,15 @@ function levelsDownTo(outer: OpenedNode, path: string): OpenedNode[] {
 }
 
 const contentBytes = ({ facts }: Pick<OpenedNode, 'facts'>): number =>
-  facts.sent_bytes ?? facts.files_bytes ?? Math.max(facts.restored_bytes ?? 0, facts.database_bytes ?? 0, facts.size ?? 0);
+  facts.sent_bytes ??
+  facts.files_bytes ??
+  Math.max(facts.restored_bytes ?? 0, facts.database_bytes ?? 0, facts.size ?? 0);
 
 /** A format with random access is unpacked on the laptop, and is copied there first unless it is a local file. */
 function stagedBytes(level: OpenedNode, isPart: boolean, isFolder: boolean): number {
   const { engine, facts } = level;
   const format = FORMATS[engine];
-  if (engine === 'restic' || engine === 'folder' || (format.isSequential === true && !isFolder)) return 0;
+  if (engine === 'restic' || engine === 'folder' || ('isSequential' in format && !isFolder)) return 0;
   const copy = isPart || facts.fetch_ms !== undefined ? (facts.fetched_bytes ?? facts.size ?? 0) : 0;
   const isReadInPlace = engine === 'borg' || (format.transfer !== undefined && engine !== 'mongodump');
   if (isReadInPlace) return copy;

@@ -116,8 +116,7 @@ async function openAndJudge(
   const unmatchedPaths = restoredPaths.missing;
   const demands = { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths, together };
   const verdict = judge(tree, demands);
-  if (verdict.evidence.not_loaded === true)
-  verdict.evidence = { ...verdict.evidence, ...judgeIfLoaded(tree, demands) };
+  if (verdict.evidence.not_loaded === true) verdict.evidence = { ...verdict.evidence, ...judgeIfLoaded(tree, demands) };
   if (context.scope !== undefined && isInScope !== EVERY_PATH)
     verdict.evidence = { judged_for: context.scope.system, ...verdict.evidence };
   const measured = sizes.list(tree);

@@ -391,8 +391,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
   if (olderEvery === 0) return null;
   // An older dump would not fit on this laptop either.
   const checks = hasSandbox(own.runbook.system?.definition) ? folder.readiness.view(own.runbook).checks : [];
-  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['not_loaded'] === true))
-    return null;
+  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['not_loaded'] === true)) return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
   const last = folder.proofs

@@ -60,7 +60,7 @@ export function judgeCapacity(
         recovery_bytes: sizes.laptop,
         rehearsal_bytes: sizes.rehearsal,
         target_bytes: sizes.target,
-        is_lower_bound: sizes.isLowerBound,
+        is_lower_bound: sizes.isSpaceLowerBound,
         fits_recovery: free >= sizes.laptop,
         fits_rehearsal: free >= sizes.rehearsal,
       },

@@ -110,7 +110,8 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const { incidents = [], marks, now } = facts;
   const runbooks = runbooksOf(system, facts.runbooks);
   const inherited = runbooks.find((one) => one.system !== undefined)?.system;
-  const settings = inherited?.definition.snapshot;
+  const definition = inherited?.definition;
+  const settings = definition?.snapshot;
   const reports = runbooks
     .flatMap((runbook) => {
       const report = facts.readiness.get(runbook.front.id) ?? facts.linked?.readinessOf(runbook);
@@ -142,7 +143,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const judged = judgeSystem({
     shortages,
-    hasSandbox: hasSandbox(inherited?.definition),
+    hasSandbox: hasSandbox(definition),
     system,
     required,
     backups,
@@ -156,7 +157,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     isFromLocalFile: isFromLocalFile(settings),
     hasHealthCheck: settings === undefined || inherited?.definition.works !== undefined,
     isInCluster: modelOf(settings)?.site === 'cluster',
-    lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(inherited?.definition) === null,
+    lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(definition) === null,
     dependsOnClock,
     lockedSystems: facts.lockedSystems,
     links,

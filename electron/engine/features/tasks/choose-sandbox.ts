@@ -80,7 +80,7 @@ function requireAddress(text: string): NonNullable<ReturnType<typeof parseHostAd
   });
 }
 
-export const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
+const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
   entriesOfSystem(folder, system).find(({ runbook }) => hostSpecOf(runbook) !== undefined);
 
 /** A system is rehearsed on the same machine as its dependencies, so those and its dependents move with it. */

@@ -9,6 +9,7 @@ import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { iso } from '../../../contract/wording.ts';
 import { viewConduct, viewMemberConduct } from './view-conduct.ts';
 import { listLeftDown } from './left-down.ts';
+import { isLateWithUpload } from '../../../contract/recovery-time.ts';
 
 interface MemberProgress {
   member: MemberRecord;
@@ -111,7 +112,6 @@ function viewMember(
   // The run's own measurement is longer if the clock was set back during the run.
   const achieved_s = back === null ? null : Math.round(Math.max((back - outage) / 1000, run?.rto.achieved_s ?? 0));
   const { target_s } = member;
-  const isLateWithUpload = run?.rto.met === false && run.coverage?.transfer?.speed != null;
   const to = back === null ? (placed?.to ?? null) : null;
   const state = stateOf(one, lacking);
   return {
@@ -123,7 +123,7 @@ function viewMember(
     state,
     target_s,
     achieved_s,
-    met: target_s === null || achieved_s === null ? null : achieved_s <= target_s && !isLateWithUpload,
+    met: target_s === null || achieved_s === null ? null : achieved_s <= target_s && !isLateWithUpload(run),
     recovered_at: back === null ? null : iso(back),
     forecast_at: to === null ? null : iso(to),
     begins_at: state === 'blocked' || state === 'ready' ? iso(placed?.from ?? null) : null,

@@ -260,6 +260,7 @@ function judge(
     const mark = markOf(copy);
     const standing = standingOf(mark, use.check?.expires ?? '7d', now);
     const isPath = type === 'file' || type === 'directory' || !listing.copies.includes(copy);
+    const { files_bytes, database_bytes, restore_sizes } = mark ?? {};
     const madeAt = mark?.made_at ?? copy.made_at;
     // An archive of unknown length is replayed up to the present.
     const replayedTo = (listing.coverage ?? limit) === null ? Infinity : Date.parse(latestOf(copy) ?? madeAt);
@@ -277,9 +278,9 @@ function judge(
       ...(Date.parse(madeAt) > now + MAX_CLOCK_SKEW_MS ? { is_from_future: true } : {}),
       ...(matching.includes(copy) ? { is_other_series: true } : {}),
       ...warnOfTampering(copy, mark, findSuspicion(suspicions, hasWal ? replayedTo : Date.parse(madeAt))),
-      files_bytes: mark?.files_bytes,
-      database_bytes: mark?.database_bytes,
-      restore_sizes: mark?.restore_sizes,
+      files_bytes,
+      database_bytes,
+      restore_sizes,
     };
   });
   return {

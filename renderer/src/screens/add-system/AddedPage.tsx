@@ -44,7 +44,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
           <Button to={{ screen: 'run', run: only.rehearsal.run }}>{ADDED.report}</Button>
         )}
         {work === null && oversized.length > 0 && (
-          <SandboxButton systems={oversized} current={null} onSaved={open.run} />
+          <SandboxButton systems={oversized} current={null} onSaved={() => void open.run()} />
         )}
         {work === null && (
           <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />

@@ -242,7 +242,7 @@ export const DISK_SPACE = {
   recovery: 'Laptop, for a recovery',
   rehearsal: 'Laptop, for a rehearsal',
   target: 'Target',
-  lowerBound: 'Some backups have not been measured, so more may be needed.',
+  lowerBound: 'Some data has not been measured, so more may be needed.',
   tooLarge: (what: 'recovery' | 'rehearsal') => `This laptop has too little free space for a ${what}.`,
 };
 

@@ -145,7 +145,7 @@ export async function createRun(
   const run_dir = createRunDir(dataDir, run);
   const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
   const { front, sha256 } = found.runbook;
-  const transfer = request.mode === 'tabletop' ? undefined : transferOf(found.runbook, sizes);
+  const transfer = transferOf(found.runbook, sizes);
   journal.startRunKey(run);
   const actor = operator === null ? 'engine' : `person/${operator.id}`;
   const created: NewEvent = {

@@ -22,7 +22,6 @@ import {
   type StartRequest,
   authenticateOperator,
   createRunSnapshot,
-  prepareStart,
   type StartContext,
 } from './start.ts';
 import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
@@ -64,11 +63,9 @@ import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
-import { toSlot } from '../../point-selection/chosen-copies.ts';
 import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
-import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
+import { findWhatHappened } from '../../incident/join-incident.ts';
 import { createRun, keepReadiness, validateRun } from './create-run.ts';
-import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnIncident, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { sandboxAccessOf } from './throwaway-hosts.ts';
@@ -80,6 +77,7 @@ import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { forecastTransfer } from '../../../rebuild/forecast-transfer.ts';
 import { readNightlyRehearsals } from '../../../rebuild/nightly-rehearsals.ts';
 import { recordSandboxRestore } from './record-sandbox-restore.ts';
+import { previewStart } from './preview-start.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -118,34 +116,8 @@ export class RunManager {
 
   /** @param listings A cache. Pass the same one to several calls to query each store only once. */
   async prepare(request: StartRequest, listings?: RestorePointListings): Promise<StartPreparation & StartOutlook> {
-    const { runbook } = this.#deps.findRunbook(request.id);
-    const { state, report, offers, shortage } = await judgeStart(
-      this.#deps,
-      this.#sources(),
-      runbook,
-      request,
-      listings,
-    );
-    const outage =
-      request.mode === 'live'
-        ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.incidentStates())
-        : undefined;
-    return {
-      ...prepareStart(this.#sources(), request, state),
-      copies: offers.map(toSlot),
-      ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
-      doubt: shortage ?? describeDoubt({ report, offers }),
-      unchecked: shortage === null ? findUnchecked(report) : undefined,
-      outage:
-        outage === undefined
-          ? null
-          : {
-              id: outage.id,
-              outage_at: outage.outage_at,
-              what: findWhatHappened(outage.id, this.incidentStates()) ?? null,
-              is_own: outage.members.some(({ system }) => system === runbook.front.system),
-            },
-    };
+    const surroundings = { sources: this.#sources(), incidentStates: () => this.incidentStates() };
+    return previewStart(this.#deps, surroundings, request, listings);
   }
 
   /**

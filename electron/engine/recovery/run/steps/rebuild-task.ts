@@ -85,9 +85,9 @@ async function createTaskContext(
       const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
       const hidden = { sink: discardOutput(), isUnpublished: true, print, lane, ...limit };
       const outcome = await recordSent(context, stdin, (measured) => {
- const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
- return runPreparedProgram(context, execution, withInput, hidden);
-});
+        const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
+        return runPreparedProgram(context, execution, withInput, hidden);
+      });
       throwSshProblem(outcome);
       return toCommandResult(outcome, mask);
     },

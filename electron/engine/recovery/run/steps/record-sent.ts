@@ -23,6 +23,7 @@ export async function recordSent(
     data.until = Math.round(clock.now());
   }
   const outcome = await run({ ...stdin, stream: measure(stdin.stream) });
-  if (outcome.ok && data.until > 0 && data.bytes >= SMALLEST_BYTES) await context.record(() => [{ type: 'run.sent', data }]);
+  if (outcome.ok && data.until > 0 && data.bytes >= SMALLEST_BYTES)
+    await context.record(() => [{ type: 'run.sent', data }]);
   return outcome;
 }

@@ -1,0 +1,39 @@
+/** Describes what a run would start with, for the start form. It records nothing. */
+import type { RunState } from '../state/state.ts';
+import { type StartPreparation, type StartRequest, prepareStart, type StartContext } from './start.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
+import type { StartOutlook } from '../../../../contract/run-methods.ts';
+import { toSlot } from '../../point-selection/chosen-copies.ts';
+import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
+import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
+import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
+
+export async function previewStart(
+  deps: RunManagerDeps,
+  { sources, incidentStates }: { sources: StartContext; incidentStates: () => RunState[] },
+  request: StartRequest,
+  listings?: RestorePointListings,
+): Promise<StartPreparation & StartOutlook> {
+  const { runbook } = deps.findRunbook(request.id);
+  const { state, report, offers, shortage } = await judgeStart(deps, sources, runbook, request, listings);
+  const outage =
+    request.mode === 'live'
+      ? findOutageToJoin(deps.journal, { runbook, outage_at: undefined }, incidentStates())
+      : undefined;
+  return {
+    ...prepareStart(sources, request, state),
+    copies: offers.map(toSlot),
+    ...(startsUnisolatedServer(deps, sources, runbook, request) ? { is_unisolated: true } : {}),
+    doubt: shortage ?? describeDoubt({ report, offers }),
+    unchecked: shortage === null ? findUnchecked(report) : undefined,
+    outage:
+      outage === undefined
+        ? null
+        : {
+            id: outage.id,
+            outage_at: outage.outage_at,
+            what: findWhatHappened(outage.id, incidentStates()) ?? null,
+            is_own: outage.members.some(({ system }) => system === runbook.front.system),
+          },
+  };
+}
