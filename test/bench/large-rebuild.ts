@@ -85,6 +85,7 @@ try {
     const blackstart = laptop(format);
     const store = ['--backups', `s3://${BUCKET}/${format}`, '--endpoint', bucket.endpoint, '--ca', lab.authority];
     const add = ['system', 'add', 'shop', '--from', old.url, ...store, '--yes', '--sign', '--no-rehearse'];
+    if (format === 'restic') add.push('--passphrase-env', 'RESTIC_PASSWORD');
     const goal = format === 'restic' ? 2.1 : 1.1;
     atMost('system add reads', (await served(() => blackstart(...add))) / size, goal);
     atMost('a night reads', (await served(() => blackstart('prove', '--all'))) / size, goal);
