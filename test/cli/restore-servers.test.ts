@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FORMATS } from '../../electron/engine/backups/formats/formats.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
@@ -179,6 +179,21 @@ describe('MariaDB', () => {
     expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'nothing' });
     source.sql('CREATE DATABASE poor');
     expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'some' });
+  });
+
+  it('streams a large dump, and its restore test reads it once', async () => {
+    source.sql("CREATE DATABASE big; USE big; CREATE TABLE pages AS SELECT repeat('x', 1000) a FROM seq_1_to_12000");
+    save('large.sql', source.dump(['big']));
+    const restored = await restore('large.sql', '--to', address('newlarge'));
+    expect(restored).toMatchObject({ status: 0, tables: [{ name: 'pages', rows: 12_000 }] });
+    const bench = makeBench();
+    onTestFinished(() => bench.remove());
+    let passes = 0;
+    const progress = (doing: string, done = 0, total = 1): void =>
+      void (passes += Number(doing.endsWith(' the backup') && done === total));
+    const at = join(place.folder, 'large.sql');
+    const { outcome } = await bench.probe({ kind: 'backup', engine: 'mysqldump', at, level: 'restored' }, { progress });
+    expect({ outcome, passes }).toEqual({ outcome: 'pass', passes: 1 });
   });
 
   it('asks for the right password before the backup is read', async () => {
