@@ -142,7 +142,8 @@ describe('a backup in a real object store', () => {
     const line = await startFaultyProxy(store.port);
     const { proofs } = await proveOnce(store.env, 's3://kit/nightly', '--endpoint', line.endpoint);
     await line.stop();
-    expect(line.takeServed()).toBeLessThan(1.1 * archive.length);
+    // Detection adds a constant amount.
+    expect(line.takeServed()).toBeLessThan(archive.length + 2 ** 20);
     expect(proofs).toMatchObject([
       { outcome: 'pass', backup: { pattern: 's3://kit/nightly/site-*' }, choice: { among: 2 }, tables: [{ rows: 2 }] },
     ]);
