@@ -18,9 +18,11 @@ import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
 import type { HostStay } from '../names/host-stays.ts';
 import type { NamespaceIds } from '../../../contract/snapshot.ts';
-import type { BackupInput } from './backup-input.ts';
+import type { StreamIn } from './backup-stream.ts';
 import type { DumpSummary } from './dump-summary.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
+
+type BackupInput = string | StreamIn<BackupContext>;
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
