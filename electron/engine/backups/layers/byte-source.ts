@@ -1,3 +1,5 @@
+import { freeBuffersAfter } from '../../base/platform/free-buffers.ts';
+
 /** A chunked byte stream that supports peeking and pushing bytes back. Its source may reuse one buffer for all chunks. */
 export class ByteSource {
   readonly #chunks: AsyncIterator<Buffer>;
@@ -14,6 +16,7 @@ export class ByteSource {
     for (;;) {
       const result = await this.#chunks.next();
       if (result.done === true) return null;
+      freeBuffersAfter(result.value);
       if (result.value.length > 0) return result.value;
     }
   }
