@@ -2,7 +2,14 @@
 import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
 import { ComparisonSummary } from './production-comparison.ts';
-import { describeSpeed, SentData, Transfer, type TransferForecast } from './transfer-forecast.ts';
+import {
+  mergeParallel,
+  secondsToSend,
+  describeSpeed,
+  SentData,
+  Transfer,
+  type TransferForecast,
+} from './transfer-forecast.ts';
 import { formatLinkSpeed, speedToSend } from './link-speed.ts';
 
 /** How much of a real recovery a run carried out. */
@@ -55,17 +62,25 @@ export function hasFailedComparison(coverage: RunCoverage | undefined): boolean 
 
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
-/** The restores run in parallel, and the upload overlaps with the longest of them. */
-function secondsWithoutTransfer({ seconds, sent = [] }: RecoveryTime): number {
-  return Math.max(0, seconds - Math.floor(Math.max(0, ...sent.map(({ ms }) => ms)) / 1000));
+/** On this laptop, the upload is only known to overlap with the longest of the restores. */
+function secondsWithoutTransfer(time: RecoveryTime): number {
+  const { seconds, sent = [] } = time;
+  const sendingMs = hasUsedLink(time)
+    ? mergeParallel(sent).reduce((sum, { ms }) => sum + ms, 0)
+    : Math.max(0, ...sent.map(({ ms }) => ms));
+  return Math.max(0, seconds - Math.floor(sendingMs / 1000));
 }
 
 /** Returns the recovery time including the upload, as far as the link speed is known. */
 export function expectedSeconds(time: RecoveryTime): number {
-  const { seconds: upload, speed } = time.transfer ?? {};
-  if (upload == null) return time.seconds;
-  const isIncluded = hasUsedLink(time) && speed?.source === 'measured';
-  return Math.max(time.seconds, upload + (isIncluded ? 0 : secondsWithoutTransfer(time)));
+  const { seconds, transfer, sent } = time;
+  if (transfer?.speed == null) return seconds;
+  // The run has counted the bytes that no restore test has measured.
+  const counted = transfer.is_lower_bound ? (sent ?? []).reduce((sum, { bytes }) => sum + bytes, 0) : 0;
+  const upload = secondsToSend(Math.max(transfer.bytes, counted), transfer.speed);
+  // A live run of an earlier release includes its upload, but did not record how long that took.
+  const rest = time.scope === 'live' && sent === undefined ? 0 : secondsWithoutTransfer(time);
+  return Math.max(seconds, upload + rest);
 }
 
 export function withRequiredSpeed(
@@ -99,6 +114,8 @@ export function describeLinkCondition(time: RecoveryTime | null): string {
 export function isWithinRto(time: RecoveryTime): boolean | null {
   if (time.rto_s === null) return null;
   if (expectedSeconds(time) > time.rto_s) return false;
+  const isUploadUnknown = time.transfer?.speed != null && time.transfer.is_lower_bound && time.sent === undefined;
+  if (isUploadUnknown && time.scope !== 'live') return null;
   return isComplete(time) && time.comparison?.has_failed !== true ? true : null;
 }
 

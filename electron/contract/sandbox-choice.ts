@@ -15,4 +15,4 @@ export const SandboxChoice = z.strictObject({
 export type SandboxChoice = z.infer<typeof SandboxChoice>;
 
 export const SANDBOX_EFFECTS =
-  'Rehearsals, including nightly ones, send production’s data and secrets to the sandbox server, and remove them afterwards. The rebuilt system has no network access there, so it cannot send mail or reach other services.';
+  'Each rehearsal uploads all of production’s data and secrets to the sandbox server, and removes them afterwards. The nightly run does so after a change or a failure, and after every new dump that is too large for this laptop. The rebuilt system has no network access there, so it cannot send mail or reach other services.';

@@ -26,6 +26,25 @@ export type TransferForecast = z.infer<typeof TransferForecast>;
 export const SentData = z.object({ bytes: z.int(), ms: z.int(), until: z.int() });
 export type SentData = z.infer<typeof SentData>;
 
+export const startOf = ({ until, ms }: SentData): number => until - ms;
+
+/** Transfers at the same time share the link, also those of different systems. */
+export function mergeParallel(all: readonly SentData[]): SentData[] {
+  const periods: SentData[] = [];
+  for (const next of all.toSorted((a, b) => startOf(a) - startOf(b))) {
+    const last = periods.at(-1);
+    if (last === undefined || startOf(next) >= last.until) {
+      periods.push({ ...next });
+      continue;
+    }
+    const longer = Math.max(0, next.until - last.until);
+    last.bytes += next.bytes;
+    last.ms += longer;
+    last.until += longer;
+  }
+  return periods;
+}
+
 export const secondsToSend = (bytes: number, speed: LinkSpeed): number =>
   Math.ceil(bitsOnLink(bytes) / speed.bits_per_s);
 

@@ -1,7 +1,7 @@
-// @integration
+// @needs root, sshd
 /** Disk space and link speed, for a system that restores one folder of an archive. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -9,8 +9,9 @@ import { SystemRow } from '../../electron/contract/home.ts';
 import { callCommand } from '../support/call-command.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
+import { CAN_RUN_SSHD, SshLab } from '../support/ssh-host.ts';
 
-async function addWiki(places: (folder: string) => object, dataDir?: string) {
+async function addWiki(places: (folder: string) => object, dataDir?: string, env = {}) {
   const { folder, data, write, remove } = commandFolder();
   onTestFinished(remove);
   const pack = 'mkdir uploads other; truncate -s 8000000 uploads/a other/b; tar -czf files.tar.gz uploads other';
@@ -33,7 +34,7 @@ async function addWiki(places: (folder: string) => object, dataDir?: string) {
     'wiki/restore.runbook.md',
     wikiRunbook(wikiStep('restore', 'kind: restore\nbackup: files\non: uploads\nonly: uploads\nreplace: false')),
   );
-  const place = { cwd: folder, env: { PATH: process.env['PATH'] ?? '' } };
+  const place = { cwd: folder, env: { ...env, PATH: process.env['PATH'] ?? '' } };
   const run = (...words: string[]) => callCommand(place, ...words, '--data-dir', dataDir ?? data);
   const status = async () =>
     z.object({ system: SystemRow }).parse(JSON.parse((await run('status', 'wiki', '--json')).stdout)).system;
@@ -81,4 +82,21 @@ it.runIf(mayMount)('is not ready on a laptop without the space, and does not bla
   expect(await run('recover', 'wiki', '--incident-start', 'now')).toMatchObject({ stderr: because });
   expect((await run('rehearse', 'wiki')).stderr).toContain('the rehearsal needs 284 MB');
   expect(await run('prove', '--all')).toMatchObject({ status: 1, stdout: because });
+});
+
+it.runIf(mayMount && CAN_RUN_SSHD)('warns at night if a known target has no space for a restore', async () => {
+  const disk = mountSmallDisk();
+  onTestFinished(() => disk.unmount());
+  const lab = new SshLab();
+  onTestFinished(() => lab.close());
+  const host = await lab.onLoopback();
+  writeFileSync(lab.knownHosts, `[${host.address}]:${host.port} ${host.publicKey()}\n`);
+  const places = {
+    server: { ssh: `root@${host.address}`, port: host.port },
+    uploads: { folder: disk.path, on: 'server' },
+  };
+  const { run } = await addWiki(() => places, undefined, { HOME: lab.home });
+  expect(host.logins()).toBe(0);
+  const ready = await run('ready', 'wiki');
+  expect((await run('prove', '--all')).stdout, ready.stdout + ready.stderr).toContain('restoring Wiki needs about 8');
 });

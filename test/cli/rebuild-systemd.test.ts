@@ -20,6 +20,7 @@ import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/projec
 import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
+import { ALLOW_SANDBOX } from '../support/hosts/allow-sandbox.ts';
 
 const VAULT = { BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' };
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
@@ -125,8 +126,14 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
 
     const fresh = await lab.startHost({ systemd: true });
     await takeBillingUid(fresh);
+    await fresh.run(ALLOW_SANDBOX);
+    const chooseSandbox = () => cli.run('system', 'sandbox', 'billing', fresh.url, ...UNLOCK);
+    const chosen = await chooseSandbox();
+    expect(chosen.stdout, chosen.stderr).toContain('Billing will be rehearsed on');
     const run = await recover('billing', fresh);
     expect(run.state, unfinished(run)).toBe('succeeded');
+    expect(readFileSync(at('billing.system.yaml'), 'utf8')).not.toMatch(/^rehearsal:/mu);
+    expect((await chooseSandbox()).stderr).toContain('billing was recovered onto it');
     expectMatch(run);
     expect(await billing.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     expect(await fresh.run(`find ${BILLING.state} ${BILLING.config} -user deploy -o -group deploy`)).toBe('');

@@ -10,6 +10,7 @@ import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
 import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { installBilling } from '../support/hosts/projects/billing.ts';
 import { runProgram } from '../support/hosts/shell.ts';
+import { ALLOW_SANDBOX } from '../support/hosts/allow-sandbox.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 
@@ -37,10 +38,7 @@ it(
   SLOW,
   async () => {
     const server = await lab.startHost({ systemd: true, packages: ['curl', 'uidmap'] });
-    // A user namespace can only mount these if they are visible without masks.
-    await server.run(
-      'for kind in proc sysfs; do mkdir -p /run/whole/$kind; mount -t $kind none /run/whole/$kind; done',
-    );
+    await server.run(ALLOW_SANDBOX);
     const file = join(laptop.folder, 'billing.system.yaml');
     appendFileSync(file, `rehearsal: { places: { server: { ssh: root@${server.address} } } }\n`);
     const hosts = (): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');

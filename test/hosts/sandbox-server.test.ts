@@ -13,6 +13,7 @@ import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { fillShop, MB } from '../support/hosts/projects/large-shop.ts';
 import { installShop } from '../support/hosts/projects/shop.ts';
 import { mountSmallDisk } from '../support/small-disk.ts';
+import { ALLOW_SANDBOX } from '../support/hosts/allow-sandbox.ts';
 
 const MEGABITS = 40;
 
@@ -36,8 +37,7 @@ it('rehearses on a sandbox server, also at night', { timeout: FIRST_START_MS }, 
   await fillShop(old, { filesMb: 40, databaseMb: 90 });
   await shop.backUp(join(folder, 'nas'));
   const server = await lab.startHost({ engine: 'docker', isKnown: false });
-  // A user namespace can only mount these if they are visible without masks.
-  await server.run('for kind in proc sysfs; do mkdir -p /run/whole/$kind; mount -t $kind none /run/whole/$kind; done');
+  await server.run(ALLOW_SANDBOX);
   await server.throttle(MEGABITS);
   await run('system', 'add', 'shop', '--from', old.url, '--backups', 'nas', '--yes', '--sign', '--no-rehearse');
   // A temporary server keeps its data there.

@@ -2,7 +2,14 @@
 import { bitsOnLink, parseLinkSpeed } from '../../contract/link-speed.ts';
 import { hasUsedLink, type RunCoverage } from '../../contract/recovery-time.ts';
 import type { Runbook } from '../../contract/runbook.ts';
-import { type LinkSpeed, secondsToSend, type SentData, type Transfer } from '../../contract/transfer-forecast.ts';
+import {
+  mergeParallel,
+  startOf,
+  type LinkSpeed,
+  secondsToSend,
+  type SentData,
+  type Transfer,
+} from '../../contract/transfer-forecast.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
 
 /** A smaller or shorter transfer mostly measures buffers and the time to connect. */
@@ -41,22 +48,4 @@ export function measureSpeed(system: string, runs: readonly PastRun[]): LinkSpee
   return { bits_per_s: Math.max(...speeds), source: 'measured' };
 }
 
-const startOf = ({ until, ms }: SentData): number => until - ms;
 const overlaps = (a: SentData, b: SentData): boolean => startOf(a) < b.until && startOf(b) < a.until;
-
-/** Transfers at the same time share the link, also those of different systems. */
-function mergeParallel(all: readonly SentData[]): SentData[] {
-  const periods: SentData[] = [];
-  for (const next of all.toSorted((a, b) => startOf(a) - startOf(b))) {
-    const last = periods.at(-1);
-    if (last === undefined || startOf(next) >= last.until) {
-      periods.push({ ...next });
-      continue;
-    }
-    const longer = Math.max(0, next.until - last.until);
-    last.bytes += next.bytes;
-    last.ms += longer;
-    last.until += longer;
-  }
-  return periods;
-}

@@ -6,7 +6,7 @@ import { type BackupFacts, factsOf } from '../../contract/backup-facts.ts';
 import type { CopySlot } from '../../contract/copies.ts';
 import { describeLaptopShortage, RESERVE } from '../../contract/disk-space.ts';
 import type { CheckResult } from '../../contract/readiness.ts';
-import type { Runbook } from '../../contract/runbook.ts';
+import type { Runbook, Step } from '../../contract/runbook.ts';
 import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
 import type { StageRequest } from '../../contract/stage-request.ts';
 import { stageRequestOf } from '../../contract/step.ts';
@@ -15,6 +15,7 @@ import { checkIdOfBackup } from '../runbooks/system-file/backups.ts';
 import { defaultsOf, fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { dataItemOfTarget } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
+import { ancestorsOf } from '../runbooks/format/rules/order-rules.ts';
 
 /** A streamed restore keeps only small files and caches on the laptop. */
 const WORKING_BYTES = 64 * 1024 * 1024;
@@ -30,6 +31,7 @@ export interface SizeFacts {
 }
 
 export interface StepSize {
+  step: Step;
   /** The name of its target. */
   place: string;
   item: DataItem | null;
@@ -74,9 +76,7 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
   const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
   const data = sum(steps.map(({ restored }) => restored));
   const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images.stored));
-  // Independent steps run in parallel, so their staged data adds up.
-  const staged = sum(steps.map((step) => step.staged));
-  const laptop = steps.length === 0 ? 0 : RESERVE + staged + Math.min(WORKING_BYTES, data);
+  const laptop = steps.length === 0 ? 0 : RESERVE + mostStaged(runbook, steps) + Math.min(WORKING_BYTES, data);
   return {
     steps,
     laptop,
@@ -88,6 +88,17 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
     isSpaceLowerBound: steps.some(({ isMeasured, isDumpSize }) => !isMeasured || isDumpSize === true),
     isLowerBound: steps.some(({ isMeasured }) => !isMeasured),
   };
+}
+
+/** A step removes its staged data when it ends, so only the data of parallel steps adds up. */
+function mostStaged({ steps }: Runbook, sizes: readonly StepSize[]): number {
+  const lanes = new Map<string, number>();
+  for (const { step, staged } of sizes.filter((one) => one.staged > 0)) {
+    const previous = [...ancestorsOf(steps, step)].find((id) => lanes.has(id)) ?? '';
+    lanes.set(step.id, Math.max(staged, lanes.get(previous) ?? 0));
+    lanes.delete(previous);
+  }
+  return sum([...lanes.values()]);
 }
 
 /** A container engine unpacks the archive next to its store before it imports the layers. */
@@ -110,14 +121,15 @@ export function withRestoredSizes(snapshot: Snapshot, { steps }: RecoverySizes):
 
 function listStepSizes(facts: SizeFacts): StepSize[] {
   const { runbook, snapshot } = facts;
-  const steps = runbook.steps.flatMap(({ block }) => {
+  const steps = runbook.steps.flatMap((step) => {
+    const { block } = step;
     const request = stageRequestOf(block);
     if (request === undefined) return [];
     const place = block.at?.name ?? '';
     const item = snapshot && dataItemOfTarget(runbook.system?.definition ?? {}, place, snapshot);
     const key = JSON.stringify([place, request.name, request.backup.only]);
     const isFetchable = request.into === 'folder' && slotOf(facts, request)?.fetch_access !== undefined;
-    return [[key, { place, item, isFetchable, ...sizeOfStep(facts, request, item?.size ?? 0) }] as const];
+    return [[key, { step, place, item, isFetchable, ...sizeOfStep(facts, request, item?.size ?? 0) }] as const];
   });
   // The same restore may be written in several branches of a decision.
   return [...new Map(steps).values()];
@@ -132,11 +144,20 @@ function latestFactsOf({ runbook, checks }: SizeFacts, backup: string): BackupFa
   return factsOf(check?.evidence ?? {});
 }
 
+/** A restore test measures a dump as a whole, although each step may restore only one of its databases. */
+function shareOf({ steps }: Runbook, { name, into, backup }: StageRequest): (bytes: number) => number {
+  const databases = steps
+    .flatMap(({ block }) => stageRequestOf(block) ?? [])
+    .filter((other) => other.name === name && other.into === into && other.backup.only === backup.only)
+    .map((other) => other.backup.database);
+  return (bytes) => Math.ceil(bytes / new Set(databases).size);
+}
+
 function sizeOfStep(
   facts: SizeFacts,
   request: StageRequest,
   inProduction: number,
-): Omit<StepSize, 'place' | 'item' | 'isFetchable'> {
+): Omit<StepSize, 'step' | 'place' | 'item' | 'isFetchable'> {
   const { name, into, backup } = request;
   const latest = latestFactsOf(facts, name);
   const chosen = slotOf(facts, request)?.chosen;
@@ -147,19 +168,23 @@ function sizeOfStep(
   // The size of a whole backup says little about a part of it, and a compressed size is only a lower bound.
   const whole = ['', '.'].includes(only) ? (chosen ?? latest) : undefined;
   const unpacked = into === 'folder' ? whole?.files_bytes : whole?.database_bytes;
+  const share = shareOf(facts.runbook, request);
+  const ofWhole = share(unpacked ?? whole?.size ?? 0);
   if (measured === undefined) {
-    const restored = unpacked ?? Math.max(whole?.size ?? 0, inProduction);
-    const sent = into === 'folder' ? restored : (whole?.size ?? 0);
+    const restored = unpacked === undefined ? Math.max(ofWhole, inProduction) : ofWhole;
+    const sent = into === 'folder' ? restored : share(whole?.size ?? 0);
     return { sent, restored, staged: 0, isMeasured: into === 'folder' && unpacked !== undefined };
   }
-  const { sent, staged } = measured;
-  const restored = measured.restored ?? Math.max(sent, inProduction);
-  const ofUntested = chosen == null || chosen.restore_sizes !== undefined ? 0 : (unpacked ?? whole?.size ?? 0);
+  const sent = share(measured.sent);
+  // Of several databases in a dump, the test measures the disk usage of only one.
+  const isExact = measured.restored !== null && (into === 'folder' || backup.database === undefined);
+  const restored = Math.max(share(measured.restored ?? measured.sent), isExact ? 0 : inProduction);
+  const ofUntested = chosen == null || chosen.restore_sizes !== undefined ? 0 : ofWhole;
   return {
     sent,
-    staged,
+    staged: measured.staged,
     restored: Math.max(restored, ofUntested),
-    isDumpSize: measured.restored === null && inProduction === 0,
+    isDumpSize: !isExact && inProduction === 0,
     isMeasured: into !== 'folder' || measured.restored !== null,
   };
 }

@@ -11,6 +11,8 @@ import type { RunTool, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
 import { START_REMOTE_HOST } from './scripts/host-scripts.ts';
 import { awaitHost, hostArgs, type HostPlan, type Keeper, type ThrowawayHost } from './throwaway-host.ts';
 import { HostKeyError } from '../snapshots/sources/host-access.ts';
+import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
+import { siteOfHost } from '../runbooks/system-file/site-of.ts';
 
 const HOST_KEYS = 'for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -l -f "$key"; done; true';
 const FREE_SPACE = `df -Pk /var/tmp | awk 'NR == 2 { print "free", $4 }'`;
@@ -21,6 +23,8 @@ export interface Laptop {
   dataDir: string;
   runTool: RunTool;
   env: Readonly<Record<string, string>>;
+  /** Lists where live rebuilds have moved systems. No snapshot has the host keys of those servers until a refresh. */
+  listNewSites?: () => { system: string; address: string }[];
 }
 
 export class SandboxServer {
@@ -69,11 +73,13 @@ export class SandboxServer {
     });
   }
 
-  /** @throws EngineError `refused` unless the host keys show that it is not production. */
+  /** @throws EngineError `refused` unless the host keys show that it is not production, also of any other system. */
   async refuseProduction(snapshots: readonly Snapshot[]): Promise<void> {
     const refuse = (why: string, hint: string): EngineError =>
       new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { hint });
     const another = 'Choose another server, or this laptop, with "blackstart system sandbox".';
+    const moved = this.#laptop.listNewSites?.().find(({ address }) => this.#hasAddress(address));
+    if (moved !== undefined) throw refuse(`System ${moved.system} was recovered onto it.`, another);
     const production = snapshots.flatMap(({ host }) => host?.host_keys ?? []);
     if (production.length === 0)
       throw refuse("No snapshot has production's host keys, so it may be production.", another);
@@ -81,7 +87,15 @@ export class SandboxServer {
     if (!ok) throw refuse(reason ?? '', 'Check that you can log in with ssh, and that its host key is known.');
     const keys: string[] = stdout.text.match(/SHA256:\S+/gu) ?? [];
     if (keys.length === 0) throw refuse('Its host keys are not in /etc/ssh, so it may be production.', another);
+    const catalog = new SnapshotCatalog(this.#laptop.dataDir);
+    production.push(...catalog.systems().flatMap((system) => catalog.latest(system)?.host?.host_keys ?? []));
     if (keys.some((key) => production.includes(key))) throw refuse("It has production's host key.", another);
+  }
+
+  #hasAddress(address: string): boolean {
+    const port = this.#ssh.find((_, index) => this.#ssh[index - 1] === '-p');
+    const site = siteOfHost(this.name, port);
+    return site !== null && site === siteOfHost(address);
   }
 
   /** @throws MissingPrerequisiteError */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { describeFreeSpace } from '../../../electron/contract/disk-space.ts';
 import { parseLinkSpeed } from '../../../electron/contract/link-speed.ts';
-import type { RunCoverage } from '../../../electron/contract/recovery-time.ts';
+import { expectedSeconds, isWithinRto, type RunCoverage } from '../../../electron/contract/recovery-time.ts';
 import type { SentData } from '../../../electron/contract/transfer-forecast.ts';
 import { afterSandboxRestores } from '../../../electron/engine/checks/readiness/sandbox-restores.ts';
 import { shareLink } from '../../../electron/engine/features/start-incident/share-link.ts';
@@ -44,6 +44,17 @@ it('measures parallel transfers together, and ignores local and tiny ones', () =
   ];
   expect(measureSpeed('shop', runs)).toEqual({ bits_per_s: 84e6, source: 'measured' });
   expect(measureSpeed('shop', runs.slice(1))).toBeNull();
+});
+
+it('replaces the upload of a past run with that of the present data', () => {
+  const speed = { bits_per_s: 8.4e6, source: 'measured' } as const;
+  const transfer = { bytes: 90e6, is_lower_bound: false, speed, seconds: 90 };
+  const serial = [10_000, 30_000].map((until) => ({ bytes: 10e6, ms: 10_000, until }));
+  const time = { ...ran('shop', 'live', ...serial).coverage, seconds: 100, rto_s: 200, transfer };
+  expect(expectedSeconds(time)).toBe(170);
+  const { sent: _, ...released } = time;
+  expect(expectedSeconds(released)).toBe(100);
+  expect(isWithinRto({ ...released, scope: 'full', transfer: { ...transfer, is_lower_bound: true } })).toBeNull();
 });
 
 it('divides the link among the systems of an incident', () => {

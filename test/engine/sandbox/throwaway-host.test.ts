@@ -20,6 +20,7 @@ import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.t
 import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
 import { Machine } from '../../../electron/engine/sandbox/machine.ts';
 import { OFFICE_HOST } from '../../support/hosts/projects/office.ts';
+import { ALLOW_SANDBOX } from '../../support/hosts/allow-sandbox.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
@@ -27,8 +28,6 @@ const PROJECT = `services:
   tool: { image: IMAGE, command: [sleep, '600'], cap_add: [ALL], volumes: ['/:/host', 'files:/files'] }
 volumes: { files: {} }`;
 const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R kim /home/kim/.ssh; usermod -p '*' kim`;
-/** A user namespace can only mount these if they are visible without masks, as they are outside a container. */
-const LIKE_A_MACHINE = `mkdir -m 700 /run/whole; for kind in proc sysfs; do mkdir /run/whole/$kind; mount -t $kind none /run/whole/$kind; done`;
 /** The test hosts have no PAM module for systemd. */
 const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
 printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
@@ -45,7 +44,7 @@ async function startServer(options: HostOptions, user: string): Promise<Host> {
   const packages = user === 'root' || options.engine === 'podman' ? [] : ['uidmap'];
   const server = await lab.startHost({ packages, ...options });
   onTestFinished(() => server.destroy());
-  await server.run(`${ADD_USER}; ${LIKE_A_MACHINE}; echo private >/srv/note`);
+  await server.run(`${ADD_USER}; ${ALLOW_SANDBOX}; echo private >/srv/note`);
   return server;
 }
 

@@ -91,7 +91,8 @@ function stagedBytes(level: OpenedNode, isPart: boolean, isFolder: boolean): num
   const format = FORMATS[engine];
   if (engine === 'restic' || engine === 'folder' || ('isSequential' in format && !isFolder)) return 0;
   const copy = isPart || facts.fetch_ms !== undefined ? (facts.fetched_bytes ?? facts.size ?? 0) : 0;
-  const isReadInPlace = engine === 'borg' || (format.transfer !== undefined && engine !== 'mongodump');
+  const isReadInPlace =
+    ['borg', 'zip', '7z'].includes(engine) || (format.transfer !== undefined && engine !== 'mongodump');
   if (isReadInPlace) return copy;
   // These are checked in a second copy.
   const isDoubled = ['sqlite', 'sqlite-text', 'redis'].includes(engine);

@@ -21,6 +21,7 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readNewSites, recordNewSite, recordSiteEvent, type RemainingWork } from '../../recovery/incident/new-sites.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import { withoutLiveSandbox } from '../../runbooks/authoring/sandbox-text.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -116,7 +117,7 @@ export function createRebuildRecords(
       await copyOutOfKit(folder, runbook, by);
       const files = new RunbookFileEditor(folder, folder.library.find(runbook));
       const { file = '' } = files.runbook.system ?? {};
-      files.edit(file, (text) => withNewSite(text, fields));
+      files.edit(file, (text) => withoutLiveSandbox(withNewSite(text, fields)));
       return { file, isSigned: await files.save(by) };
     },
   };

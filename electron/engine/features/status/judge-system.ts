@@ -247,12 +247,16 @@ function findUnrehearsedChange({ system, attempts, snapshot, shortages, now }: V
 /** Running the checks again would not help. */
 function findUnloaded({ system, checks, backups, snapshot, hasSandbox, isInCluster }: VerdictFacts): Finding | null {
   const check = checks.find(awaitsSandbox);
-  if (check === undefined || snapshot === undefined || isInCluster === true) return null;
+  if (check === undefined || snapshot === undefined || (isInCluster === true && hasSandbox !== true)) return null;
   if (backups.problem?.state === 'warning') return null;
   const rehearse: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
+  const remedy =
+    hasSandbox === true
+      ? 'The nightly run verifies each new dump in a rehearsal, which uploads all data to the sandbox.'
+      : 'A rehearsal on a sandbox server verifies it.';
   return {
     verdict: 'at-risk',
-    because: 'The latest dump is too large to load on this laptop. A rehearsal on a sandbox server verifies it.',
+    because: `The latest dump is too large to load on this laptop. ${remedy}`,
     fix: hasSandbox === true ? rehearse : chooseSandbox(system),
   };
 }

@@ -3,21 +3,19 @@ import { EngineError } from '../../../contract/errors.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import type { SandboxChoice } from '../../../contract/sandbox-choice.ts';
 import type { TargetOf } from '../../../contract/system.ts';
-import { isRecord } from '../../base/files/plain-data.ts';
 import { entriesOfSystem, type OwnEntry, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { withMap } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest, startHost, spaceForGuests } from '../../sandbox/rebuild-host.ts';
-import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { hostSpecOf, readGraph } from '../start-incident/select-systems.ts';
 import { fillCommand } from '../test-targets/place-access.ts';
 import { editSystemFile } from './edit-system.ts';
 import { dependsOnAll } from '../../../contract/recovery-order.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
+import { withSandboxServer } from '../../runbooks/authoring/sandbox-text.ts';
 
 type Server = TargetOf<'ssh'>;
 
@@ -36,7 +34,7 @@ export async function chooseSandbox(
   const signatures: boolean[] = [];
   for (const files of editors) {
     const on = files.runbook.system?.definition.snapshot?.on ?? '';
-    editSystemFile(files, (text) => withServer(text, on, server));
+    editSystemFile(files, (text) => withSandboxServer(text, on, server));
     signatures.push(await files.save(choice.by));
   }
   return { systems: entries.map(({ runbook }) => runbook.front.system), signed: !signatures.includes(false) };
@@ -117,18 +115,8 @@ async function tryServer({ dataDir, runs }: DataFolder, server: Server, entries:
   // This is the first login, which reports an unknown host key.
   await machine.server?.readFreeBytes();
   for (const { snapshots } of guests) await machine.server?.refuseProduction(snapshots);
-  const catalog = new SnapshotCatalog(dataDir);
-  await machine.server?.refuseProduction(catalog.systems().flatMap((system) => catalog.latest(system) ?? []));
   const { host, lacking } = await startHost(machine, { guests, isTrial: true });
   await host?.stop();
   const [missing] = lacking.values();
   if (missing !== undefined) throw machine.toError(missing);
-}
-
-function withServer(text: string, on: string, server: Server | null): string {
-  return withMap(text, 'rehearsal', ({ places, ...others }) => {
-    const entries = Object.entries(isRecord(places) ? places : {}).filter(([name]) => name !== on);
-    if (server !== null) entries.push([on, server]);
-    return entries.length === 0 ? others : { ...others, places: Object.fromEntries(entries) };
-  });
 }

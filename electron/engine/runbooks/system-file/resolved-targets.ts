@@ -65,7 +65,7 @@ export class ResolvedTargets {
   place(name: string): ResolvedTarget {
     if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
     const live = this.system?.places?.[name];
-    const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
+    const sandbox = this.#sandboxOf(name);
     const inCluster = this.isRehearsal && live !== undefined ? this.#inSandboxCluster(name, live) : null;
     if (inCluster !== null) return inCluster;
     if (name === this.hosted && sandbox !== 'none') return this.#throwaway(name, sandbox);
@@ -75,6 +75,13 @@ export class ResolvedTargets {
     if (!this.isRehearsal) return this.#onItsParent(name, live);
     if (sandbox === 'none') throw new NoSandbox(name);
     return (sandbox === undefined ? this.#insideSandbox(name, live) : null) ?? this.#temporary(name, live);
+  }
+
+  /** Only a rebuild uses the sandbox server. Any other runbook has no throwaway host, and would change the server itself. */
+  #sandboxOf(name: string): Target | 'temporary' | 'none' | undefined {
+    const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
+    const isServer = name === this.system?.snapshot?.on && typeof sandbox === 'object' && 'ssh' in sandbox;
+    return isServer && name !== this.hosted ? undefined : sandbox;
   }
 
   /** Such a target always follows the host: the application needs it there, and its own address leads nowhere. */

@@ -15,14 +15,16 @@ import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { sampleReading, tarOf } from '../../../support/snapshots.ts';
 import { REBUILT } from '../../../support/system-row.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
+import { RESERVE } from '../../../../electron/contract/disk-space.ts';
+import { estimateSizes } from '../../../../electron/engine/rebuild/restored-sizes.ts';
 
 const { deployment } = await sampleShop();
 const FILE = 'shop-rebuild.runbook.md';
 
-function rebuildWith(more: Partial<SystemFile> = {}, edit = (text: string) => text): Runbook {
+function rebuildWith(more: Partial<SystemFile> = {}, edit = (text: string) => text, name = FILE): Runbook {
   const files = sampleShopFiles(deployment, more);
   const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(edit(files[file])));
-  const { runbook, findings } = parseRunbook(read(FILE) ?? Buffer.alloc(0), `/shop/${FILE}`, read);
+  const { runbook, findings } = parseRunbook(read(name) ?? Buffer.alloc(0), `/shop/${name}`, read);
   return runbook ?? expect.fail(JSON.stringify(findings));
 }
 
@@ -82,8 +84,36 @@ describe('a rehearsal', () => {
   ])('that fails at %s (backup was read: %s) blames the system: %s', (id, isRead, blames) => {
     const { block } = original.steps.find((step) => step.id === id) ?? expect.fail(id);
     const captures = isRead ? { [`${stageRequestOf(block)?.prefix ?? ''}_copy`]: 'db.dump' } : {};
-    const step = { state: 'failed', attempts: 1, missing: [], stopped: false, captures, plan: { block } } as const;
+    const end = { state: 'failed', attempts: 1, missing: [], stopped: false, rowsDone: [], fault: null } as const;
+    const step = { ...end, captures, exitCodes: [1], isLinkLost: false, plan: { block } };
     expect(showsSystemFault(step)).toBe(blames);
+    expect(showsSystemFault({ ...step, isLinkLost: true })).toBe(false);
+    // No command has failed, so the store has.
+    expect(showsSystemFault({ ...step, exitCodes: [] })).toBe(id === 'start');
+  });
+
+  it('reaches a sandbox server only through a throwaway host', () => {
+    const more = { rehearsal: { places: { server: { ssh: 'root@spare.example.com' } } } };
+    const [rebuild, inPlace] = [FILE, 'shop-restore.runbook.md'].map((file) =>
+      JSON.stringify(runbookForMode(rebuildWith(more, undefined, file), 'rehearsal', []).steps),
+    );
+    expect(rebuild?.includes('spare.example.com')).toBe(true);
+    expect(inPlace?.includes('spare.example.com')).toBe(false);
+  });
+
+  it('needs space for the staged data of parallel steps, and for a dump of several databases once', () => {
+    const step = original.steps.find(({ id }) => id === 'restore-db') ?? expect.fail();
+    const request = stageRequestOf(step.block) ?? expect.fail();
+    const restore = (id: string, ...needs: string[]) => {
+      const actions = [{ title: id, stage: { ...request, backup: { ...request.backup, database: id } } }];
+      const at = { ...(step.block.at ?? expect.fail()), name: id };
+      return { ...step, id, needs, block: { ...step.block, at, actions } };
+    };
+    const evidence = { restore_sizes: [{ into: request.into, only: '', sent: 30, restored: 90, staged: 1000 }] };
+    const runbook = { ...original, steps: [restore('a'), restore('b', 'a'), restore('c')] };
+    const checks = original.checks.map(({ id }) => ({ id, evidence }));
+    const { sent, data, laptop } = estimateSizes({ runbook, checks, snapshot: null }, { stored: 0, sent: 0 });
+    expect([sent, data, laptop - RESERVE]).toEqual([0, 90, 2090]);
   });
 
   it('is repeated by the nightly run after a health check change, and a week before it expires', async () => {

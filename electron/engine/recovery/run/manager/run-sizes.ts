@@ -12,6 +12,7 @@ import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
+import { isLeftOut } from '../../../runbooks/system-file/rehearsed-steps.ts';
 
 export type SizeSources = Pick<RunManagerDeps, 'dataDir' | 'checksOf'>;
 
@@ -28,11 +29,13 @@ export function sizesOfRun(
 
 /** @throws EngineError `disk` if not even the data fits. */
 export function requireRoomForData(sources: SizeSources, runbook: Runbook): void {
-  const { laptop, data, rehearsal } = sizesOfRun(sources, runbook);
+  const steps = runbook.steps.filter(({ rehearsed, block }) => !isLeftOut(rehearsed ?? block));
+  const { laptop, data } = sizesOfRun(sources, { ...runbook, steps });
   const free = freeBytes(sources.dataDir);
   if (free >= laptop + data) return;
+  const needed = Math.max(laptop + data, sizesOfRun(sources, runbook).rehearsal);
   const isOnServer = isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
-  throw new EngineError('disk', describeLaptopShortage('the rehearsal', rehearsal, free), {
+  throw new EngineError('disk', describeLaptopShortage('the rehearsal', needed, free), {
     hint: isOnServer
       ? `Free up space, or rehearse on another machine. ${howToChooseSandbox(runbook.front.system)}`
       : 'Free up space, or name a sandbox under "rehearsal.places" in the system file.',

@@ -12,12 +12,21 @@ import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { FindRunbook, StartContext } from './start.ts';
 import type { Placement } from './shared-host.ts';
 import { requireRoomForData, sizesOfRun, type SizeSources } from './run-sizes.ts';
+import { readNewSites, type SiteJournal } from '../../incident/new-sites.ts';
+import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
+import { isRebuild } from '../../../../contract/step.ts';
 
-type Laptop = Pick<RunManagerDeps, 'dataDir' | 'processEnv' | 'runTool'>;
+type Laptop = Pick<RunManagerDeps, 'dataDir' | 'processEnv' | 'runTool' | 'folderJournal'> & { journal: SiteJournal };
 
 /** Returns what the sandbox needs in order to run programs on this laptop. */
-export function sandboxAccessOf({ dataDir, processEnv, runTool }: Laptop) {
-  return { dataDir, runTool, env: withToolbox(toolEnvironment(processEnv, []), dataDir) };
+export function sandboxAccessOf({ dataDir, processEnv, runTool, journal, folderJournal }: Laptop) {
+  const env = withToolbox(toolEnvironment(processEnv, []), dataDir);
+  const listNewSites = () =>
+    readNewSites(folderJournal ?? journal).filter(({ system, opened_at }) => {
+      const latest = new SnapshotCatalog(dataDir).latest(system);
+      return latest?.host == null || Date.parse(latest.taken_at) < Date.parse(opened_at);
+    });
+  return { dataDir, runTool, env, listNewSites };
 }
 
 /** @throws MissingPrerequisiteError, or EngineError if a sandbox server is refused. */
@@ -40,8 +49,7 @@ export async function freezeRehearsal(
 ): Promise<RunSnapshot> {
   const hosted = freeze(sources, root);
   const lacking = placement?.lacking ?? (await findWhatHostsLack(hosted, laptop, placement?.host?.system));
-  const isUnplaced = placement?.host === undefined && root.system?.definition.rehearsal?.places === undefined;
-  if (lacking !== null || isUnplaced) requireRoomForData(laptop, root);
+  if (lacking !== null || (placement?.host === undefined && !usesSandbox(root))) requireRoomForData(laptop, root);
   if (lacking === null) return simulateUnstartableApplications(hosted, laptop);
   const findRunbook: FindRunbook = (id) => {
     const called = sources.findRunbook(id);
@@ -49,6 +57,12 @@ export async function freezeRehearsal(
   };
   const unhosted = freeze({ ...sources, findRunbook }, withoutThrowawayHost(root, lacking));
   return simulateUnstartableApplications(unhosted, laptop);
+}
+
+/** Only a rebuild uses the sandbox of the snapshot's server or cluster. */
+function usesSandbox(runbook: Runbook): boolean {
+  const { rehearsal, snapshot } = runbook.system?.definition ?? {};
+  return Object.keys(rehearsal?.places ?? {}).some((name) => name !== snapshot?.on || isRebuild(runbook));
 }
 
 /**

@@ -3,7 +3,7 @@ import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import type { RunCoverage } from '../../../../contract/recovery-time.ts';
 import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
-import { actionsOf, isRebuild as rebuilds, stageRequestOf } from '../../../../contract/step.ts';
+import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -24,22 +24,34 @@ function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status'
   return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
 }
 
-type StepEnd = Pick<StepState, 'state' | 'attempts' | 'missing' | 'stopped' | 'captures'> & {
+type StepEnd = Pick<
+  StepState,
+  'state' | 'attempts' | 'missing' | 'stopped' | 'captures' | 'rowsDone' | 'exitCodes' | 'fault' | 'isLinkLost'
+> & {
   plan: Pick<StepState['plan'], 'block'>;
 };
 
+/** A streamed backup is opened before it is read. Its store can still fail then, without any rejection by the target. */
+function isUnread({ captures, rowsDone, exitCodes, fault, plan: { block } }: StepEnd): boolean {
+  const { stage, title = '' } = actionsOf(block).find((action) => action.stage !== undefined) ?? {};
+  if (stage === undefined) return false;
+  if (!(`${stage.prefix}_copy` in captures)) return true;
+  return !rowsDone.includes(title) && exitCodes.length === 0 && fault === null;
+}
+
 /**
- * A missing program, a stop by the operator, an unsuitable target or a backup that cannot be read says nothing about
+ * A missing program, a stop, a lost link, an unsuitable target or a backup that cannot be read says nothing about
  * the system. A backup that was read, but that its target rejects, does.
  */
-export function showsSystemFault({ state, attempts, missing, stopped, captures, plan: { block } }: StepEnd): boolean {
-  const stage = stageRequestOf(block);
+export function showsSystemFault(step: StepEnd): boolean {
+  const { state, attempts, missing, stopped, captures, isLinkLost } = step;
+  const { block } = step.plan;
   const tasks = actionsOf(block).map(({ task }) => task?.name);
   const isOfTarget =
     block.at?.verb === 'check-target' ||
     tasks.includes('cluster-push') ||
     (tasks.includes('cluster-isolate') && !(IS_ISOLATED in captures));
-  const hasBegun = !isOfTarget && (stage === undefined || `${stage.prefix}_copy` in captures);
+  const hasBegun = !isOfTarget && !isLinkLost && !isUnread(step);
   return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
 }
 

@@ -315,7 +315,6 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
 
 function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>['data'], at: ClockReading): void {
   step.effect = null;
-  step.isLinkLost = false;
   if (data.purpose === 'undo') {
     const why = step.undoing ?? '';
     step.undoing = null;
@@ -350,6 +349,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
       data.survivors.length === 0;
     return;
   }
+  step.isLinkLost = false;
   if (step.byHand !== null) run.lookout.push(describeManualCompletion(step));
   finish(run, step, 'succeeded', step.byHand, at);
 }

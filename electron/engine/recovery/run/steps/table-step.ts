@@ -10,10 +10,12 @@ import { selectPrograms, showStages } from './programs.ts';
 import { executeRestoreRows } from './restore-rows.ts';
 import { restoreEvents, withStagingFolder } from './restore-step.ts';
 import { RowRunner } from './row-runner.ts';
-import { rowStepsOf } from './row-steps.ts';
+import { type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { storeAssertions } from './step-result.ts';
 import { ConnectionLost } from './ssh-problems.ts';
+import { isTransferring } from '../rules/interrupted-transfer.ts';
+import { requireStep } from '../state/state.ts';
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { retrying, survivors, plan } = execution.step;
@@ -23,6 +25,15 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   const copy = findRunningAttempt(context, plan.path);
   if (copy !== null) return context.record(() => [copy]);
   return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
+}
+
+/** The pod is created before the backup is verified, and would keep the application from mounting its unchanged claim. */
+async function removeClaimPod(runner: RowRunner, rows: readonly RowStep[]): Promise<void> {
+  const step = requireStep(runner.context.runState, runner.execution.step.plan.path);
+  const isMounted = rows.some(({ key, action }) => action?.task?.name === 'claim-pod' && step.rowsDone.includes(key));
+  const removal = rows.at(-1);
+  // If this fails too, the pod ends at its deadline, or with the next attempt.
+  if (isMounted && removal !== undefined && isTransferring(step)) await runner.run(removal).catch(() => null);
 }
 
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
@@ -59,6 +70,7 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
     if (thrown instanceof ConnectionLost) thrown.output = stored;
     throw thrown;
   });
+  if (!data.ok) await removeClaimPod(runner, open);
   const output = await runner.output.finish();
   const duration_ms = Math.max(0, Math.round(context.clock.uptime() - begun));
   await context.record(() => [

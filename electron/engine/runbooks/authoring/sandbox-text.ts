@@ -1,0 +1,35 @@
+/** Edits the sandbox server in the text of a system file. */
+import { parse } from 'yaml';
+import { z } from 'zod';
+import type { TargetOf } from '../../../contract/system.ts';
+import { siteOfHost } from '../system-file/site-of.ts';
+import { withMap } from './extend-text.ts';
+
+const Places = z.record(z.string(), z.unknown()).catch({});
+const Server = z.object({ ssh: z.string(), port: z.coerce.string().optional() });
+const WithSandbox = z.object({
+  snapshot: z.object({ on: z.string() }),
+  places: Places,
+  rehearsal: z.object({ places: Places }),
+});
+
+/** @param on The name of the target that the server replaces. */
+export function withSandboxServer(text: string, on: string, server: TargetOf<'ssh'> | null): string {
+  return withMap(text, 'rehearsal', ({ places, ...others }) => {
+    const entries = Object.entries(Places.parse(places)).filter(([name]) => name !== on);
+    if (server !== null) entries.push([on, server]);
+    return entries.length === 0 ? others : { ...others, places: Object.fromEntries(entries) };
+  });
+}
+
+/** A sandbox server stops being one when the system is recovered onto it. */
+export function withoutLiveSandbox(text: string): string {
+  const system = WithSandbox.safeParse(parse(text)).data;
+  if (system === undefined) return text;
+  const { on } = system.snapshot;
+  const [live, sandbox] = [system.places, system.rehearsal.places].map((places) => {
+    const server = Server.safeParse(places[on]).data;
+    return server && siteOfHost(server.ssh, server.port);
+  });
+  return live != null && live === sandbox ? withSandboxServer(text, on, null) : text;
+}
