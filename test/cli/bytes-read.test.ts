@@ -69,14 +69,19 @@ async function expectSingleRead(cwd: string, backups: readonly string[], argv: r
   return stdout;
 }
 
-async function addAndTest(folder: string, dataDir: string, items: Record<string, string>): Promise<void> {
+async function addAndTest(
+  folder: string,
+  dataDir: string,
+  items: Record<string, string>,
+  result = /(\d) of \1 backups verified/u,
+): Promise<void> {
   const common = ['--vault-passphrase-env', 'VAULT', '--data-dir', dataDir];
   const add = ['system', 'add', 'shop', '--from', 'compose.yaml', '--yes', '--sign', '--no-rehearse', '--no-nightly'];
   const choices = Object.entries(items).flatMap(([item, backup]) => ['--backup-for', `${item}=nas/${backup}`]);
   const backups = Object.values(items);
   await expectSingleRead(folder, backups, [...add, ...choices, '--passphrase-env', 'RESTIC_PASSWORD', ...common]);
   const night = await expectSingleRead(folder, backups, ['prove', '--all', ...common]);
-  expect(night).toMatch(/(\d) of \1 backups verified/u);
+  expect(night).toMatch(result);
 }
 
 it('reads an archive with two volumes, a repository and a dump once', async () => {
@@ -89,4 +94,15 @@ it.runIf(isLongRun && mayMount)('also reads them once if they do not fit on the 
   const disk = mountSmallDisk('272m');
   onTestFinished(disk.unmount);
   await addAndTest(createShop(false), join(disk.path, 'data'), VOLUMES);
+});
+
+it.runIf(isLongRun && mayMount)('reads a dump once that is too large to load', async () => {
+  const disk = mountSmallDisk('270m');
+  onTestFinished(disk.unmount);
+  await addAndTest(
+    createShop(true),
+    join(disk.path, 'data'),
+    { ...VOLUMES, 'database:db/shop': 'shop.sql' },
+    /not loaded/u,
+  );
 });

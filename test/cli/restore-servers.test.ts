@@ -119,6 +119,39 @@ describe('PostgreSQL', () => {
     });
   });
 
+  it('keeps the loaded dump if a further archive has a truncated one', async () => {
+    const rows = `${'x'.repeat(1000)}\n`.repeat(8000);
+    const table = 'CREATE TABLE public.t (a text);\nCOPY public.t (a) FROM stdin;';
+    place.write('cut.sql', `--\n-- PostgreSQL database dump\n--\n${table}\n${rows}`);
+    shellIn(place, 'tar -cf app.tar shop.dump; tar -czf wiki.tar.gz cut.sql; truncate -s 1M app.tar');
+    shellIn(place, 'tar -cf both.tar app.tar wiki.tar.gz');
+    expect(await restore('both.tar', '--to', address('nested'))).toMatchObject({ written: 'all' });
+    expect(await ask('nested', 'SELECT count(*) FROM orders')).toBe('30');
+  });
+
+  it.runIf(isLongRun).each([
+    ['plain', ['--encoding=LATIN1', '--use-set-session-authorization']],
+    ['inserts', ['--rows-per-insert=7', '--quote-all-identifiers', '--clean']],
+    ['custom', ['-Fc', '-Z0', '--column-inserts']],
+    ['tar', ['-Ft', '--load-via-partition-root']],
+  ])('streams large objects, partitions and inheritance (%s)', async (form, options) => {
+    await ask(
+      'ampora',
+      String.raw`DROP SCHEMA IF EXISTS varied CASCADE; CREATE SCHEMA varied; SELECT lo_unlink(oid) FROM pg_largeobject_metadata;
+      CREATE TABLE varied.t("from" text) PARTITION BY LIST ("from"); CREATE TABLE varied.p PARTITION OF varied.t DEFAULT;
+      CREATE TABLE varied.a(a int); CREATE TABLE varied.b(b text) INHERITS (varied.a); INSERT INTO varied.a DEFAULT VALUES;
+      INSERT INTO varied.b(b) VALUES ('\.'), (E'ü\r\n:DBNAME\\'); SELECT lo_from_bytea(77, repeat('x', 100000)::bytea);
+      INSERT INTO varied.t SELECT repeat('x', 90000) FROM generate_series(1, 100)`,
+    );
+    const name = `varied_${form}`;
+    save(name, source.dump(['--schema=varied', '--blobs', ...options]));
+    expect(await restore(name, '--to', address(name))).toMatchObject({
+      status: 0,
+      tables: [{ rows: 100 }, { rows: 3 }],
+    });
+    expect(await ask(name, 'SELECT length(lo_get(77)), max(length(b)) FROM varied.b')).toBe('100000\t11');
+  });
+
   it('commits nothing if the input of psql ends early', async () => {
     const sent = await FORMATS['postgres-plain'].transfer?.(
       join(place.folder, 'clean.sql'),
@@ -194,6 +227,16 @@ describe('MariaDB', () => {
     const at = join(place.folder, 'large.sql');
     const { outcome } = await bench.probe({ kind: 'backup', engine: 'mysqldump', at, level: 'restored' }, { progress });
     expect({ outcome, passes }).toEqual({ outcome: 'pass', passes: 1 });
+  });
+
+  it('keeps the times of a --compact dump on a server in another time zone', async () => {
+    source.sql(
+      'CREATE DATABASE timed; USE timed; CREATE TABLE t(a timestamp); INSERT INTO t SET a = from_unixtime(1e9)',
+    );
+    save('compact.sql', source.dump(['--compact', 'timed']));
+    source.sql("SET GLOBAL time_zone = '+05:00'");
+    await restore('compact.sql', '--to', address('newtimed'));
+    expect(source.sql('SELECT unix_timestamp(a) FROM newtimed.t').trim()).toBe('1000000000');
   });
 
   it('asks for the right password before the backup is read', async () => {

@@ -1,4 +1,4 @@
-// @needs mariadb, postgres
+// @needs mariadb, postgres, restic
 /** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,6 +17,7 @@ import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
 import { type Source, startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { resticInitStandIn } from '../support/restic.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
 import { filesWith } from '../support/secret-traces.ts';
@@ -202,6 +203,23 @@ describe('PostgreSQL', () => {
     expect(run.events('backup.restored'), run.why).toMatchObject([{ amount: '2 tables with 8,031 rows' }]);
     expect(await ask('large', "SELECT has_table_privilege('latecomer', 'users', 'SELECT')")).toBe('t');
     expect(await openAfterOutage()).toContainEqual(expect.stringContaining('the role latecomer with NOLOGIN'));
+  });
+
+  it.runIf(isLongRun)('streams a dump from restic that is too large to keep on the laptop', async () => {
+    const rows = Array.from({ length: 8000 }, (_, index) => `\n${index + 2}\t${'x'.repeat(10_000)}`);
+    bench.cli.write(
+      'shop.sql',
+      dump('plain')
+        .toString()
+        .replace(ROW, ROW + rows.join('')),
+    );
+    resticInitStandIn(bench.at('restic'), 'the key of the backup');
+    shellIn(bench.cli, 'RESTIC_PASSWORD="the key of the backup" restic -q --no-cache -r restic backup shop.sql');
+    const system = { secrets: { key: { sources: [{ env: 'KEY' }] } } };
+    write('nested', { at: bench.at('restic'), key: 'key' }, { system });
+    const run = await bench.run('live');
+    expect([run.status, run.rpo.newest_at], run.why).toEqual([0, LATEST]);
+    expect(await ask('nested', 'SELECT count(*) FROM users')).toBe('8001');
   });
 
   it('keeps what was written after a swap when the step is tried again', async () => {

@@ -22,7 +22,7 @@ async function read(pass: DumpPass) {
   const { databases, owned } = pass.findings();
   const tables = databases.get(owned.database ?? '');
   const counts = tables?.isExact === true ? tables.totals().map(({ name, rows }) => `${name} ${rows}`) : null;
-  return { sent, counts, leaves: tables?.leaves().map(({ name }) => name) };
+  return { sent, counts, blame: pass.blame.bind(pass), leaves: tables?.leaves().map(({ name }) => name) };
 }
 
 describe('PostgreSQL', () => {
@@ -74,12 +74,21 @@ INSERT INTO more.child VALUES ('a', 'b');
     'SELECT 1 \\connect live\n;',
     "COPY public.t FROM PROGRAM 'true';",
     "COPY public.t TO 'file';",
+    "COPY (SELECT 'from stdin') TO STDOUT;\n\\! true\n\\.\n",
+    'SELECT 1 --\r\\! true\n;',
+    'SELECT :DBNAME;',
     "DO $$ BEGIN COPY public.t TO PROGRAM 'true'; END $$;",
     "CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ COPY t TO PROGRAM 'true' $$; SELECT f();",
     "INSERT INTO public.t VALUES (pg_read_file('file'));",
     "SELECT pg_catalog.lo_export(1, 'file');",
   ])('refuses %j', async (sql) => {
     await expect(pass(TABLE + sql)).rejects.toThrow(/could run/u);
+  });
+
+  it('blames the dump for a name that is in use only if it creates the table twice', async () => {
+    const printed = 'ERROR:  relation "t" already exists';
+    expect((await pass(TABLE)).blame(printed)).toBe('unclear');
+    expect((await pass(TABLE + TABLE)).blame(printed)).toBe('dump');
   });
 });
 
@@ -89,7 +98,7 @@ describe('MySQL', () => {
     read(mysqlPass(chunksOf(sql, size), SHOP, () => ({ listed: levelVerified('', ''), intact: null })));
 
   it.each([1, 1000])('sends and counts one database of several, in chunks of %i bytes', async (size) => {
-    const rows = "INSERT INTO `t` (`a`) VALUES ('\\'),(;\nUSE x;'),\n('DEFINER=`a`@`b`');\n";
+    const rows = "INSERT INTO `t` (`a`) VALUES ('\\'),(;\nUSE x;'),\n('DEFINER=`a`@`b` LOAD_FILE(1)');\n";
     const trigger = (definer: string): string =>
       `DELIMITER ;;\n/*!50003 CREATE*/ /*!50017 ${definer}*/ /*!50003 TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN -- it's\nDO 1; END */;;\nDELIMITER ;\n`;
     const { sent, counts } = await pass(
@@ -97,7 +106,8 @@ describe('MySQL', () => {
       /*!40000 DROP DATABASE IF EXISTS \`shop\`*/; USE \`shop\`; ${TABLE}${rows}${trigger('DEFINER=`a`@`%`')}`,
       size,
     );
-    expect({ sent, counts }).toEqual({ sent: TABLE + rows + trigger(''), counts: ['t 2'] });
+    expect(sent.replace(/^SET time_zone.*\n/u, '')).toBe(TABLE + rows + trigger(''));
+    expect(counts).toEqual(['t 2']);
   });
 
   it.each(['INSERT IGNORE INTO t VALUES (1),(1);', 'INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE a = (1);'])(
@@ -112,7 +122,20 @@ describe('MySQL', () => {
     'SET GLOBAL general_log = 1;',
     "SELECT 1 INTO OUTFILE 'file';",
     'system true\n',
+    "INSERT INTO t VALUES (load_file('file'));",
+    'DELIMITER ;;\nCREATE VIEW v AS SELECT 1; DROP DATABASE shop;;',
   ])('does not send %j, which could reach beyond the staging database', async (sql) => {
     await expect(pass(TABLE + sql)).rejects.toThrow(ExportNeeded);
+  });
+
+  it('streams the histograms of MySQL 8', async () => {
+    const histogram = '/*!80002 ANALYZE TABLE `t` UPDATE HISTOGRAM ON `a` WITH 100 BUCKETS */;';
+    expect((await pass(TABLE + histogram)).sent).toContain(histogram);
+  });
+
+  it('blames the dump for a name that is in use only if it creates the table twice', async () => {
+    const printed = "ERROR 1050 (42S01) at line 2: Table 't' already exists";
+    expect((await pass(TABLE + TABLE.replace('`t`', '`T`'))).blame(printed)).toBe('unclear');
+    expect((await pass(TABLE + TABLE)).blame(printed)).toBe('dump');
   });
 });

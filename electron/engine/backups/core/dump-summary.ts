@@ -22,3 +22,7 @@ export const filledDatabases = ({ databases }: DumpSummary): string[] =>
 
 export const isCountedExactly = ({ databases }: DumpSummary): boolean =>
   [...databases.values()].every(({ hasTables, isExact }) => isExact || !hasTables);
+
+/** Otherwise, a name that is already in use belongs to an object of the target. */
+export const createsTableTwice = ({ databases }: DumpSummary): boolean =>
+  [...databases.values()].some(({ hasRepeatedTable }) => hasRepeatedTable);

@@ -13,6 +13,7 @@ export interface DumpedTable {
 export class DumpedTables {
   /** False if only a server can tell the result of a statement. The counts must not be used then. */
   isExact = true;
+  hasRepeatedTable = false;
   /** The key is the quoted name. */
   readonly byReference = new Map<string, DumpedTable>();
 

@@ -8,7 +8,7 @@ import { drain, ExportNeeded } from '../formats/dump-pass.ts';
 import { notListed } from '../formats/format.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { readOrDescribeFault } from '../layers/read-compressed.ts';
-import { isCountedExactly } from '../core/dump-summary.ts';
+import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { hasRoom } from '../core/with-free-space.ts';
 
@@ -20,6 +20,12 @@ export interface DumpTask extends ReadTask {
   /** Records the levels, and returns whether to continue. */
   note(inspection: BackupInspection): Promise<boolean>;
   date(inspection: BackupInspection): number | null;
+}
+
+export interface CountedDump {
+  inspection: BackupInspection;
+  dump: DumpSummary;
+  warnings: readonly string[];
 }
 
 /** Returns false if the dump must be exported from a temporary server instead. */
@@ -47,27 +53,28 @@ export const isTooLargeToLoad = ({ context, reading }: ReadTask, thrown: unknown
 
 /**
  * Verifies and counts a dump that does not fit on this laptop.
- * @returns false if the format has no such pass
+ * @returns null if the dump has a fault, and undefined if the format has no such pass
  */
-export async function readWithoutLoading(task: DumpTask): Promise<boolean> {
-  const { input, spec, context, reading } = task;
+export function countDump(task: DumpTask): Promise<CountedDump | null | undefined> {
+  const { input, spec, context } = task;
   context.progress('counting the rows in the dump');
-  const pass = await attemptPass(task, async () =>
+  return attemptPass(task, async () =>
     FORMATS[spec.engine].transfer?.(input, context, async (open) => {
-      const opened = await open({ kind: 'none' });
-      await drain(opened.data);
-      return opened;
+      const pass = await open({ kind: 'none' });
+      await drain(pass.data);
+      return { inspection: pass.inspection(), dump: pass.findings(), warnings: pass.warnings?.() ?? [] };
     }),
   );
-  if (pass === undefined) return false;
-  if (pass === null || !(await task.note(pass.inspection()))) return true;
-  const dump = pass.findings();
+}
+
+export async function useCountedDump(task: DumpTask, { inspection, dump, warnings }: CountedDump): Promise<void> {
+  const { input, reading } = task;
+  if (!(await task.note(inspection))) return;
   // Too few rows are no fault of the backup if the count is uncertain.
   reading.note({ not_loaded: true, ...(isCountedExactly(dump) ? {} : { databases_not_restored: 1 }) });
-  const warning = [NOT_LOADED, ...(pass.warnings?.() ?? [])].join('. ');
+  const warning = [NOT_LOADED, ...warnings].join('. ');
   reading.set('restored', { ...levelUnverified('restore', 'read in full, but not loaded'), warning });
   await task.use({ input, restored: null, dump });
-  return true;
 }
 
 /** Returns null after it has recorded a fault of the dump, and undefined if there is no pass for it. */

@@ -17,12 +17,12 @@ import { judgeFolderSums } from './folder-sums.ts';
 import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
 import type { CopyLocation, FetchedFolder, TakenCopy } from './taken-copy.ts';
-import { readShared, withSharedDump } from './read-shared.ts';
+import { findSharedCount, readShared, shareCount, withSharedDump } from './read-shared.ts';
 import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-input.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { withVerifiedStream } from './with-verified-stream.ts';
-import { type DumpTask, isTooLargeToLoad, readIntoTarget, readWithoutLoading } from './read-dump.ts';
+import { countDump, type DumpTask, isTooLargeToLoad, readIntoTarget, useCountedDump } from './read-dump.ts';
 import { readerOfStoredFolder } from './read-stored-folder.ts';
 import type { BackupContext } from '../core/context.ts';
 
@@ -57,7 +57,7 @@ interface LocalTask extends FileTask {
   /** Only a sequential reader is given a stream. */
   input: BackupInput;
   /** What is verified on the way. Nothing that was read may be used before `settle`. */
-  sources: readonly Pick<VerifiedStream, 'verify' | 'facts' | 'waitedMs'>[];
+  sources: readonly Pick<VerifiedStream, 'verify' | 'adopt' | 'facts' | 'waitedMs'>[];
   /** Returns the result of a checksum or authenticated encryption that covers every byte, once it is known. */
   outside: () => LevelResult | null;
   chainWarning?: string | undefined;
@@ -195,7 +195,12 @@ async function inspectAndSettle(task: LocalTask): Promise<void> {
     await settle(task);
     await task.use(copy);
   };
-  await inspect({ ...task, use });
+  const shared = findSharedCount(task, task.found.location);
+  if (shared === undefined) await inspect({ ...task, use });
+  else {
+    task.sources[0]?.adopt(shared);
+    await useCountedDump(asDumpTask({ ...task, use }), shared);
+  }
   if (task.reading.holds('listed')) await settle(task);
 }
 
@@ -219,7 +224,7 @@ async function inspect(task: LocalTask): Promise<void> {
   const preview = reading.wants('restored') ? await reader.preview?.(input, context) : null;
   const [attempt] = await Promise.allSettled([readInspected(task, preview ?? (await inspectInFull(task)))]);
   const isTooLarge = attempt.status === 'rejected' && isTooLargeToLoad(task, attempt.reason);
-  if (isTooLarge && (await readWithoutLoading(asDumpTask(task)))) return;
+  if (isTooLarge && (await readWithoutLoading(task))) return;
   const { restored } = reading.levels;
   if (preview != null && (restored === undefined || restored.ok === false)) {
     context.signal.throwIfAborted();
@@ -228,6 +233,17 @@ async function inspect(task: LocalTask): Promise<void> {
     if (!noteInspection(task, inspection)) return;
   }
   if (attempt.status === 'rejected') throw attempt.reason;
+}
+
+/** Returns false if the format cannot be counted without a server. */
+async function readWithoutLoading(task: LocalTask): Promise<boolean> {
+  const counted = await countDump(asDumpTask(task));
+  if (counted == null) return counted === null;
+  const [source] = task.sources;
+  await source?.verify();
+  shareCount(task, task.found.location, { ...counted, facts: source?.facts ?? {}, proof: task.outside() });
+  await useCountedDump(asDumpTask(task), counted);
+  return true;
 }
 
 function asDumpTask(task: LocalTask): DumpTask {

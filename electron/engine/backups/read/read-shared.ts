@@ -3,13 +3,15 @@ import { createHmac, randomBytes } from 'node:crypto';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
-import type { SharedReads } from '../core/shared-reads.ts';
+import type { KeptRead, SharedReads } from '../core/shared-reads.ts';
 import { BACKUP_SECRET, isListed } from '../core/spec.ts';
 import { FORMATS, isFileRepository } from '../formats/formats.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
 import type { CopyLocation } from './taken-copy.ts';
 import { hasRoom } from '../core/with-free-space.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
+import type { CountedDump } from './read-dump.ts';
+import type { VerifiedStream } from './verified-stream.ts';
 import { CopiedDump } from './copied-dump.ts';
 
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
@@ -39,20 +41,44 @@ function keyOf(task: ReadTask, reads: SharedReads, location: CopyLocation | unde
   if (isFileRepository(spec.engine) && isListed(spec))
     return JSON.stringify([spec.at, spec.endpoint, spec.restore?.set, spec.full_size]);
   if (location === undefined || !ARCHIVES.has(spec.engine)) return null;
-  const sums = [spec.sha256, spec.sums && context.resolve(spec.sums)];
-  const timed = JSON.stringify([
-    fileKeyOf(task, location),
-    spec.full_size,
-    sums,
-    spec.cipher?.answer,
-    digestSecrets(task),
-  ]);
+  const timed = testKeyOf(task, location);
   // A read without a restore time cannot serve a test that needs one.
   return context.streamsFiles === true && findOpen(reads, timed) === undefined ? `${timed} untimed` : timed;
 }
 
 const fileKeyOf = ({ spec }: ReadTask, { copy }: CopyLocation): string =>
   JSON.stringify([copy.at, copy.size, copy.mtimeMs, spec.engine, spec.endpoint, spec.credentials]);
+
+function testKeyOf(task: ReadTask, location: CopyLocation): string {
+  const { spec, context } = task;
+  const sums = [spec.sha256, spec.sums && context.resolve(spec.sums)];
+  return JSON.stringify([fileKeyOf(task, location), spec.full_size, sums, spec.cipher?.answer, digestSecrets(task)]);
+}
+
+type SharedCount = CountedDump & Pick<VerifiedStream, 'facts' | 'proof'>;
+
+/** A dump that does not fit on this laptop gives every test the same result. */
+class KeptCount implements KeptRead {
+  readonly users = 0;
+  readonly diskBytes = 0;
+  readonly count: SharedCount;
+
+  constructor(count: SharedCount) {
+    this.count = count;
+  }
+
+  async release(): Promise<void> {}
+}
+
+export function shareCount(task: ReadTask, location: CopyLocation, count: SharedCount): void {
+  if (!location.isPart) task.context.reads?.keep(testKeyOf(task, location), new KeptCount(count));
+}
+
+export function findSharedCount(task: ReadTask, location: CopyLocation): SharedCount | undefined {
+  if (!task.reading.wants('restored') || task.context.sendDump !== undefined) return undefined;
+  const kept = task.context.reads?.find(testKeyOf(task, location));
+  return kept instanceof KeptCount ? kept.count : undefined;
+}
 
 /**
  * Returns a verdict if there is nothing to read, or null otherwise.

@@ -90,6 +90,13 @@ export class VerifiedStream implements BackupStream {
     if (!this.#isVerified) throw new Error('The backup was not read to its end.');
   }
 
+  /** Takes the result of another test that has verified this file with the same checksums and key. */
+  adopt({ facts, proof }: Pick<VerifiedStream, 'facts' | 'proof'>): void {
+    this.facts = { ...facts };
+    this.proof = proof;
+    this.#isVerified = true;
+  }
+
   /** Frees the connection and the processes of an unfinished pass. The stream can be opened again. */
   async suspend(): Promise<void> {
     if (this.#passes.isAllInMemory) return;
@@ -188,7 +195,11 @@ export class VerifiedStream implements BackupStream {
     this.facts.sha256 = sha256;
     const results = [this.#options.sums.judge(digests), this.#file.proof?.() ?? null];
     const failed = results.find((result) => result?.ok === false);
-    if (failed !== undefined) throw new RejectedFile('intact', failed);
+    if (failed !== undefined) {
+      // Only the first pass is judged, and it may be closed before the error reaches its reader.
+      this.failure ??= { thrown: new RejectedFile('intact', failed) };
+      throw this.failure.thrown;
+    }
     const proof = results.find((result) => result !== null);
     if (proof?.ok === true || proof?.warning !== undefined) this.proof = proof;
   }

@@ -7,7 +7,7 @@ import { tableAskedOf } from '../names/selection.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
 import { isWholePart } from './choose-parts.ts';
 import { stageDatabase } from './stage-database.ts';
-import type { BackupRestoreRequest, StagedContent, StagedDatabase } from './staged.ts';
+import type { BackupRestoreRequest, DumpDelivery, StagedContent, StagedDatabase } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
 import { pathOfInput } from '../core/backup-input.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -15,7 +15,12 @@ import { ExportNeeded } from '../formats/dump-pass.ts';
 import { sendDump } from './send-dump.ts';
 
 interface DumpLevel {
-  work: { order: BackupRestoreRequest; context: BackupContext; refusal: EngineError | null };
+  work: {
+    order: BackupRestoreRequest;
+    context: BackupContext;
+    staged: readonly StagedContent[];
+    refusal: EngineError | null;
+  };
   way: readonly Level[];
   folder: string;
   keep(content: StagedContent): void;
@@ -43,6 +48,13 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   }
 }
 
+/** A dump in a further archive must not replace the one that is staged. If it is intact, the request is ambiguous. */
+const withoutLoad = (delivery: DumpDelivery): DumpDelivery => ({
+  ...delivery,
+  undo: 'impossible',
+  accepts: () => false,
+});
+
 /** Stages a dump for a database target. It is streamed if possible, and otherwise exported from a temporary server. */
 export class DumpStaging {
   readonly #at: DumpLevel;
@@ -69,7 +81,8 @@ export class DumpStaging {
     if (!isWhole || format.transfer === undefined || delivery === undefined || receiver === undefined)
       throw new ExportNeeded();
     const date = way.length === 1 ? dateOf : () => null;
-    const transfer = { engine, name, order, delivery, receiver, context, date };
+    const own = work.staged.length === 0 ? delivery : withoutLoad(delivery);
+    const transfer = { engine, name, order, delivery: own, receiver, context, date };
     try {
       const sent = await format.transfer(input, context, (open) => sendDump({ ...transfer, open }));
       this.#sent = sent.staged;

@@ -11,6 +11,7 @@ export type StatementKind =
   | { kind: 'of-server' | 'of-session' | 'unknown' };
 
 const HEAD_BYTES = 16_384;
+const TAIL_BYTES = 1024;
 const IDENTIFIER = '`(?:[^`]|``)+`|"[^"]+"|[\\w$]+';
 /** A name with a database does not match. */
 const NAME = String.raw`(?!IF\s)(${IDENTIFIER})(?=[\s(]|$)(?!\s*\.)`;
@@ -37,6 +38,7 @@ const OF_SESSION = startsWith(
   [
     String.raw`SET (?![^]*(?:\b(?:GLOBAL|PERSIST|PERSIST_ONLY|STATEMENT)\b|(?<!IFNULL)\())`,
     '(?:UNLOCK TABLES|START TRANSACTION|BEGIN|COMMIT)$',
+    `ANALYZE (?:NO_WRITE_TO_BINLOG )?TABLE ${NAME} UPDATE HISTOGRAM `,
     `LOCK TABLES ${NAME} WRITE$`,
     String.raw`ALTER TABLE ${NAME} (?:DISABLE|ENABLE|ADD|MODIFY)\b(?![^]*\bRENAME\b)`,
     String.raw`CREATE (?:\w+ )?INDEX ${NAME} ON ${NAME}`,
@@ -48,18 +50,22 @@ const OWN_DEFINER = new RegExp(String.raw`^([^(\x60'"]*?)${DEFINER}`, 'iu');
 
 const unquote = (name = ''): string => (/^[`"]/u.test(name) ? name.slice(1, -1).replaceAll('``', '`') : name);
 
-export function classifyStatement({ sql, groups, isCompound }: MysqlStatement): StatementKind {
+/** Outside a block, a semicolon starts another statement, which the server also runs. */
+const endsWithBlock = (sql: Buffer): boolean =>
+  /\bEND\b[^;]*[\s;*/]*$/iu.test(sql.subarray(-TAIL_BYTES).toString('latin1'));
+
+export function classifyStatement({ sql, groups, isCompound, readsFile }: MysqlStatement): StatementKind {
   const start = sql.toString('utf8', 0, HEAD_BYTES);
   const [, verb, modifiers, table, columns] = ROWS.exec(start) ?? [];
-  if (verb !== undefined && !isCompound) {
+  if (verb !== undefined && !isCompound && !readsFile) {
     const isPlain = verb === 'INSERT' && modifiers === '' && groups.before === Number(columns !== undefined);
     return { kind: 'rows', name: unquote(table), rows: isPlain ? groups.after : null };
   }
   const text = start.replace(/\/\*M?!\d*|\*\//gu, ' ').trim();
   const object = OBJECT.exec(text)?.[1];
-  if (object !== undefined) return { kind: 'object', name: unquote(object) };
+  if (object !== undefined && (!isCompound || endsWithBlock(sql))) return { kind: 'object', name: unquote(object) };
   if (isLeftOut(text) || OF_SERVER.test(text) || BULK_LOAD.test(text)) return { kind: 'of-server' };
-  return isCompound ? { kind: 'unknown' } : classifySimple(text, sql);
+  return isCompound || readsFile ? { kind: 'unknown' } : classifySimple(text, sql);
 }
 
 function classifySimple(text: string, sql: Buffer): StatementKind {

@@ -1,7 +1,7 @@
 /** Passes MySQL or MariaDB SQL from any dump tool to the target's client. */
 import { DumpText } from '../../contents/mariadb/adapt-dump.ts';
 import { canRestoreDumpOf, type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
-import { type DumpSummary, UNNAMED } from '../../core/dump-summary.ts';
+import { createsTableTwice, type DumpSummary, UNNAMED } from '../../core/dump-summary.ts';
 import type { BackupInspection } from '../../core/inspection.ts';
 import { QueryFailed } from '../../core/restored.ts';
 import { type DumpPass, type DumpSelection, type OwnedDump, WITHOUT_OWNERS } from '../dump-pass.ts';
@@ -10,12 +10,15 @@ import { describeSubstituteServer } from './restore-text.ts';
 import { MysqlSplitter } from './split-mysql.ts';
 import { StatementFilter } from './statement-filter.ts';
 
-/** A wrong number of values, a missing value, or a table that is created twice. */
-const OF_THE_DUMP = /^ERROR (?:1136|1048|1050) /mu;
+/** A wrong number of values, or a missing value. */
+const OF_THE_DUMP = /^ERROR (?:1136|1048) /mu;
 /** Syntax and duplicate keys depend on the version and its collations. */
 const OF_THE_TEXT = /^ERROR (?:1064|1062) /mu;
 /** The connection, privileges, disk space or packet size. */
 const OF_THE_TARGET = /^ERROR (?:2\d{3}|1021|1030|104[45]|1114|1142|1153|1227|1290|1419) /mu;
+
+/** As in a restore test. With --compact, mysqldump writes times in UTC but omits the settings. */
+const SETTINGS = "SET time_zone = '+00:00', sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION';\n";
 
 /** @param judge Throws RestoreFailed unless the dump is intact. */
 export function mysqlPass(
@@ -31,6 +34,7 @@ export function mysqlPass(
 
   async function* data(): AsyncGenerator<Buffer> {
     const splitter = new MysqlSplitter();
+    if (selection.kind === 'one') yield Buffer.from(SETTINGS);
     for await (const chunk of content) {
       notes.take(chunk);
       yield Buffer.concat(splitter.push(chunk).flatMap((statement) => filter.take(statement)));
@@ -74,6 +78,7 @@ export function mysqlPass(
       return target !== null && isAdapted ? translate(bytes, new DumpText(target)) : bytes;
     },
     blame(printed) {
+      if (/^ERROR 1050 /mu.test(printed) && createsTableTwice(filter)) return 'dump';
       const isSameServer = notes.text.servers.length > 0 && findForeign() === undefined;
       if (OF_THE_DUMP.test(printed) || (isSameServer && OF_THE_TEXT.test(printed))) return 'dump';
       return OF_THE_TARGET.test(printed) || !/^ERROR/mu.test(printed) ? 'target' : 'unclear';

@@ -10,6 +10,8 @@ export interface MysqlStatement {
   groups: { before: number; after: number };
   /** True if it contains a semicolon, which is only possible with another delimiter. */
   isCompound: boolean;
+  /** True if LOAD_FILE occurs outside its literals. */
+  readsFile: boolean;
 }
 
 /** The largest value of max_allowed_packet. */
@@ -17,6 +19,7 @@ const MAX_BYTES = 2 ** 30;
 /** Enough to recognise any token, so that none is split between two chunks. */
 const LOOKAHEAD = 64;
 const BACKSLASH = 0x5c;
+const UNDERSCORE = 0x5f;
 const BACKTICK = 0x60;
 /** The client passes versioned comments to the server, except the line that enables its own sandbox. */
 const COMMENT = /^(?:#|--(?:\s|$)|\/\*(?!M?!)|\/\*M?!999999\\-)/u;
@@ -34,6 +37,7 @@ export class MysqlSplitter {
   #depth = 0;
   #groups = { before: 0, after: 0 };
   #isCompound = false;
+  #readsFile = false;
   #found: MysqlStatement[] = [];
 
   push(chunk: Buffer): MysqlStatement[] {
@@ -88,6 +92,7 @@ export class MysqlSplitter {
   }
 
   #noteStructure(byte: number): void {
+    if (byte === UNDERSCORE) this.#readsFile ||= this.#isInLoadFile();
     if (byte === 0x28) this.#depth += 1;
     else if (byte === 0x29) {
       this.#depth -= 1;
@@ -97,6 +102,10 @@ export class MysqlSplitter {
       this.#groups.before += this.#groups.after;
       this.#groups.after = 0;
     }
+  }
+
+  #isInLoadFile(): boolean {
+    return /\bLOAD_FILE\b/iu.test(this.#bytes.toString('latin1', Math.max(0, this.#at - 5), this.#at + 6));
   }
 
   #opensComment(): boolean {
@@ -123,13 +132,20 @@ export class MysqlSplitter {
       const start = sql.toString('latin1', 0, 100);
       if (/^(?:\/\*!\d+ )?SET (?:.*[ ,])?sql_mode *=/iu.test(start))
         this.#hasEscapes = !sql.includes('NO_BACKSLASH_ESCAPES');
-      this.#found.push({ sql, delimiter: this.#delimiter, groups: this.#groups, isCompound: this.#isCompound });
+      this.#found.push({
+        sql,
+        delimiter: this.#delimiter,
+        groups: this.#groups,
+        isCompound: this.#isCompound,
+        readsFile: this.#readsFile,
+      });
     }
     this.#at += this.#delimiter.length;
     this.#start = -1;
     this.#depth = 0;
     this.#groups = { before: 0, after: 0 };
     this.#isCompound = false;
+    this.#readsFile = false;
   }
 
   #ahead(): string {

@@ -67,7 +67,10 @@ export class StatementFilter {
     if (found.kind === 'table' && !tables.byReference.has(reference)) {
       tables.byReference.set(reference, { name: found.name, rows: 0 });
       tables.isExact &&= found.keepsRows && !found.name.includes('\ufffd');
-    } else if (found.kind === 'table') tables.isExact = false;
+    } else if (found.kind === 'table') {
+      tables.isExact = false;
+      tables.hasRepeatedTable = true;
+    }
     if (found.kind !== 'rows') return;
     const table = tables.byReference.get(reference);
     if (table === undefined || found.rows === null) tables.isExact = false;

@@ -69,7 +69,9 @@ export function archivePass(
       isSameVersion = major !== null && major === majorVersion(head.server ?? '');
       return bytes;
     },
-    blame: (printed) => blameLoadError(printed, { isSameVersion, encoding: roles.describe(new Map()).encoding }),
+    blame(printed) {
+      return blameLoadError(printed, this.findings(), isSameVersion);
+    },
   };
 }
 

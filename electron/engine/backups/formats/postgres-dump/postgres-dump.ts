@@ -93,7 +93,7 @@ export const postgresCustom: SequentialFormat = {
 };
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
-export async function restoreAnyDump(
+async function restoreAnyDump(
   input: BackupInput,
   of: DumpScope,
   context: BackupContext,

@@ -79,7 +79,7 @@ export class ProgramWatch {
 }
 
 /** @param sql One or more statements. */
-export function runsProgram(sql: string): boolean {
+function runsProgram(sql: string): boolean {
   if (!/program/iu.test(sql)) return false;
   const words = tokenizeSql(sql, Infinity);
   const is = (word: SqlToken | undefined, ...values: string[]): boolean =>

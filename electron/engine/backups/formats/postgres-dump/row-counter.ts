@@ -89,6 +89,7 @@ export class RowCounter {
     const isUnusual = / as | partition of /u.test(outer) || words.length === MAX_TOKENS;
     if (isUnusual || (parents !== null && parents[3]?.value !== ')')) this.tables.isExact = false;
     const parent = parents === null ? undefined : this.#find(parents);
+    this.tables.hasRepeatedTable ||= this.tables.isExact && this.tables.byReference.has(reference);
     this.tables.byReference.set(reference, { name, rows: 0, parent, isPartitioned: outer.includes(' partition by ') });
   }
 

@@ -39,6 +39,13 @@ const isWordStart = (byte: number): boolean =>
 const isWordPart = (byte: number): boolean => isWordStart(byte) || (byte >= 0x30 && byte <= 0x39) || byte === DOLLAR;
 const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 
+/** psql and the server also end a comment at a carriage return. */
+function findLineBreak(bytes: Buffer, from: number): number {
+  const newline = bytes.indexOf(NEWLINE, from);
+  const carriageReturn = bytes.subarray(0, newline < 0 ? bytes.length : newline).indexOf(0x0d, from);
+  return carriageReturn < 0 ? newline : carriageReturn;
+}
+
 export class SqlSplitter {
   #bytes: Buffer = Buffer.alloc(0);
   readonly #growing = new GrowingBytes();
@@ -210,7 +217,7 @@ export class SqlSplitter {
       case 'escaped-text':
         return this.#readEscapedText(final);
       case 'comment':
-        return this.#closeAt(this.#bytes.indexOf(NEWLINE, this.#at), 1);
+        return this.#closeAt(findLineBreak(this.#bytes, this.#at), 1);
       case 'long-comment':
         return this.#readLongComment(final);
       case 'nothing':

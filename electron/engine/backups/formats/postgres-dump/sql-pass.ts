@@ -85,6 +85,8 @@ export function sqlPass(
       if (text instanceof DatabaseText) text.createRolesExcept(roles);
       return canRestrict ? bytes : unrestricted(bytes);
     },
-    blame: (printed) => blameLoadError(printed, { isSameVersion, encoding: text.describe().owned.encoding }),
+    blame(printed) {
+      return blameLoadError(printed, this.findings(), isSameVersion);
+    },
   };
 }

@@ -15,7 +15,7 @@ export interface SqlToken {
 export const MAX_TOKENS = 5_000;
 
 const TOKEN =
-  /(?<space>\s+|--[^\n]*)|(?<dollar>\$(?:[A-Za-z_\u0080-\u00ff][\w\u0080-\u00ff]*)?\$)|(?<text>[eE]'(?:[^'\\]+|\\[^]|'')*'|(?:[bBxXnN]|[uU]&)?'[^']*(?:''[^']*)*')|(?<name>(?:[uU]&)?"[^"]*(?:""[^"]*)*")|(?<word>[A-Za-z_\u0080-\u00ff][\w$\u0080-\u00ff]*)|(?<sign>[0-9][\w.]*|[^])/uy;
+  /(?<space>\s+|--[^\n\r]*)|(?<dollar>\$(?:[A-Za-z_\u0080-\u00ff][\w\u0080-\u00ff]*)?\$)|(?<text>[eE]'(?:[^'\\]+|\\[^]|'')*'|(?:[bBxXnN]|[uU]&)?'[^']*(?:''[^']*)*')|(?<name>(?:[uU]&)?"[^"]*(?:""[^"]*)*")|(?<word>[A-Za-z_\u0080-\u00ff][\w$\u0080-\u00ff]*)|(?<sign>[0-9][\w.]*|[^])/uy;
 
 /**
  * @param sql Decoded as Latin-1, so string offsets equal byte offsets.

@@ -3,12 +3,14 @@
  * that a function assembles at run time cannot be recognised.
  */
 import { InconclusiveError } from '../../core/outcome.ts';
-import { ROUTINE, RUNS_CODE, runsProgram } from './program-watch.ts';
+import { ROUTINE, RUNS_CODE } from './program-watch.ts';
 import { tokenizeSql } from './sql-words.ts';
 import { formatDumpPosition, type Statement } from './statement.ts';
 
 const FILE_FUNCTION =
   /\b(?:lo_(?:im|ex)port|pg_read_(?:binary_)?file|pg_ls_dir|pg_file_(?:write|rename|unlink))"?\s*\(/iu;
+/** The dump chooses its database's name, and psql reads the value as input, commands included. */
+const PSQL_VARIABLE = /: ?DBNAME\b/u;
 const MAX_INSERT_BYTES = 256 * 1024 * 1024;
 const TRUSTED_LANGUAGES = ['sql', 'plpgsql'];
 
@@ -21,13 +23,16 @@ export class StatementGuard {
     const { head, at } = statement;
     if (ROUTINE.test(head)) this.#hasSuspectRoutine ||= reachesHost(statement);
     const isCall = RUNS_CODE.test(head) && (this.#hasSuspectRoutine || reachesHost(statement));
-    const readsFile = /^(?:select|create table) /u.test(head) && callsFileFunction(statement.text);
-    if (isCall || readsFile || copiesOnHost(statement) || head.startsWith('load ')) throw refusal(at);
+    const readsFile = /^(?:select|create table) /u.test(head) && hasCode(statement.text, FILE_FUNCTION);
+    if (isCall || readsFile || isOtherCopy(statement) || head.startsWith('load ')) throw refusal(at);
+    if (hasCode(statement.text, PSQL_VARIABLE)) throw refusal(at);
   }
 
   /** An INSERT is not parsed, because a dump can have millions. */
   inspectInsert({ sql, at }: Pick<Statement, 'sql' | 'at'>): void {
-    if (sql.length < MAX_INSERT_BYTES && callsFileFunction(sql.toString('latin1'))) throw refusal(at);
+    if (sql.length >= MAX_INSERT_BYTES) return;
+    const text = sql.toString('latin1');
+    if (hasCode(text, FILE_FUNCTION) || hasCode(text, PSQL_VARIABLE)) throw refusal(at);
   }
 }
 
@@ -37,10 +42,11 @@ const refusal = (at: Statement['at']): InconclusiveError =>
     `The dump could run a program or access files on the server (${formatDumpPosition(at)}). pg_dump does not write such a statement. Inspect it, and select another restore point or restore the dump manually.`,
   );
 
-function callsFileFunction(sql: string): boolean {
-  if (!FILE_FUNCTION.test(sql)) return false;
+/** Ignores literals and comments. */
+function hasCode(sql: string, pattern: RegExp): boolean {
+  if (!pattern.test(sql)) return false;
   const code = tokenizeSql(sql, Infinity).filter(({ kind }) => kind !== 'text');
-  return FILE_FUNCTION.test(code.map(({ value }) => value).join(' '));
+  return pattern.test(code.map(({ raw }) => raw).join(' '));
 }
 
 function reachesHost({ head, text, words }: Statement): boolean {
@@ -50,9 +56,9 @@ function reachesHost({ head, text, words }: Statement): boolean {
   return FILE_FUNCTION.test(text) || (/\bcopy\b/iu.test(text) && /\b(?:to|from)\s+(?:program\b|')/iu.test(text));
 }
 
-function copiesOnHost({ head, text }: Statement): boolean {
+/** The lines after a COPY are sent uninspected, so psql must read them as rows. */
+function isOtherCopy({ head, text }: Statement): boolean {
   if (!head.startsWith('copy ')) return false;
-  const words = tokenizeSql(text, Infinity);
-  const namesFile = words.some(({ raw }, place) => /^(?:to|from)$/iu.test(raw) && words[place + 1]?.kind === 'text');
-  return namesFile || runsProgram(text);
+  const direction = tokenizeSql(text, Infinity).find(({ raw }) => /^(?:to|from)$/iu.test(raw));
+  return head.startsWith('copy (') || !/^from\s+stdin\b/iu.test(text.slice(direction?.start));
 }

@@ -79,7 +79,7 @@ function park(from: string, parked: string): void {
 }
 
 /** Removes partial downloads that are older than a day, and returns their count. */
-export function removeOldPartialDownloads(folder: string, now: number): number {
+function removeOldPartialDownloads(folder: string, now: number): number {
   const old = namesInFolder(folder)
     .map((name) => join(folder, name))
     .filter((path) => now - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? now) > KEEP_MS);
