@@ -10,11 +10,19 @@ else
   set -- "$1"
   outcome=lost
 fi
-status=0
-messages=$(tar -x -p --numeric-owner -f - -C "$@" 2>&1) || status=$?
+# On a full disk, GNU tar would read on to the end of the transfer. Once sed has quit, its next message stops it.
+messages=$(
+  { tar -x -p --numeric-owner -f - -C "$@" 2>&1 && echo 0 || echo $?; } |
+    sed -E '/Cannot (write|open|mkdir): (No space left|Disk quota)|: Wrote only [0-9]+ of/q' | tail -n 21
+)
+status=$(printf '%s\n' "$messages" | tail -n 1)
+case $status in
+  '' | *[!0-9]*) status=2 ;;
+  *) messages=$(printf '%s\n' "$messages" | sed '$d') ;;
+esac
 # tar only warns about an attribute that it cannot set.
 if [ -n "$messages" ]; then
-  printf '%s\n' "$messages" | tail -n 20 >&2
+  printf '%s\n' "$messages" >&2
   outcome=lost
 fi
 if [ -n "$transfer" ] && [ -d "$1/$transfer" ]; then
