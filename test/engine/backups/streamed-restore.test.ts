@@ -11,6 +11,7 @@ import type { EntryVisitor, FileTap, PassedEntry } from '../../../electron/engin
 import type { ReadTask } from '../../../electron/engine/backups/core/reading.ts';
 import type { RestoredFiles } from '../../../electron/engine/backups/core/restored-files.ts';
 import { specFor } from '../../../electron/engine/backups/core/spec.ts';
+import { errorOfOutput } from '../../../electron/engine/backups/formats/restic/restic-errors.ts';
 import { judgeNode } from '../../../electron/engine/backups/judge/judge-node.ts';
 import { openForRestore } from '../../../electron/engine/backups/open/open-for-restore.ts';
 import { identifyParts } from '../../../electron/engine/backups/open/open-parts.ts';
@@ -37,7 +38,8 @@ beforeAll(() => {
     (cd srv/logs; sha256sum events.gz >SHA256SUMS)
     (cd srv/media; mkdir -m 1777 empty; ln -s tool alias; mkfifo pipe; chmod 6755 tool; chmod 2750 .
       for n in 1 2 3; do echo $n >twin$n; done; mkdir more; ln twin? more; touch -r tool twin?)
-    tar -cf ../tar srv; borg init -e none ../borg; borg create ../borg::one srv`);
+    mkdir other; echo 1 >'other/why?'; ln 'other/why?' srv/media/outer
+    tar -cf ../tar srv; borg init -e none ../borg; borg create ../borg::one other srv`);
   backUpWithRestic(at('site'), at('restic'));
 });
 afterAll(() => bench.remove());
@@ -74,6 +76,7 @@ it.each(['restic', 'borg'] as const)('passes one folder of %s with all its metad
     'srv/media': { type: 'folder', owner: { mode: 0o2750 } },
     'srv/media/empty': { type: 'folder', owner: { mode: 0o1777 } },
     'srv/media/tool': { type: 'file', owner: { mode: 0o6755 } },
+    'srv/media/outer': { type: 'file' },
     'srv/media/alias': { type: 'symlink', target: 'tool' },
   });
   expect(entries.get('srv/media/pipe')?.type).not.toBe('file');
@@ -108,6 +111,14 @@ it.each([
     if (bytesOnLaptop() > 2 * MIB) digests.push('too much on disk');
   });
   expect(digests, summary).toEqual([hash('sha256', readFileSync(at(`site/${NESTED}`)))]);
+});
+
+it.each([
+  ['s3://backups/shop', 'The provided token has expired.', 'denied'],
+  ['s3://backups/shop', 'dial tcp: lookup store on 127.0.0.53:53: server misbehaving', 'unreachable'],
+  ['/mnt/nas', 'read /mnt/nas/data/0a: stale file handle', 'unreachable'],
+])('does not blame the repository %s for "%s"', (location, text, reason) => {
+  expect(() => errorOfOutput(specFor({ at: location }, 'restic'), text)).toThrow(expect.objectContaining({ reason }));
 });
 
 it('fails only the restore whose data is corrupt', async () => {

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EntryVisitor } from '../../core/file-pass.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
-import { type ListedEntry, NOT_LITERAL } from '../plan-extraction.ts';
+import type { ListedEntry } from '../plan-extraction.ts';
 import type { SelectableSnapshot } from '../stream-selection.ts';
 import { readArchiveOwners } from './archive-owners.ts';
 import type { BorgRunner } from './run-borg.ts';
@@ -16,9 +16,9 @@ interface ListedArchive {
   entries: readonly ListedEntry[];
 }
 
-/** Borg trims the lines of a pattern file. */
+/** Borg trims the lines of a pattern file. It only moves a file's content to its hard link if the file is excluded. */
 const isExcludable = ({ name, type }: ListedEntry): boolean =>
-  type !== 'folder' && !NOT_LITERAL.test(name) && name === name.trim();
+  type !== 'folder' && !/\p{Cc}/u.test(name) && name === name.trim();
 
 export async function openSelectable(
   { run, archive, home, entries }: ListedArchive,

@@ -10,6 +10,10 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
 
+const NETWORK_ERROR =
+  /connection refused|no such host|no route to host|broken pipe|timed out|deadline exceeded|Bad Gateway|Service Unavailable|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|dial tcp|network is down|connection abort|Gateway Time-?out|reduce your request rate|EOF$/imu;
+const LOST_MOUNT = /stale (?:NFS )?file handle|host is down|transport endpoint is not connected/iu;
+
 export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
   `${stderr.text}\n${stdout.text}`.trim() || (reason ?? '');
 
@@ -27,12 +31,7 @@ export function classifyResticError({ at, cipher }: BackupSpec, text: string, by
     throw new InconclusiveError('no-memory', 'This laptop has too little memory for restic. Close other programs.');
   // A truncated pack also produces an EOF error.
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
-  if (
-    mayBeNetwork &&
-    /connection refused|no such host|no route to host|broken pipe|timed out|deadline exceeded|Bad Gateway|Service Unavailable|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
-      text,
-    )
-  )
+  if (LOST_MOUNT.test(text) || (mayBeNetwork && NETWORK_ERROR.test(text)))
     throw new InconclusiveError('unreachable', `The repository is unreachable: ${errorLine(text)}.`);
   if (/unsupported repository version/iu.test(text))
     throw new InconclusiveError(
@@ -44,7 +43,7 @@ export function classifyResticError({ at, cipher }: BackupSpec, text: string, by
       'no-permission',
       'Permission denied: some files in the repository belong to another account. Grant read access (chmod -R a+rX), or run as root.',
     );
-  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
+  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId|token has expired/iu.test(text))
     throw new InconclusiveError('denied', `Access to the repository was denied: ${errorLine(text)}.`);
   return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(text)}`));
 }
