@@ -11,12 +11,14 @@ import { stageForStep } from '../../../electron/engine/backups/restore/for-step/
 import { createAttributedFolder, listAttributes, portableAttributes } from '../../support/file-attributes.ts';
 import { FolderReceiver } from '../../support/folder-receiver.ts';
 import { makeBench } from '../../support/probe.ts';
+import { mayMount, mountSmallDisk } from '../../support/small-disk.ts';
 
 const MB = 1024 * 1024;
 const RESTORED = 'restored';
 const STAGING = 'live.blackstart-new_1';
 
 let folder = '';
+let notes = '';
 const sh = (script: string): string =>
   execFileSync('bash', ['-ec', script], { cwd: folder, encoding: 'latin1' }).trim();
 const receiverWith = (settings: Partial<FolderReceiver> = {}, path?: string): FolderReceiver =>
@@ -52,6 +54,7 @@ async function restore(receiver: FolderReceiver, { name = 'app.tar', only, conte
   });
   const staged = await stageForStep(request, false, { ...bench.context(), receiver, ...context });
   if ('outcome' in staged) return `${staged.outcome}: ${staged.summary}`;
+  notes = staged.notes.join('\n');
   receiver.swap(staged.facts);
   return RESTORED;
 }
@@ -120,6 +123,54 @@ it.each([
   expect(sh('ls outside; ls live')).toBe('old');
 });
 
+it('creates nothing on the laptop through a link whose name is displayed like a folder', async () => {
+  sh(String.raw`ln -s $PWD/outside srv/app/out; cd srv/app; ln -s out $'\xff'; mkdir $'\xfe'; ln -s x $'\xfe/planted'
+    echo 1 > a; sha256sum a > SHA256SUMS; tar -cf ../../app.tar a SHA256SUMS out $'\xff' $'\xfe/planted'`);
+  expect(await restore(receiverWith())).toBe(RESTORED);
+  expect(sh('ls -A outside')).toBe('');
+});
+
+it('refuses a truncated dump among the files, although it is too large to keep', async () => {
+  sh(String.raw`{ printf -- '--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.t (a text);\n'
+    echo 'COPY public.t (a) FROM stdin;'; yes $(seq -s, 2000) | head -n 600; } > srv/app/shop.bak; tar -cf app.tar srv`);
+  expect(await restore(receiverWith())).toMatch(/^fail.*shop\.bak.*truncated/u);
+  sh(
+    String.raw`printf '\\.\n\n--\n-- PostgreSQL database dump complete\n--\n\n' >> srv/app/shop.bak; tar -cf app.tar srv`,
+  );
+  expect(await restore(receiverWith())).toBe(RESTORED);
+  expectSameAs('srv/app');
+});
+
+it('compares a large file with the checksum list', async () => {
+  sh('cd srv/app; seq 800000 > a; md5sum a > MD5SUMS; echo 1 >> a; tar -cf ../../app.tar .');
+  expect(await restore(receiverWith())).toBe(RESTORED);
+  expect(notes).toContain('Checksum mismatch for 1 file');
+});
+
+it('does not resume complete files one by one if the target has rounded their times', async () => {
+  sh('head -c 2M /dev/zero | split -b 64k - srv/app/ --additional-suffix=.raw; tar -cf app.tar srv');
+  await restore(receiverWith({ cutAt: MB }));
+  sh(`touch -d 2020-01-01 ${STAGING}/*/srv/app/*`);
+  let commands = 0;
+  const garble = (input: Buffer): Buffer => {
+    commands += 1;
+    return input;
+  };
+  expect(await restore(receiverWith({ garble }))).toBe(RESTORED);
+  expectSameAs('srv/app');
+  expect(commands).toBeLessThan(8);
+});
+
+it.runIf(mayMount)("stops the transfer once the target's disk is full", () => {
+  const disk = mountSmallDisk('1m');
+  onTestFinished(disk.unmount);
+  const script = join(import.meta.dirname, '../../../electron/engine/databases/folder/extract.sh');
+  const unread = sh(`cd srv; truncate -s 1M {1..2000}
+    tar -c . | { sh ${script} ${disk.path} acls '' &> ../said || head -c 1M | wc -c; }`);
+  expect(Number(unread)).toBe(MB);
+  expect(sh('cat said')).toMatch(/No space left|Wrote only/u);
+});
+
 it("does not send the rest of a server's archive", async () => {
   sh('mkdir usr var; truncate -s 40M usr/a; truncate -s 2M var/b; echo 1 > srv/app/a; tar -Scf app.tar usr srv var');
   const receiver = receiverWith();
@@ -151,7 +202,7 @@ it.runIf(process.getuid?.() === 0)('resumes a read-only file in a read-only fold
 });
 
 it('keeps the modes in a zip archive, and calls a corrupt one corrupt', async () => {
-  sh('seq 9000 | tee srv/app/a > srv/app/b; chmod 750 srv/app/a; 7z a app.zip srv');
+  sh('seq 9000 | tee srv/app/a > srv/app/b; chmod 750 srv/app/a; 7zz a app.zip srv');
   expect(await restore(receiverWith(), { name: 'app.zip' })).toBe(RESTORED);
   expectSameAs('srv/app');
   sh('echo X | dd of=app.zip bs=1 seek=2000 conv=notrunc status=none');

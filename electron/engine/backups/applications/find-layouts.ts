@@ -11,6 +11,7 @@ import type { Application } from '../../applications/application.ts';
 import type { Layout, Manifest } from '../../applications/backup-layout.ts';
 import { APPLICATIONS } from '../../applications/catalogue.ts';
 import { readManifest, valuesOf } from './read-manifest.ts';
+import { EVERY_PATH } from '../core/restore-scope.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
 /** The texts are full sentences and never quote data from the backup. */
@@ -44,8 +45,16 @@ const ANY_LAYOUT_FILE = new RegExp(
 /** Normalises a path so that comparisons behave like the macOS and Windows file systems. */
 export const comparable = (name: string): string => name.normalize().toLowerCase().replaceAll('\\', '/');
 
-/** @param copy name of the archive that the files came from */
-export async function findLayouts(files: RestoredFiles, copy: string, signal: AbortSignal): Promise<FoundLayout[]> {
+/**
+ * @param copy name of the archive that the files came from
+ * @param mayRead whether a file's content may be requested
+ */
+export async function findLayouts(
+  files: RestoredFiles,
+  copy: string,
+  signal: AbortSignal,
+  mayRead = EVERY_PATH,
+): Promise<FoundLayout[]> {
   // Include folders, because an empty folder can still identify the application.
   const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
   const telling = names.filter((name) => ANY_LAYOUT_FILE.test(name));
@@ -56,8 +65,11 @@ export async function findLayouts(files: RestoredFiles, copy: string, signal: Ab
       for (const [root, name] of findRoots(layout, telling, common)) {
         if (found.some((one) => one.application === application && one.root === root)) continue;
         if (layout.beside !== undefined && !hasFile(files, root, layout.beside)) continue;
+        if (layout.says !== undefined && !mayRead(name)) continue;
         if (layout.says?.test(await readBeginning(files, name)) === false) continue;
-        const { findings, isLocked } = await checkAgainstManifest(application.manifest, files, root, signal);
+        const { manifest } = application;
+        const readable = manifest !== undefined && mayRead(root + manifest.file) ? manifest : undefined;
+        const { findings, isLocked } = await checkAgainstManifest(readable, files, root, signal);
         const { without_database: withoutDatabase, is_export: isExport, warning } = layout;
         if (warning !== undefined) findings.push({ outcome: 'warn', text: warning });
         found.push({ application, root, withoutDatabase, isExport, findings, isLocked });

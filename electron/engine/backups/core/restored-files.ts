@@ -48,6 +48,8 @@ export interface LargePart {
 export interface StreamedAccess {
   isRestore: boolean;
   isOnDisk(name: string): boolean;
+  /** Whether an optional check may ask for these files with `onDisk`, which can take another pass. */
+  canFetch(names: readonly string[]): boolean;
   /** Returns a dump or archive that was too large to keep. */
   largePart(name: string): LargePart | undefined;
   /** The results for the compressed files that were checked on the way. */
@@ -57,7 +59,7 @@ export interface StreamedAccess {
   trim(): void;
 }
 
-/** A restore does not read the backup again for an optional check. */
+/** Returns false if a restore would have to read the backup again for this file. */
 export const isAvailable = ({ streamed }: RestoredFiles, name: string): boolean =>
   streamed?.isRestore !== true || streamed.isOnDisk(name);
 

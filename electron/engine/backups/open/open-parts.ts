@@ -19,7 +19,7 @@ import { pluralize } from '../../../contract/wording.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { MAX_SHARE } from '../parts/role-of-part.ts';
-import { type StreamedPart, supplyParts } from './supply-parts.ts';
+import { selectAffordable, type StreamedPart, supplyParts } from './supply-parts.ts';
 
 /** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
@@ -37,8 +37,10 @@ export interface PartOpener {
 }
 
 interface PartLimits extends Pick<PartOpener, 'depth' | 'opened'> {
-  /** Returns the parts for which a streamed backup is read again. Defaults to all, and null selects none. */
-  selectNeeded?: ((parts: readonly FoundPart[]) => FoundPart[]) | null;
+  /** Returns the parts for which a streamed backup is read again. Defaults to all. */
+  selectNeeded?: (parts: readonly FoundPart[]) => FoundPart[];
+  /** If true, even those stay closed if they cost too much time or disk space. */
+  isOptional?: boolean;
 }
 
 /** A part with a known format that can be opened. */
@@ -79,9 +81,10 @@ export async function* identifyParts(
     ...part,
     name: context.redactor.text(part.name),
   });
-  const all = await findParts(files, layouts, limits.selectNeeded !== null);
+  const all = await findParts(files, layouts, limits.isOptional !== true);
   const tested = all.filter(({ role }) => role !== 'listed');
-  const needed = limits.selectNeeded === null ? [] : (limits.selectNeeded?.(tested) ?? tested);
+  const selected = limits.selectNeeded?.(tested) ?? tested;
+  const needed = limits.isOptional === true ? await selectAffordable(files, tested, selected, context) : selected;
   const { streams, absent } = await supplyParts(files, tested, needed, context);
   for (const found of tested) {
     if (absent.has(found)) {

@@ -10,6 +10,9 @@ import { filesOfParts, type FoundPart, possibleOwners } from '../parts/find-part
 import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-copy.ts';
 import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
 
+/** Each may take its own pass over the enclosing archive. */
+const MAX_OPTIONAL_PARTS = 3;
+
 export interface StreamedPart {
   kind: IdentifiedCopy;
   stored: StoredBytes;
@@ -47,6 +50,36 @@ export async function supplyParts(
   await files.onDisk(filesOfParts(others, names).filter((name) => streamed.isOnDisk(name)));
   return { streams, absent };
 }
+
+/** Returns a few of the `wanted` parts that are not on disk, but can be streamed or fit there. */
+export async function selectAffordable(
+  files: RestoredFiles,
+  parts: readonly FoundPart[],
+  wanted: readonly FoundPart[],
+  context: BackupContext,
+): Promise<FoundPart[]> {
+  const { streamed } = files;
+  if (streamed === undefined) return [];
+  const names = files.list.map(({ name }) => name);
+  const missing = filesOfParts(wanted, names).filter((name) => !streamed.isOnDisk(name));
+  const incomplete = new Set(missing.flatMap(possibleOwners));
+  const candidates = wanted.filter((part) => incomplete.has(part.name) && isEvident(part));
+  const affordable: FoundPart[] = [];
+  let fetched: string[] = [];
+  for (const part of candidates.slice(0, MAX_OPTIONAL_PARTS)) {
+    const chained = await findChained(files, parts, [part], context);
+    const isStream = chained.length === 0 && (await identifyLarge(part, files, context)) !== null;
+    const own = filesOfParts([part, ...chained], names).filter((name) => !isStream || name !== part.name);
+    if (!streamed.canFetch(fetched.concat(own))) continue;
+    fetched = fetched.concat(own);
+    affordable.push(part);
+  }
+  return affordable;
+}
+
+/** Any large file of unknown content could be an encrypted dump, but most are not. */
+const isEvident = ({ named, sniffed, layout }: FoundPart): boolean =>
+  named !== null || layout !== undefined || sniffed === 'dump' || sniffed === 'database';
 
 /** An incremental archive looks for the earlier ones on disk. */
 async function findChained(

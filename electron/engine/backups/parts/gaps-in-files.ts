@@ -57,7 +57,7 @@ function findLinksOut(files: RestoredFiles, common: string, isJudged: PathFilter
 async function verifyChecksumLists(
   files: RestoredFiles,
   common: string,
-  { signal }: BackupContext,
+  { signal, keepsFiles }: BackupContext,
   isJudged: PathFilter,
 ): Promise<string[]> {
   const lists = files.list.filter(
@@ -74,10 +74,10 @@ async function verifyChecksumLists(
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;
-    const others = held.filter(
-      ({ file }) => file.name !== name && isJudged(file.name) && isAvailable(files, file.name),
-    );
-    const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
+    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name));
+    const few = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
+    const readsAgain = keepsFiles === true && files.streamed?.canFetch(few.map(({ file }) => file.name)) === true;
+    const checked = few.filter(({ file }) => readsAgain || isAvailable(files, file.name));
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;
     for (const { entry, file } of checked)

@@ -11,7 +11,7 @@ import { FORMATS } from '../formats/formats.ts';
 import { matchesPath, pathPattern, tableAskedOf } from '../names/selection.ts';
 import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
 import { closedNode, type PartNode } from '../tree/node.ts';
-import { type FoundPart, isEssential } from '../parts/find-parts.ts';
+import { type FoundPart, isEssential, isSuperseded } from '../parts/find-parts.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
 import { type BackupRestoreRequest, takes } from './staged.ts';
 import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
@@ -32,14 +32,14 @@ export async function listParts(
   const parts: InnerBackup[] = [];
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isFiles = restoresFiles(files, above, request);
-  // The command's exit status covers every dump among the files, so only a step saves the second read.
-  const isSent = isFiles && request.step !== undefined;
+  // The command's exit status covers every dump among the files, but a step must also work on a full laptop.
+  const isOptional = isFiles && request.step !== undefined;
   const select = isFiles ? selectRestored : selectCandidates;
-  const readsLayouts = !isSent || files.list.every(({ name }) => isAvailable(files, name));
-  const layouts = readsLayouts ? await findLayouts(files, way.at(-1)?.name ?? '', context.signal) : [];
-  const selectNeeded = isSent ? null : (found: readonly FoundPart[]) => select(found, above, request);
+  const mayRead = (name: string): boolean => !isOptional || isAvailable(files, name);
+  const layouts = await findLayouts(files, way.at(-1)?.name ?? '', context.signal, mayRead);
+  const selectNeeded = (found: readonly FoundPart[]): FoundPart[] => select(found, above, request);
   // Only a few of the parts will be opened, so the part limit does not apply.
-  const limits = { depth: way.length, opened: { count: -Infinity }, selectNeeded };
+  const limits = { depth: way.length, opened: { count: -Infinity }, selectNeeded, isOptional };
   for await (const part of identifyParts(files, layouts, limits, context)) {
     const { found, name, title, looksLikeDatabase } = part;
     if ('spec' in part && !('repository' in FORMATS[part.spec.engine])) parts.push(part);
@@ -59,8 +59,16 @@ function restoresFiles(files: RestoredFiles, above: string, { target, only }: Ba
   return [...files.folders(), ...files.list.map(({ name }) => name)].some((name) => pattern.test(above + name));
 }
 
-function selectRestored(all: readonly FoundPart[], above: string, { only }: BackupRestoreRequest): FoundPart[] {
-  return all.filter((found) => isEssential(found) && (only === null || matchesPath(only, above + found.name)));
+/** Whether a part that is restored as a file must be intact. It can be corrupt even if the enclosing archive is not. */
+export function needsCheck(found: FoundPart, above: string, { only, step }: BackupRestoreRequest): boolean {
+  const isWanted = (name: string): boolean => only === null || matchesPath(only, above + name);
+  // As in a restore test, an older dump does not make a step fail if the latest is restored with it.
+  const isSpare = step !== undefined && isSuperseded(found) && isWanted(found.series);
+  return isEssential(found) && isWanted(found.name) && !isSpare;
+}
+
+function selectRestored(all: readonly FoundPart[], above: string, request: BackupRestoreRequest): FoundPart[] {
+  return all.filter((found) => needsCheck(found, above, request));
 }
 
 /** Returns the parts that `chooseParts` can select. */

@@ -37,12 +37,12 @@ export type CreateDestination = (request: DeliveryRequest, context: BackupContex
 
 export class FileDelivery {
   readonly #destination: FileDestination;
-  readonly isWanted: DeliveryRequest['isWanted'];
+  readonly #isWanted: DeliveryRequest['isWanted'];
   #started: StartedTransfer | null = null;
 
   constructor(create: CreateDestination, request: DeliveryRequest, context: BackupContext) {
     this.#destination = create(request, context);
-    this.isWanted = request.isWanted;
+    this.#isWanted = request.isWanted;
   }
 
   readonly tap: FileTap = <Result>(pass: FilePass<Result>, facts: BackupFacts): FilePass<Result> => {
@@ -69,7 +69,7 @@ export class FileDelivery {
 
   async complete(files: RestoredFiles, savedPaths: readonly string[]): Promise<DeliveredFiles> {
     if (this.#started === null) return this.#destination.takeExtracted(files, savedPaths);
-    const paths = this.#started.transfer.listing.matches(this.isWanted);
+    const paths = this.#started.transfer.listing.matches(this.#isWanted);
     return paths.length === 0 ? { paths } : this.#started.settle(paths);
   }
 

@@ -12,7 +12,7 @@ import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
-import { chooseParts, contentOf, type InnerBackup, listParts } from './choose-parts.ts';
+import { chooseParts, contentOf, type InnerBackup, listParts, needsCheck } from './choose-parts.ts';
 import { FileDelivery } from './file-delivery.ts';
 import { localDestination } from './local-destination.ts';
 import { pathPattern } from '../names/selection.ts';
@@ -24,7 +24,6 @@ import { isNotTheBackupsFault, type Verdict } from '../core/outcome.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
-import { isEssential, isSuperseded } from '../parts/find-parts.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
@@ -199,13 +198,7 @@ async function stageFiles(
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
     void work.nodes.push({ part: `${above}${found.name}`, node });
   if (delivery !== null) {
-    const { isWanted } = delivery;
-    // A dump can be corrupt even if the enclosing archive is intact.
-    const needed = parts.filter(({ found }) => isEssential(found) && isWanted(found.name));
-    // As in a restore test, an older dump does not make a step fail if the latest is restored with it.
-    const isSpare = ({ found }: InnerBackup): boolean =>
-      order.step !== undefined && isSuperseded(found) && isWanted(found.series);
-    for (const part of needed.filter((one) => !isSpare(one)))
+    for (const part of parts.filter(({ found }) => needsCheck(found, above, order)))
       if ('node' in part) note(part, part.node);
       else
         note(

@@ -18,6 +18,8 @@ import { beginningBytesOf, LargeParts } from './large-parts.ts';
 import { PassDecompression } from './pass-decompression.ts';
 import { EnoughRead, type FileReader, readAgain } from './read-again.ts';
 
+const bytesOf = (files: readonly StreamedFile[]): number => files.reduce((sum, { stored }) => sum + stored, 0);
+
 export class StreamedFiles implements RestoredFiles {
   list: readonly StreamedFile[] = [];
   readonly #scans = new PassScans();
@@ -59,6 +61,8 @@ export class StreamedFiles implements RestoredFiles {
     this.streamed = {
       isRestore: task.isRestore === true,
       isOnDisk,
+      // The margin is for the restores that run in parallel.
+      canFetch: (names) => this.#kept.policy.fits(2 * bytesOf(this.#missing(names))),
       largePart: (name) => (isOnDisk(name) ? undefined : this.#large.find(this.#tree.files.get(name))),
       decompressed: this.#decompression.results,
       diskBytes: () => this.#kept.policy.bytes,
@@ -118,8 +122,7 @@ export class StreamedFiles implements RestoredFiles {
   onDisk(names: readonly string[]): Promise<string> {
     const fetched = this.#fetching.then(async () => {
       this.#kept.pin(names);
-      const missing = [...new Set(names)].filter((name) => !this.#writer.written.has(name));
-      await this.#fetch(missing.flatMap((name) => this.#tree.files.get(name) ?? []));
+      await this.#fetch(this.#missing(names));
       this.#makeFileless(names);
       return this.#folder;
     });
@@ -182,10 +185,18 @@ export class StreamedFiles implements RestoredFiles {
     const filled = foldersAround([files.keys()]);
     const nearestFilled = (name: string): string =>
       name === '' || filled.has(name) ? name : nearestFilled(parentOf(name));
+    // Names that are not UTF-8 can coincide here, so a symlink may have the name of another entry's folder.
+    const parents = foldersAround([folders.keys(), symlinks.keys()]);
+    const links = [...symlinks.keys()].filter((name) => !parents.has(name));
     this.#fileless = Map.groupBy(
-      [...folders.keys(), ...symlinks.keys()].filter((name) => !filled.has(name)),
+      [...folders.keys(), ...links].filter((name) => !filled.has(name)),
       nearestFilled,
     );
+  }
+
+  #missing(names: readonly string[]): StreamedFile[] {
+    const missing = [...new Set(names)].filter((name) => !this.#writer.written.has(name));
+    return missing.flatMap((name) => this.#tree.files.get(name) ?? []);
   }
 
   async #fetch(missing: readonly StreamedFile[]): Promise<void> {
@@ -194,7 +205,7 @@ export class StreamedFiles implements RestoredFiles {
       this.#writer.finish();
       return this.#writer.begin(names, entry);
     };
-    const bytes = missing.reduce((sum, { stored }) => sum + stored, 0);
+    const bytes = bytesOf(missing);
     try {
       await withFreeSpace(this.#task.context, bytes, (guarded) => readAgain(this.#pass, missing, { begin }, guarded));
       this.#writer.finish();

@@ -49,6 +49,7 @@ export class FetchedFiles implements RestoredFiles {
   readonly streamed: StreamedAccess = {
     isRestore: true,
     isOnDisk: (name) => this.#copied.has(name),
+    canFetch: (names) => names.every((name) => this.#copied.has(name)),
     largePart: () => undefined,
     decompressed: new Map(),
     diskBytes: () => 0,
@@ -115,7 +116,7 @@ export class FetchedFiles implements RestoredFiles {
 
   /** @throws InconclusiveError if `inspect` has not copied the files */
   async onDisk(names: readonly string[]): Promise<string> {
-    if (names.every((name) => this.#copied.has(name))) return this.#folder;
+    if (this.streamed.canFetch(names)) return this.#folder;
     throw new InconclusiveError('unsupported', 'The target fetched these files, so this laptop did not read them.');
   }
 

@@ -1,6 +1,7 @@
 /** Lists the files that the target has fetched, and removes what a restore must not create. */
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { FileOwner, RestoredFile } from '../core/restored-files.ts';
+import { plainPath } from '../streamed/entry-tree.ts';
 import { nameOfBytes } from '../transfer/exact-names.ts';
 import { CannotFetch, type WorkFolder } from './work-folder.ts';
 
@@ -58,7 +59,7 @@ export async function sanitizeFetched(work: WorkFolder, options: { filtersAttrib
 function parseEntry(record: string, target: string): FetchedEntry[] {
   const [, letter = '', uid, gid, mode = '', size, modified, changed, path] = RECORD.exec(record) ?? [];
   // Files are copied to this laptop under these names.
-  if (path === undefined || /(?:^|[/\\])\.\.(?:[/\\]|$)/u.test(path)) throw new CannotFetch('its listing is invalid');
+  if (path === undefined || plainPath(path) === null) throw new CannotFetch('its listing is invalid');
   const type = TYPES.get(letter);
   if (type === undefined) return [];
   return [

@@ -61,15 +61,6 @@ export async function* pipeThroughProgram(
   }
 }
 
-/** Like `pipeThroughProgram`, but discards stdout. Use it for programs that write files. */
-export async function feedProgram(...parts: Parameters<typeof pipeThroughProgram>): Promise<PipeResult> {
-  const printed = pipeThroughProgram(...parts);
-  for (;;) {
-    const { done, value } = await printed.next();
-    if (done === true) return value;
-  }
-}
-
 function rethrow(fault: { thrown: unknown } | null): void {
   if (fault !== null) throw fault.thrown;
 }

@@ -67,8 +67,10 @@ export class TargetFolder implements StagingFolder {
     const left = this.#leftovers.get(path);
     this.#leftovers.delete(path);
     this.#unverified.delete(path);
-    if (left?.size === size && left.mtime === secondsOf(file)) return this.#skip(path, file, left);
-    if (left !== undefined && left.size <= size && left.size >= KEPT_BLOCK_BYTES) return this.#resume(path, file, left);
+    const seconds = secondsOf(file);
+    if (left?.size === size && (left.mtime === seconds || Number.isNaN(seconds))) return this.#skip(path, file, left);
+    // Resuming takes two commands, which is too slow for all the files of a disk that rounds their times.
+    if (left !== undefined && left.size < size && left.size >= KEPT_BLOCK_BYTES) return this.#resume(path, file, left);
     this.tree.add(path, file);
     return this.#archive().addFile(this.#nameOf(path), file);
   }
