@@ -80,6 +80,10 @@ function expectMedia(): void {
 
 function backUpWithRestic(): void {
   resticInitStandIn(bench.at('repo'), KEY);
+  addSnapshot();
+}
+
+function addSnapshot(): void {
   sh(`RESTIC_PASSWORD='${KEY}' restic -q --no-cache --compression off -r repo backup "$PWD/old"`);
 }
 
@@ -144,9 +148,11 @@ async function recoverUnseen(megabytes: number): Promise<string> {
 }
 
 it('restores the selected paths from restic in S3, with 2 % of the bytes through the laptop', async () => {
-  fillMedia(32);
+  // This file gets its own pack, because restic also downloads what lies between the blobs that it needs.
   sh(`head -c ${2 * MB} /dev/urandom > old/other`);
   backUpWithRestic();
+  fillMedia(32);
+  addSnapshot();
   write({ ...(await upload('repo')), key: 'key', only: 'media', holds: ['other'] });
   expect(await recoverUnseen(32)).toContain('file capabilities are not restored');
   expectMedia();
