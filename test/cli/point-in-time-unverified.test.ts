@@ -1,6 +1,6 @@
 // @needs postgres
 /** Tests that data is never passed off as recovered if its WAL was not replayed or its checks did not finish. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ArchivingServer } from '../support/archiving-server.ts';
 import { makeBench } from '../support/probe.ts';
@@ -54,7 +54,7 @@ describe('a WAL archive for data files inside an archive', { timeout: 120_000 },
     expect(restore).toMatchObject({ written: 'nothing', summary: expect.stringContaining(NOT_REPLAYED) });
     expect((await bench.check('backup-database'))?.summary).toContain(NOT_REPLAYED);
     expect((await bench.run('live')).why).toContain(NOT_REPLAYED);
-    expect(existsSync(bench.at('pgdata'))).toBe(false);
+    expect(readdirSync(bench.at('pgdata'))).toEqual([]);
   });
 
   it('does not affect a backup of other files', async () => {

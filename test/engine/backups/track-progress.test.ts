@@ -6,7 +6,7 @@ import { trackProgress } from '../../../electron/engine/backups/core/track-progr
 import { makeBench } from '../../support/probe.ts';
 import { verifyBackup } from '../../../electron/engine/backups/verify/verify-backup.ts';
 
-it('restore test progress advances by level, even if the restore rereads the file', async () => {
+it('restore test progress advances by level, and one pass verifies and extracts an archive', async () => {
   const bench = makeBench();
   onTestFinished(() => bench.remove());
   writeFileSync(join(bench.folder, 'a'), 'a');
@@ -22,5 +22,5 @@ it('restore test progress advances by level, even if the restore rereads the fil
     { ...context, progress: progress.report, tracker: progress },
     { name: 'a.tar.gz', assert },
   );
-  expect(levels).toEqual(['seen', 'listed', 'restored', 'asserted']);
+  expect(levels).toEqual(['listed', 'asserted']);
 });

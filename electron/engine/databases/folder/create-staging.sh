@@ -10,6 +10,6 @@ if [ -n "$2" ] && [ ! -L "$1" ] && [ ! -L "$1/$2" ] && [ -d "$1/$2" ]; then
       ;;
   esac
 fi
-rm -rf -- "$1" "$1-rest"
+rm -rf -- "$1"
 mkdir -m 700 -- "$1"
 echo 'Staging folder: empty'

@@ -61,6 +61,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       run: there(script(FIND_ROOM, path)),
       capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
     },
+    { title: 'Remove the files that an earlier attempt set aside', run: there(['rm', '-rf', `${fresh}-rest`]) },
     ...onFailure(incomplete, [
       {
         title: 'Create the staging folder',
