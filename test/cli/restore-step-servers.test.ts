@@ -2,11 +2,11 @@
 /** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import { listFindings } from '../../electron/contract/place-tests.ts';
 import { Report } from '../../electron/contract/report.ts';
@@ -35,8 +35,11 @@ const standIns = mkdtempSync(join(tmpdir(), 'stand-ins-'));
 const KUBECTL_STAND_IN = `#!/bin/sh
 case "$*" in *"config view"*) printf 'test\\nhttps://cluster.invalid'; exit;; esac
 while [ "$1" != -- ]; do [ "$1" = --stdin ] && input=yes; shift; done; shift
+export TMPDIR=${standIns}
 [ -n "$input" ] && exec "$@"; exec "$@" </dev/null
 `;
+
+const POD = { cluster: { kubernetes: 'test', namespace: 'shop' }, pod: { pod: 'db-0', on: 'cluster' } };
 
 let bench: RestoreBench;
 const save = (name: string, bytes: Buffer | string): void => writeFileSync(bench.at(`backups/${name}`), bytes);
@@ -90,7 +93,7 @@ describe('PostgreSQL', () => {
   function write(database: string, backup: object, more: { place?: object; step?: object; system?: object } = {}) {
     const { host, port, user } = source.server;
     const db = { postgres: database, host, port, user, ...more.place };
-    const places = { db, cluster: { kubernetes: 'test', namespace: 'shop' }, pod: { pod: 'db-0', on: 'cluster' } };
+    const places = { db, ...POD };
     const backups = { database: { at: bench.at('backups/shop-*'), newest, ...backup } };
     bench.write({ backups, places, ...more.system }, [{ backup: 'database', on: 'db', ...more.step }]);
   }
@@ -309,6 +312,7 @@ describe('PostgreSQL', () => {
 });
 
 describe('MariaDB', () => {
+  const NESTED = 'tar -cf db.tar all.sql; tar -cf files.tar my.cnf; tar -cf backups/shop-1.tar db.tar files.tar';
   let source: MariaDbSource;
   let dump: Buffer;
 
@@ -316,7 +320,7 @@ describe('MariaDB', () => {
     const options = bench.cli.write('my.cnf', `[client]\nsocket=${source.socket}\nuser=root\n`);
     const backups = { database: { at: bench.at('backups'), newest: 'SELECT max(created_at) FROM orders' } };
     const step = { verify: [{ sql: 'SELECT twice(count(*)) FROM orders', expect: { equals: 60 } }] };
-    bench.write({ backups, places: { db: { mysql: database, options, ...place } } }, [
+    bench.write({ backups, places: { db: { mysql: database, options, ...place }, ...POD } }, [
       { backup: 'database', on: 'db', ...step },
     ]);
     save('shop-1.sql.gz', gzipSync(dump));
@@ -345,6 +349,56 @@ describe('MariaDB', () => {
     expect(source.sql("SHOW GRANTS FOR app@'10.%'; SHOW CREATE DATABASE shop")).toMatch(
       /ALL PRIVILEGES ON `shop`.*latin1/su,
     );
+  });
+
+  it.each([
+    ['laptop', {}],
+    ['pod', { on: 'pod' }],
+  ])('needs no store once the live database is dropped, with the client on the %s', async (name, place) => {
+    source.sql(`CREATE DATABASE ${name}; CREATE TABLE ${name}.later(a int)`);
+    write(name, place);
+    // The previous data is copied between the two loads.
+    const wrapper = join(standIns, 'mariadb-dump');
+    const lines = [
+      '#!/bin/sh',
+      `rm -r '${bench.at('backups')}'`,
+      `PATH='${process.env['PATH']}' exec mariadb-dump "$@"`,
+    ];
+    writeFileSync(wrapper, lines.join('\n'), { mode: 0o755 });
+    onTestFinished(() => rmSync(wrapper));
+    const run = await bench.run('live');
+    expect(run.status, run.why).toBe(0);
+    expect(readdirSync(bench.cli.folder)).not.toContain('backups');
+    expect(source.sql(`SHOW TABLES FROM ${name}`)).toBe('mails\norders\nusers\n');
+    expect(run.events('step.row-done').some(({ row }) => row === 'Remove the saved dump')).toBe(name === 'pod');
+    expect(readdirSync(standIns).filter((one) => one.startsWith('blackstart-dump-'))).toEqual([]);
+  });
+
+  it.each([
+    ['an archive', 'tar -cf backups/shop-1.tar all.sql'],
+    ['nested archives', NESTED],
+  ])('does not start to load all databases from %s without a required path', async (_, pack) => {
+    const options = bench.cli.write('my.cnf', `[client]\nsocket=${source.socket}\nuser=root\n`);
+    writeFileSync(bench.at('all.sql'), dump);
+    shellIn(bench.cli, pack);
+    const backups = { all: { at: bench.at('backups/shop-*'), holds: ['uploads'] } };
+    bench.write({ backups, places: { db: { mysql: 'shop', options } } }, [
+      { backup: 'all', on: 'db', all_databases: true },
+    ]);
+    const run = await bench.run('live');
+    expect(run.why).toContain('Not found in the backup: uploads. No changes were made.');
+    expect(run.events('step.row-intent')).toHaveLength(1);
+  });
+
+  it('loads a dump once a later archive has shown the required path', async () => {
+    const options = bench.cli.write('my.cnf', `[client]\nsocket=${source.socket}\nuser=root\n`);
+    writeFileSync(bench.at('all.sql'), dump);
+    shellIn(bench.cli, NESTED);
+    const backups = { all: { at: bench.at('backups/shop-*'), holds: ['files.tar/my.cnf'] } };
+    bench.write({ backups, places: { db: { mysql: 'nested', options } } }, [{ backup: 'all', on: 'db' }]);
+    const run = await bench.run('live');
+    expect(run.status, run.why).toBe(0);
+    expect(source.sql('SELECT count(*) FROM nested.orders')).toBe('30\n');
   });
 
   it('recovers a lost database with a locked account, and rehearses', async () => {

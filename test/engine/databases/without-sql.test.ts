@@ -44,14 +44,21 @@ function load(database: Reachable, dump: Buffer, { name = '*', form = 'archive' 
     kept: 'before_20260101_000000_1',
   };
   const into = databaseOf(database.target).engine.id;
-  const target = { ...directTarget({ into, mode: 'replace', name }), isNewHost: true, client, withLogin: client };
+  const target = {
+    ...directTarget({ into, mode: 'replace', name }),
+    isNewHost: true,
+    hasOwnHost: true,
+    client,
+    withLogin: client,
+  };
   for (const action of planLoad(target)) {
     if (!applies(action, values)) continue;
     let passed = action.stdin === undefined ? Buffer.alloc(0) : dump;
     for (const argv of action.pipe ?? [action.run ?? []])
-      passed = execute(fillArgs(argv, values), database.env, passed);
+      passed = execute(fillArgs(argv, values), { ...database.env, TMPDIR: folder }, passed);
     for (const capture of Object.keys(action.capture ?? {})) values[capture] = passed.toString().trim();
   }
+  expect(existsSync(join(folder, 'blackstart-dump-new_1'))).toBe(false);
 }
 
 /** Tests a backup in the test's folder, and returns what Backups says about its restore. */

@@ -59,6 +59,9 @@ interface Work extends Staging {
   extractsAll: boolean;
   /** True if a repository has left out files. */
   isPartial: boolean;
+  mayDeferLoad: boolean;
+  /** True if a dump was only verified, because a required path might have been missing. */
+  isLoadDeferred: boolean;
   /**
    * The reader converts every error to a verdict. Errors that need user action are saved here and rethrown afterwards.
    */
@@ -87,12 +90,14 @@ export async function stageBackup(
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;
   const context = { ...withUnusedArchive(spec, given), passwordSecret, keepsFiles: order.target.kind === 'folder' };
-  const stage = async (extractsAll: boolean): Promise<Work> => {
+  const stage = async (extractsAll: boolean, mayDeferLoad = true): Promise<Work> => {
     const work: Work = {
       order,
       context,
       extractsAll,
       isPartial: false,
+      mayDeferLoad,
+      isLoadDeferred: false,
       staged: [],
       nodes: [],
       archivesLeft: 0,
@@ -109,6 +114,8 @@ export async function stageBackup(
     work.nodes.some(({ node }) => node.state === 'opened' && FORMATS[node.engine].transfer !== undefined);
   if (work.isPartial && !hasFailed && !hasDump && work.staged.length === 0 && !context.signal.aborted)
     work = await stage(true);
+  const lacksPath = work.archivesLeft === 0 && (order.step?.wanted.missing ?? []).length > 0;
+  if (work.isLoadDeferred && work.staged.length === 1 && !lacksPath) work = await stage(work.extractsAll, false);
   if (work.refusal !== null) throw work.refusal;
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }

@@ -19,6 +19,9 @@ interface DumpLevel {
     order: BackupRestoreRequest;
     context: BackupContext;
     staged: readonly StagedContent[];
+    archivesLeft: number;
+    mayDeferLoad: boolean;
+    isLoadDeferred: boolean;
     refusal: EngineError | null;
   };
   way: readonly Level[];
@@ -48,12 +51,30 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   }
 }
 
-/** A dump in a further archive must not replace the one that is staged. If it is intact, the request is ambiguous. */
+/** The dump is only verified, so the caller must reject the result. */
 const withoutLoad = (delivery: DumpDelivery): DumpDelivery => ({
   ...delivery,
   undo: 'impossible',
   accepts: () => false,
 });
+
+/** The archives around a dump have been listed before it is opened, so a missing `holds` path is known before the load. */
+function restrictDelivery({ work, way }: DumpLevel, delivery: DumpDelivery): DumpDelivery {
+  // A dump in a further archive must not replace the one that is staged. If it is intact, the request is ambiguous.
+  if (work.staged.length > 0) return withoutLoad(delivery);
+  if ((work.order.step?.wanted.missing ?? []).length === 0) return delivery;
+  if (work.archivesLeft === 0) return withoutLoad(delivery);
+  // Archives next to the dump stay closed, so the path may be in one of them.
+  if (way.length <= 2 || !work.mayDeferLoad) return delivery;
+  // Those next to an enclosing archive are opened later, so a load that must be accepted first has to wait for them.
+  return {
+    ...delivery,
+    accepts() {
+      work.isLoadDeferred = true;
+      return false;
+    },
+  };
+}
 
 /** Stages a dump for a database target. It is streamed if possible, and otherwise exported from a temporary server. */
 export class DumpStaging {
@@ -81,7 +102,7 @@ export class DumpStaging {
     if (!isWhole || format.transfer === undefined || delivery === undefined || receiver === undefined)
       throw new ExportNeeded();
     const date = way.length === 1 ? dateOf : () => null;
-    const own = work.staged.length === 0 ? delivery : withoutLoad(delivery);
+    const own = restrictDelivery(this.#at, delivery);
     const transfer = { engine, name, order, delivery: own, receiver, context, date };
     try {
       const sent = await format.transfer(input, context, (open) => sendDump({ ...transfer, open }));

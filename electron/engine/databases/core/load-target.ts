@@ -26,6 +26,8 @@ export interface LoadTarget {
   program?: string | undefined;
   /** Whether this is a temporary server for a rehearsal. */
   isTemporary?: boolean;
+  /** Commands run on an SSH host, in a pod or in a container, where a file outlasts them. */
+  hasOwnHost?: boolean;
   /** In a rebuild, existing data is only kept if the capture `target_occupied` is true. */
   isNewHost?: boolean;
   /** The rebuild has created the folder with its owner in production. */

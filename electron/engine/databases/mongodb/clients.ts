@@ -20,10 +20,10 @@ export function summarizeRestore(stderr: string): { result: string; error: strin
 
 const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
 
-/** Returns a command that loads the staged dump from stdin. */
+/** Returns a command for the target's host that loads the dump from stdin. */
 export function restoreCommand(target: LoadTarget, form: string, options: readonly string[] = []): string[] {
   const restore = target.withLogin(['mongorestore', ...MONGORESTORE_OPTIONS, ...options]);
-  return target.onMachine(script([RESTORE], form, ...restore), true);
+  return script([RESTORE], form, ...restore);
 }
 
 /** mongorestore exits with 0 even if it has skipped every file. */

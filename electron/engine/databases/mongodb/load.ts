@@ -39,7 +39,7 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
     },
     ...onFailure(incompleteServer(target), [
       load('archive', 'an archive', target.client([...restore, '--archive'], true)),
-      load('folder', 'a folder', restoreCommand(target, 'folder')),
+      load('folder', 'a folder', target.onMachine(restoreCommand(target, 'folder'), true)),
     ]),
   ];
 }

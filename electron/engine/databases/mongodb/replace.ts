@@ -1,11 +1,12 @@
 /**
  * Replaces one database, or all in the dump. MongoDB cannot rename a database, so the dump is first loaded into a staging
- * database as a test, and then loaded again.
+ * database as a test, and then loaded again from the same bytes.
  */
 import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { type LoadTarget, stagedFile, keptName, onFailure, incompleteDatabase } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
+import { type LoadCommand, savedDumpOf } from '../core/saved-dump.ts';
 import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS, SYSTEM_DATABASES } from './clients.ts';
 import { mongoScript } from './connect.ts';
 
@@ -36,20 +37,27 @@ export function replaceInMongoDb(target: LoadTarget): StepAction[] {
       : [...selected, `--nsFrom=${name}.*`, `--nsTo=${other}.*`];
   const run = (code: string, ...more: string[]): string[] =>
     target.client(mongoScript(SELECT + code, name, fresh, ...more));
-  const load = (title: string, options: readonly string[]): StepAction => ({
-    title,
-    run: restoreCommand(target, fact('form'), options),
+  const loadOnce = (argv: string[]): LoadCommand => ({
+    run: target.onMachine(argv, true),
     stdin: stagedFile(target, 'data'),
+  });
+  const saved = savedDumpOf(target, loadOnce);
+  const discard = saved.removeWith(mongoScript(SELECT + DROP_STAGED, name, fresh));
+  const load = (title: string, options: readonly string[], commandOf: typeof loadOnce): StepAction => ({
+    title,
+    ...commandOf(restoreCommand(target, fact('form'), options)),
     hides_rows: 'mongodb',
     verify: HAS_DOCUMENTS,
   });
-  const ifPresent = (actions: StepAction[]): StepAction[] =>
-    actions.map((action) => ({ ...action, only_if: { name: named('present'), is: '1' } }));
+  const ifPresent = (actions: StepAction[], is = '1'): StepAction[] =>
+    actions.map((action) => ({ ...action, only_if: { name: named('present'), is } }));
   const keptNames = isAll ? `${kept}_*` : kept;
-  const halfReplaced = { left: `The database ${name} may be incomplete. Any previous data is in ${keptNames}.` };
+  const halfReplaced = saved.leftWith(`The database ${name} may be incomplete. Any previous data is in ${keptNames}.`);
+  const replacing = [...selected, '--drop'];
   const protection: StepAction[] = [
     { title: 'Drop the staging database of an earlier attempt', run: run(DROP_STAGED) },
-    load('Load the dump into a staging database', renamedTo(fresh)),
+    load('Load the dump into a staging database', renamedTo(fresh), saved.loadAndSave),
+    ...saved.checks,
     {
       title: 'Copy the previous data',
       pipe: [
@@ -60,7 +68,11 @@ export function replaceInMongoDb(target: LoadTarget): StepAction[] {
     },
   ];
   // A server that was never read has its users only in the dump. Those that exist are left as they are.
-  const { verify: _, ...addUsers } = load('Add the users and roles in the dump', ['--nsInclude=admin.system.*']);
+  const { verify: _, ...addUsers } = load(
+    'Add the users and roles in the dump',
+    ['--nsInclude=admin.system.*'],
+    saved.loadSaved,
+  );
   return [
     ...(target.mode === 'new' ? [requireEmpty('The database has no documents', run(FIND_DATA))] : []),
     {
@@ -69,12 +81,19 @@ export function replaceInMongoDb(target: LoadTarget): StepAction[] {
       run: run(FIND_DATA),
       capture: { [named('present')]: { regex: '^[01]$', type: 'int' } },
     },
-    ...onFailure(incompleteDatabase(fresh, run(DROP_STAGED)), ifPresent(protection)),
+    ...onFailure(incompleteDatabase(fresh, discard), ifPresent(protection)),
     ...onFailure(halfReplaced, [
-      ...ifPresent([{ title: 'Drop the replaced data', run: run(DROP_REPLACED) }]),
-      load('Load the dump', [...selected, '--drop']),
+      ...ifPresent([
+        { title: 'Drop the replaced data', run: run(DROP_REPLACED) },
+        load('Load the dump', replacing, saved.loadSaved),
+      ]),
+      ...ifPresent(
+        [load('Load the dump (if there was no data)', replacing, isAll ? saved.loadAndSave : loadOnce)],
+        '0',
+      ),
     ]),
-    ...(isAll ? [addUsers] : []),
+    ...(isAll ? [{ ...addUsers, on_failure: saved.leftWith('Users and roles may be missing.') }] : []),
+    ...(isAll ? saved.removal : ifPresent(saved.removal)),
     ...ifPresent([
       {
         title: 'Drop the staging database',

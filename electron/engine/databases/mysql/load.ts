@@ -1,6 +1,7 @@
 /**
  * Loads a dump into MariaDB or MySQL. Neither can rename a database, so a replacement is first loaded into a staging
- * database as a test, and then loaded again.
+ * database as a test, and then loaded again from the same bytes.
+ * A copy of the staging database would round FLOAT values.
  */
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
@@ -16,6 +17,7 @@ import {
   stagedFile,
 } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
+import { type LoadCommand, savedDumpOf } from '../core/saved-dump.ts';
 import { MYSQL_CATALOG } from './catalog.ts';
 
 const text = (template: string): string => `'${quoteTemplate(template, '|mysql')}'`;
@@ -32,11 +34,22 @@ function commandsOf(target: LoadTarget) {
   const rows = [client, UTF8, '--batch', '--raw', '--skip-column-names'];
   const reading = (argv: string[], database: string): string[] =>
     target.client([...argv, `--database=${database}`], true);
-  const loading = (database: string): string[] => reading([client, UTF8, ...LOAD_OPTIONS], database);
+  const loader = (database: string): string[] => [client, UTF8, ...LOAD_OPTIONS, `--database=${database}`];
+  const loading = (database: string): string[] => target.client(loader(database), true);
+  const loadOnce = (argv: string[]): LoadCommand => ({
+    run: target.client(argv, true),
+    stdin: stagedFile(target, 'data'),
+  });
+  const execute = (...statements: string[]): string[] => [
+    ...rows,
+    `--database=${NO_DATABASE}`,
+    `--execute=${statements.join('; ')}`,
+  ];
   return {
     loading,
-    ask: (...statements: string[]): string[] =>
-      target.client([...rows, `--database=${NO_DATABASE}`, `--execute=${statements.join('; ')}`]),
+    loadOnce,
+    execute,
+    ask: (...statements: string[]): string[] => target.client(execute(...statements)),
     // Scheduled events are excluded, because they would keep modifying the copy.
     copy: (from: string, to: string): string[][] => [
       target.client([
@@ -51,10 +64,9 @@ function commandsOf(target: LoadTarget) {
       ]),
       loading(to),
     ],
-    load: (database: string, what: string): StepAction => ({
+    load: (database: string, what: string, commandOf = loadOnce): StepAction => ({
       title: `Load the dump into ${what}`,
-      run: loading(database),
-      stdin: stagedFile(target, 'data'),
+      ...commandOf(loader(database)),
       hides_rows: 'mysql',
     }),
     count: (database: string, what: string): StepAction => ({
@@ -114,16 +126,17 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
 
 function loadAndReplace(target: LoadTarget): StepAction[] {
   const { name: live, named, fact } = target;
-  const { ask, copy, load, count } = commandsOf(target);
+  const { ask, copy, execute, load, loadOnce, count } = commandsOf(target);
+  const saved = savedDumpOf(target, loadOnce);
   const fresh = fact('new');
   const kept = fact('kept');
   const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;
   const renew = (database: string): string[] => ask(drop(database), create(database));
   const isThere = { name: named('present'), is: '1' };
   const options = "concat(max(default_character_set_name), ' COLLATE ', max(default_collation_name))";
-  const halfReplaced = {
-    left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and any previous data is in ${kept}.`,
-  };
+  const halfReplaced = saved.leftWith(
+    `The database ${live} may be incomplete. The restored data is in ${fresh}, and any previous data is in ${kept}.`,
+  );
   // On a host that was empty there is nothing to protect, so the dump is only loaded once.
   const ifProtected = target.isNewHost === true ? { only_if: ifOccupied(true) } : {};
   const present = target.isNewHost === true ? 'count(*) AND {{target_occupied}}' : 'count(*)';
@@ -141,22 +154,24 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
         [named('options')]: { regex: String.raw`CHARACTER SET [\w ]+$`, type: 'string' },
       },
     },
-    ...onFailure(incompleteDatabase(fresh, ask(drop(fresh))), [
+    ...onFailure(incompleteDatabase(fresh, saved.removeWith(execute(drop(fresh)))), [
       { title: 'Create an empty staging database, replacing any earlier attempt', run: renew(fresh), ...ifProtected },
-      { ...load(fresh, 'the staging database'), ...ifProtected },
+      { ...load(fresh, 'the staging database', saved.loadAndSave), ...ifProtected },
       { ...count(fresh, 'the staging database'), ...ifProtected },
       ...grantToOwner(target, ask),
     ]),
-    ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, ask(drop(kept), drop(fresh))), [
+    ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, saved.removeWith(execute(drop(kept), drop(fresh)))), [
       { title: 'Create a database for the previous data (if any)', only_if: isThere, run: ask(create(kept)) },
       { title: 'Copy the previous data (if any)', only_if: isThere, pipe: copy(live, kept), hides_rows: 'mysql' },
+      ...saved.checks.map((action) => ({ ...action, ...ifProtected })),
     ]),
     ...onFailure(halfReplaced, [
       { title: 'Recreate the database', run: renew(live) },
-      { ...load(live, 'the database'), ...ifProtected },
+      { ...load(live, 'the database', saved.loadSaved), ...ifProtected },
     ]),
     ...(target.isNewHost === true ? [loadDirectly] : []),
     { ...count(live, 'the database'), on_failure: halfReplaced },
+    ...saved.removal.map((action) => ({ ...action, ...ifProtected })),
     {
       title: 'Drop the staging database',
       ...ifProtected,

@@ -46,6 +46,7 @@ export function compileRestore(
     named,
     name: target,
     isTemporary: place.isTemporary,
+    hasOwnHost: hasOwnHost(place),
     isNewHost,
     hasProductionOwner: hasProductionOwner(isNewHost, placer.resolver),
     databaseFiles: databaseFilesIn(place, placer.resolver),
@@ -102,6 +103,9 @@ function shellOf(place: ResolvedTarget, target: LoadTarget): StageRequest['shell
   const isHere = (machineOf(place)?.definition ?? 'laptop') === 'laptop';
   return isServer && isHere ? undefined : target.onMachine(['sh', '-c', '{{row.script}}'], true);
 }
+
+const hasOwnHost = (place: ResolvedTarget): boolean =>
+  ['ssh', 'pod', 'container'].includes(kindOf(machineOf(place)?.definition ?? 'laptop'));
 
 function isInFolder(database: BoundDatabase | undefined, { system }: ResolvedTargets): boolean {
   const holder = system?.places?.[database?.target.on ?? ''];

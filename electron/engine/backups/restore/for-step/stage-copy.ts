@@ -38,15 +38,12 @@ import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeImageUse } from '../../servers/production-image.ts';
-import { verdictFromError } from '../../core/finding-of.ts';
 
 interface Choice {
   order: StageRequest;
   backup: RecognisedBackup;
   copy: DatedRestorePoint;
   time: string | undefined;
-  /** The plan loads the dump again, after it has been verified. */
-  isRepeated?: boolean;
 }
 
 function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
@@ -105,18 +102,16 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
       staged.kind === 'database' && into !== 'folder'
         ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
         : await finishFiles(staged, order, context);
-    const described = describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
-    if (staged.kind !== 'database' || staged.sent === undefined) return described;
-    return { ...described, resend: (receiver) => resend(choice, described, { ...context, receiver }) };
+    return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
     await removeRestoredFolder(scratchDir);
   }
 }
 
-function deliveryOf({ order, time, isRepeated }: Choice, folder: string): DumpDelivery {
+function deliveryOf({ order, time }: Choice, folder: string): DumpDelivery {
   const isWholeServer = order.all_databases === true || order.target === '';
   const hasStaging = order.into === 'folder' || databaseContentOf(order.into).dialect !== undefined;
-  const isDisposable = isRepeated === true || (order.was_occupied === 'false' && !isWholeServer);
+  const isDisposable = order.was_occupied === 'false' && !isWholeServer;
   const undo = isWholeServer || !hasStaging ? 'impossible' : 'swap';
   return {
     folder,
@@ -127,17 +122,6 @@ function deliveryOf({ order, time, isRepeated }: Choice, folder: string): DumpDe
       return !isTooRecent && findFewRows(tables ?? [], order) === null;
     },
   };
-}
-
-/** Returns null if the same dump was sent again. */
-async function resend(choice: Choice, first: PreparedInput, context: BackupContext): Promise<Verdict | null> {
-  const repeated = { ...choice, order: { ...choice.order, newest: '' }, isRepeated: true };
-  const again = await stageCopy(repeated, { ...context, onOpened: undefined, beforeLoading: undefined }).catch(
-    (thrown: unknown) => verdictFromError(thrown, context.signal),
-  );
-  if ('outcome' in again) return again;
-  const isSame = again.resend !== undefined && again.facts.sha256 === first.facts.sha256;
-  return isSame ? null : unknown('refused', `${choice.copy.name} changed during the restore. Retry the step.`);
 }
 
 function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): Verdict | null {

@@ -16,7 +16,6 @@ import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import { ConnectionLost } from './ssh-problems.ts';
 import { captureFacts, StepReceiver } from './step-receiver.ts';
-import type { PreparedInput } from '../../../backups/restore/prepared-input.ts';
 
 const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;
@@ -27,8 +26,6 @@ interface Restore {
   receiver: StepReceiver;
   /** The staging folder on this laptop. */
   folder: string;
-  /** Set once a dump has been streamed. */
-  resend?: PreparedInput['resend'];
 }
 
 export async function executeRestoreRows(
@@ -38,7 +35,7 @@ export async function executeRestoreRows(
   folder: string,
 ): Promise<ResultData> {
   if (first === undefined) throw new Error('the restore step has no actions');
-  const receiver = new StepReceiver(runner, request, rows);
+  const receiver = new StepReceiver(runner, request, rows, folder);
   const restore = { runner, request, receiver, folder };
   try {
     return await runActions(restore, first);
@@ -57,13 +54,14 @@ async function runActions(restore: Restore, first: RowStep): Promise<ResultData>
   const { runner, receiver } = restore;
   const read = await runner.perform(first, () => stage(restore));
   const { failure } = receiver;
-  if (failure === null) return read.ok ? runner.runAll(receiver.remainingRows, (row) => runLater(restore, row)) : read;
+  if (failure === null)
+    return read.ok ? runner.runAll(receiver.remainingRows, (row) => runWithProgress(restore, row)) : read;
   if ('thrown' in failure) throw failure.thrown;
   return withOutcome(failure.data, await leaveTarget(restore, failure.row, isInterruption(failure.data)));
 }
 
-async function runWithProgress({ runner, request, folder }: Restore, row: RowStep): Promise<ResultData> {
-  const path = join(folder, STAGED.data);
+async function runWithProgress({ runner, request, receiver, folder }: Restore, row: RowStep): Promise<ResultData> {
+  const path = receiver.savedDump ?? join(folder, STAGED.data);
   if (!readsData(row.action, request) || !existsSync(path)) return runner.run(row);
   const meter = { clock: runner.context.clock, print: (line: string) => runner.print(`${line}\n`) };
   const stream = new SentStream(withProgress(meter, statSync(path).size, readChunks(path)));
@@ -97,23 +95,9 @@ async function stage(restore: Restore): Promise<ResultData> {
     print(`${reason}\n`);
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
   }
-  restore.resend = read.resend;
   // The reader has fallen back to a backup that cannot be streamed.
   if (existsSync(join(folder, STAGED.data))) await receiver.reset();
   return { ...result, captures: captureFacts(context, request, { ...receiver.opened?.facts, ...read.facts }) };
-}
-
-/** MySQL and MongoDB cannot rename the staging database, so their plans load the dump again. */
-async function runLater(restore: Restore, row: RowStep): Promise<ResultData> {
-  const { runner, request, receiver, resend } = restore;
-  if (resend === undefined || !readsData(row.action, request)) return runWithProgress(restore, row);
-  const verdict = await resend(receiver.forRow(row));
-  const { failure } = receiver;
-  if (failure !== null && 'thrown' in failure) throw failure.thrown;
-  const result = emptyResult(runner.execution.step, runner.attempt, 'work');
-  if (failure !== null || verdict === null) return failure?.data ?? result;
-  const reason = `${row.name}: ${runner.context.redactor().text(verdict.summary).slice(0, 1500)}`;
-  return { ...result, ok: false, how: runner.execution.signal.aborted ? 'killed' : 'judged', reason };
 }
 
 /** Describes the target after a backup could not be read to its end. */

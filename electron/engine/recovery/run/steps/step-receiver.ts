@@ -1,4 +1,5 @@
 /** Runs the actions of a `restore` step that take the data, while its first action is still reading the backup. */
+import { join } from 'node:path';
 import { shellText } from '../../../../contract/quoting.ts';
 import { STAGE_FACTS, type StageRequest } from '../../../../contract/stage-request.ts';
 import {
@@ -8,14 +9,16 @@ import {
   type SentData,
   type StageFacts,
 } from '../../../backups/core/data-receiver.ts';
+import { errorMessage } from '../../../base/platform/attempt.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
 import { replaceColumns } from '../../../runbooks/format/table-rows.ts';
-import type { ResultData } from '../rules/common-events.ts';
+import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
 import type { RowRunner } from './row-runner.ts';
 import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
+import { saveStream } from './save-stream.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 
 type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
@@ -31,13 +34,17 @@ export class StepReceiver {
   failure: Failure | null = null;
   /** Set once the target is ready for the data. `row` is the action that reads it. */
   opened: { row: RowStep; facts: StageFacts } | null = null;
+  /** The file with the bytes that were sent, if a later action reads them from this laptop again. */
+  savedDump: string | null = null;
+  readonly #folder: string;
   readonly #runner: RowRunner;
   readonly #request: StageRequest;
   readonly #rows: readonly RowStep[];
   readonly #failed = new AbortController();
 
   /** @param rows The actions that follow the one with the request. */
-  constructor(runner: RowRunner, request: StageRequest, rows: readonly RowStep[]) {
+  constructor(runner: RowRunner, request: StageRequest, rows: readonly RowStep[], folder: string) {
+    this.#folder = folder;
     this.#runner = runner;
     this.#request = request;
     this.#rows = rows;
@@ -68,23 +75,14 @@ export class StepReceiver {
     return {
       open: (facts) => this.#guard(() => this.#open({ ...facts, ...ofStep })),
       send: (data) => this.#send(data),
-      query: (sql) => this.#query(this.opened?.row, sql),
+      query: (sql) => this.#query(sql),
       ...(shell === undefined ? {} : { run: (command) => this.#run(shell, command) }),
     };
   }
 
-  /** For a later action that reads the data again. The actions before it have already run. */
-  forRow(row: RowStep): DataReceiver {
-    return {
-      open: async () => this.#captured(),
-      send: (input) => this.#execute(row, { input }),
-      query: (sql) => this.#query(row, sql),
-    };
-  }
-
-  /** Uses the action that counts what `loading` loads. */
-  async #query(loading: RowStep | undefined, sql: string): Promise<{ ok: boolean; printed: string }> {
-    const later = loading === undefined ? [] : this.#rows.slice(this.#rows.indexOf(loading));
+  /** Uses the action that counts the loaded rows. */
+  async #query(sql: string): Promise<{ ok: boolean; printed: string }> {
+    const later = this.opened === null ? [] : this.remainingRows;
     const row = later.find(
       (one) => readsData(one.action, this.#request, STAGED.counts) && !this.#runner.isLeftOut(one),
     );
@@ -96,6 +94,7 @@ export class StepReceiver {
   async reset(): Promise<void> {
     if (this.opened !== null) await this.#runner.cleanUp(this.opened.row);
     this.opened = null;
+    this.savedDump = null;
   }
 
   async #open(facts: StageFacts): Promise<Record<string, string>> {
@@ -126,7 +125,24 @@ export class StepReceiver {
 
   #send(input: SentData): Promise<void> {
     if (this.opened === null) throw new Error('the receiver is not open');
-    return this.#execute(this.opened.row, { input });
+    const { row } = this.opened;
+    if (!this.#isLoadedAgain()) return this.#execute(row, { input });
+    this.savedDump = join(this.#folder, 'saved-dump');
+    const stream = saveStream(input.stream, this.savedDump, (thrown) => this.#failToSave(row, thrown));
+    return this.#execute(row, { input: { ...input, stream } });
+  }
+
+  /** True for MySQL and MongoDB if the client runs on this laptop, or if an earlier version compiled the plan. */
+  #isLoadedAgain(): boolean {
+    if (this.#request.into === 'folder') return false;
+    return this.remainingRows.some((row) => readsData(row.action, this.#request) && !this.#runner.isLeftOut(row));
+  }
+
+  #failToSave(row: RowStep, thrown: unknown): Promise<void> {
+    const { execution, attempt } = this.#runner;
+    const reason = `The dump could not be saved on this laptop for its second load: ${errorMessage(thrown)}.`;
+    const data: ResultData = { ...emptyResult(execution.step, attempt, 'work'), ok: false, how: 'judged', reason };
+    return this.#guard(async () => this.#require(row, data));
   }
 
   #run(shell: readonly string[], command: ReceiverCommand): Promise<void> {
