@@ -254,6 +254,8 @@ export const SystemFile = z.strictObject({
       works: HealthCheck.optional(),
       values: z.record(Name, Scalar).optional(),
       places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(TARGET_KINDS)])).optional(),
+      /** The sandbox of the snapshot's host does not run the system, so only a rebuild uses it. */
+      rebuild_only: z.boolean().optional(),
     })
     .optional(),
 });

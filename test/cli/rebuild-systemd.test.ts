@@ -129,6 +129,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await fresh.run(ALLOW_SANDBOX);
     const chooseSandbox = () => cli.run('system', 'sandbox', 'billing', fresh.url, ...UNLOCK);
     const chosen = await chooseSandbox();
+    expect(readFileSync(at('billing.system.yaml'), 'utf8')).toContain('rebuild_only: true');
     expect(chosen.stdout, chosen.stderr).toContain('Billing will be rehearsed on');
     const run = await recover('billing', fresh);
     expect(run.state, unfinished(run)).toBe('succeeded');

@@ -77,11 +77,11 @@ export class ResolvedTargets {
     return (sandbox === undefined ? this.#insideSandbox(name, live) : null) ?? this.#temporary(name, live);
   }
 
-  /** Only a rebuild uses the sandbox server. Any other runbook has no throwaway host, and would change the server itself. */
+  /** Only a rebuild has a throwaway host. Any other runbook changes the sandbox server itself. */
   #sandboxOf(name: string): Target | 'temporary' | 'none' | undefined {
     const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
-    const isServer = name === this.system?.snapshot?.on && typeof sandbox === 'object' && 'ssh' in sandbox;
-    return isServer && name !== this.hosted ? undefined : sandbox;
+    const isForRebuild = name === this.system?.snapshot?.on && this.system.rehearsal?.rebuild_only === true;
+    return isForRebuild && name !== this.hosted ? undefined : sandbox;
   }
 
   /** Such a target always follows the host: the application needs it there, and its own address leads nowhere. */
