@@ -37,6 +37,8 @@ export const StageRequest = z.strictObject({
   new_ids: z.strictObject({ users: z.string(), groups: z.string() }).optional(),
   /** Runs the script `{{row.script}}` on the target's host. It is missing in runs that an earlier version started. */
   shell: z.array(z.string()).optional(),
+  /** Where the dump is kept between its two loads. */
+  saves_dump: z.enum(['laptop', 'target']).optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });

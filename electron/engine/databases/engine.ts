@@ -73,6 +73,8 @@ interface Loading<T> {
   isAtomic: boolean;
   /** Returns true if the target only takes the mode `all-databases`, and so never replaces data. */
   onlyAdds?(target: T): boolean;
+  /** It cannot rename a database, so a replacement is loaded as a test first. */
+  loadsTwice?: boolean;
   /** Returns `LoadTarget.program`, if the engine has several clients. */
   programOf?(target: T): string;
   /** Says what the staged file `data` is, and what a person does about the other staged files. */

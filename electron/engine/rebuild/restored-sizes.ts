@@ -129,7 +129,10 @@ function listStepSizes(facts: SizeFacts): StepSize[] {
     const item = snapshot && dataItemOfTarget(runbook.system?.definition ?? {}, place, snapshot);
     const key = JSON.stringify([place, request.name, request.backup.only]);
     const isFetchable = request.into === 'folder' && slotOf(facts, request)?.fetch_access !== undefined;
-    return [[key, { step, place, item, isFetchable, ...sizeOfStep(facts, request, item?.size ?? 0) }] as const];
+    const size = sizeOfStep(facts, request, item?.size ?? 0);
+    if (request.saves_dump === 'laptop') size.staged += size.sent;
+    if (request.saves_dump === 'target') size.restored += size.sent;
+    return [[key, { step, place, item, isFetchable, ...size }] as const];
   });
   // The same restore may be written in several branches of a decision.
   return [...new Map(steps).values()];

@@ -64,6 +64,7 @@ export const mongodb = {
   measuring: MONGODB_MEASURING,
   staging: MONGODB_STAGING,
   loading: {
+    loadsTwice: true,
     isAtomic: false,
     onlyAdds: ({ database }) => database === undefined,
     describeInput: () => ({

@@ -88,6 +88,7 @@ export const mysql = {
   measuring: MYSQL_MEASURING,
   staging: MYSQL_STAGING,
   loading: {
+    loadsTwice: true,
     isAtomic: false,
     optionFile: '.my.cnf',
     programOf: mysqlProgram,

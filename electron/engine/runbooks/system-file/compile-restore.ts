@@ -79,6 +79,7 @@ export function compileRestore(
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
     shell: shellOf(place, loadTarget),
+    saves_dump: placeOfSavedDump(loadTarget),
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -95,6 +96,14 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
     `Target ${name} does not support restores.`,
     `Specify a ${RestoreKind.options.join(', ')} or volume target.`,
   );
+}
+
+/** A new host is assumed to be empty, so that its dump is loaded once. */
+function placeOfSavedDump(target: LoadTarget): StageRequest['saves_dump'] {
+  const { into, mode, isNewHost } = target;
+  if (into === 'folder' || mode === 'all-databases' || isNewHost === true) return undefined;
+  if (engineOf(into).loading.loadsTwice !== true) return undefined;
+  return target.hasOwnHost === true ? 'target' : 'laptop';
 }
 
 /** A server whose client runs on this laptop can be anywhere. */

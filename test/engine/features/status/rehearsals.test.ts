@@ -92,20 +92,23 @@ describe('a rehearsal', () => {
     expect(showsSystemFault({ ...step, exitCodes: [] })).toBe(id === 'start');
   });
 
-  it('reaches a sandbox server only through a throwaway host', () => {
-    const more = { rehearsal: { places: { server: { ssh: 'root@spare.example.com' } } } };
+  it.each([true, false])('keeps other runbooks off a sandbox server if rebuild_only is %s', (isOnly) => {
+    const more = { rehearsal: { places: { server: { ssh: 'root@spare.example.com' } }, rebuild_only: isOnly } };
     const [rebuild, inPlace] = [FILE, 'shop-restore.runbook.md'].map((file) =>
       JSON.stringify(runbookForMode(rebuildWith(more, undefined, file), 'rehearsal', []).steps),
     );
     expect(rebuild?.includes('spare.example.com')).toBe(true);
-    expect(inPlace?.includes('spare.example.com')).toBe(false);
+    expect(inPlace?.includes('spare.example.com')).toBe(!isOnly);
   });
 
   it('needs space for the staged data of parallel steps, and for a dump of several databases once', () => {
     const step = original.steps.find(({ id }) => id === 'restore-db') ?? expect.fail();
     const request = stageRequestOf(step.block) ?? expect.fail();
+    const saved: Record<string, 'laptop' | 'target'> = { a: 'laptop', c: 'target' };
     const restore = (id: string, ...needs: string[]) => {
-      const actions = [{ title: id, stage: { ...request, backup: { ...request.backup, database: id } } }];
+      const actions = [
+        { title: id, stage: { ...request, backup: { ...request.backup, database: id }, saves_dump: saved[id] } },
+      ];
       const at = { ...(step.block.at ?? expect.fail()), name: id };
       return { ...step, id, needs, block: { ...step.block, at, actions } };
     };
@@ -113,7 +116,7 @@ describe('a rehearsal', () => {
     const runbook = { ...original, steps: [restore('a'), restore('b', 'a'), restore('c')] };
     const checks = original.checks.map(({ id }) => ({ id, evidence }));
     const { sent, data, laptop } = estimateSizes({ runbook, checks, snapshot: null }, { stored: 0, sent: 0 });
-    expect([sent, data, laptop - RESERVE]).toEqual([0, 90, 2090]);
+    expect([sent, data, laptop - RESERVE]).toEqual([0, 100, 2110]);
   });
 
   it('is repeated by the nightly run after a health check change, and a week before it expires', async () => {
