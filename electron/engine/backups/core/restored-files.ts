@@ -6,7 +6,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { FileSample, type SampledFile } from './file-sample.ts';
 import type { FileScan } from './file-scan.ts';
 import type { FileAttributes } from './file-attributes.ts';
-import type { StoredBytes } from './backup-input.ts';
+import type { StoredFacts } from './backup-stream.ts';
 import type { FoundFault } from './fault.ts';
 
 export const HEAD_BYTES = 1024;
@@ -41,7 +41,7 @@ export interface Outline {
 export interface LargePart {
   /** Path of a file with its first bytes. */
   beginning: string;
-  stored: StoredBytes;
+  stored: StoredFacts & { read(reader: { signal: AbortSignal }): AsyncIterable<Buffer> };
 }
 
 /** What a streamed backup offers without another pass. */

@@ -17,13 +17,15 @@ export class LargeParts {
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
   readonly #policy: KeepPolicy;
+  readonly #context: BackupContext;
   /** By the file's place in the pass. A later pass ends with the file, so the archive's checksum does not cover it. */
   readonly #checksums = new Map<number, number>();
 
-  constructor(pass: FilePass<unknown>, folder: string, policy: KeepPolicy) {
+  constructor(pass: FilePass<unknown>, folder: string, policy: KeepPolicy, context: BackupContext) {
     this.#pass = pass;
     this.#folder = folder;
     this.#policy = policy;
+    this.#context = context;
   }
 
   begin(place: number, { name, size, stored }: PassedEntry): ContentSink | null {
@@ -41,7 +43,7 @@ export class LargeParts {
     const { name, size, mtimeMs, place } = file;
     return {
       beginning: this.#pathOf(place),
-      stored: { name: posix.basename(name), size, mtimeMs, read: (context) => this.#read(file, context) },
+      stored: { name: posix.basename(name), size, mtimeMs, read: ({ signal }) => this.#read(file, signal) },
     };
   }
 
@@ -49,16 +51,16 @@ export class LargeParts {
     return join(this.#folder, String(place));
   }
 
-  async *#read(file: StreamedFile, context: BackupContext): AsyncGenerator<Buffer> {
+  async *#read(file: StreamedFile, ofReader: AbortSignal): AsyncGenerator<Buffer> {
     const pipe = new ContentPipe();
     const stop = new AbortController();
-    const signal = AbortSignal.any([context.signal, stop.signal]);
+    const signal = AbortSignal.any([ofReader, stop.signal]);
     const take: ContentSink = (chunk) => {
       signal.throwIfAborted();
       pipe.push(chunk);
     };
     const reader = { begin: () => take, ready: () => pipe.ready() };
-    const reading = readAgain(this.#pass, [file], reader, { ...context, signal, progress: () => {} });
+    const reading = readAgain(this.#pass, [file], reader, { ...this.#context, signal, progress: () => {} });
     const ended = Promise.allSettled([reading]).then(() => pipe.end());
     const content: AsyncIterable<Buffer> = pipe.content;
     let checksum = 0;

@@ -53,7 +53,7 @@ export class StreamedFiles implements RestoredFiles {
     this.#task = task;
     this.#kept = new KeptFiles(this.#folder, task);
     this.#writer = this.#kept.writer;
-    this.#large = new LargeParts(pass, scratch, this.#kept.policy);
+    this.#large = new LargeParts(pass, scratch, this.#kept.policy, task.context);
     this.#decompression = new PassDecompression(task);
     this.startedAt = task.context.clock.uptime();
     this.omitted = pass.omitted;
