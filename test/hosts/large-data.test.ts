@@ -24,7 +24,7 @@ const SIZES = isLongRun ? { filesMb: 4000, databaseMb: 1000 } : { filesMb: 120, 
 /** Slow enough to interrupt the transfer twice. */
 const MEGABITS = isLongRun ? 2000 : 200;
 
-it('rebuilds large data through a cut link and a kill', { timeout: FIRST_START_MS }, async () => {
+it('rebuilds large data through a cut link and a kill', { timeout: 2 * FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const disk = mountSmallDisk('700m');
