@@ -35,9 +35,10 @@ export class EarlierFile implements EarlierBackup {
     this.#copy = copy;
     this.at = copy.at;
     this.name = copy.name;
-    const [own, tested] = [copy, location.copy].map(({ at, split }) =>
-      chainName((split === undefined ? at : `${posix.dirname(at)}/${split.name}`).slice(top.length + 1)),
-    );
+    const chainOf = ({ at, split }: FoundRestorePoint): string =>
+      chainName((split === undefined ? at : `${posix.dirname(at)}/${split.name}`).slice(top.length + 1));
+    const own = chainOf(copy);
+    const tested = chainOf(location.copy);
     this.isRelated = own === tested || own === '' || (tested === '' && levelInName(copy.name) === 0);
   }
 

@@ -28,9 +28,11 @@ export function withoutLiveSandbox(text: string): string {
   const system = WithSandbox.safeParse(parse(text)).data;
   if (system === undefined) return text;
   const { on } = system.snapshot;
-  const [live, sandbox] = [system.places, system.rehearsal.places].map((places) => {
+  const siteIn = (places: z.infer<typeof Places>) => {
     const server = Server.safeParse(places[on]).data;
     return server && siteOfHost(server.ssh, server.port);
-  });
+  };
+  const live = siteIn(system.places);
+  const sandbox = siteIn(system.rehearsal.places);
   return live != null && live === sandbox ? withSandboxServer(text, on, null) : text;
 }

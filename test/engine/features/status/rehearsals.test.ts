@@ -94,11 +94,10 @@ describe('a rehearsal', () => {
 
   it.each([true, false])('keeps other runbooks off a sandbox server if rebuild_only is %s', (isOnly) => {
     const more = { rehearsal: { places: { server: { ssh: 'root@spare.example.com' } }, rebuild_only: isOnly } };
-    const [rebuild, inPlace] = [FILE, 'shop-restore.runbook.md'].map((file) =>
-      JSON.stringify(runbookForMode(rebuildWith(more, undefined, file), 'rehearsal', []).steps),
-    );
-    expect(rebuild?.includes('spare.example.com')).toBe(true);
-    expect(inPlace?.includes('spare.example.com')).toBe(!isOnly);
+    const stepsOf = (file: string): string =>
+      JSON.stringify(runbookForMode(rebuildWith(more, undefined, file), 'rehearsal', []).steps);
+    expect(stepsOf(FILE).includes('spare.example.com')).toBe(true);
+    expect(stepsOf('shop-restore.runbook.md').includes('spare.example.com')).toBe(!isOnly);
   });
 
   it('needs space for the staged data of parallel steps, and for a dump of several databases once', () => {

@@ -6,7 +6,7 @@ import type { RunContext } from './run-context.ts';
 
 export interface SilenceWatch {
   noteOutput(): void;
-  /** A tool that takes in a stream is not silent. */
+  /** Reading input counts as activity. */
   watchInput(input: ToolInput): ToolInput;
   end(): void;
 }
