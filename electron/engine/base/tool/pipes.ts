@@ -29,9 +29,15 @@ export interface PipeSet {
 
 const MKFIFO = ['/usr/bin/mkfifo', '/bin/mkfifo'].find((path) => existsSync(path));
 
-/** Returns null on platforms without FIFOs (Windows). */
+/**
+ * Windows has no FIFOs. macOS does not tell an event loop that a FIFO's last writer has closed it, so output would never
+ * end. It does not need them either, because opening /dev/stdin there duplicates the descriptor.
+ */
+export const hasNamedPipes = (): boolean => process.platform === 'linux';
+
+/** Returns null on platforms without usable FIFOs. */
 export async function openPipes(count: number, spawner: Spawner | null = null): Promise<PipeSet | null> {
-  if (MKFIFO === undefined || process.platform === 'win32') return null;
+  if (MKFIFO === undefined || !hasNamedPipes()) return null;
   const paths = await takeNames(MKFIFO, count, spawner);
   const remove = (): void => paths.forEach((path) => rmSync(path, { force: true }));
   try {

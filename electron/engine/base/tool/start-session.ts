@@ -1,5 +1,6 @@
 /** A program that this process talks to through stdin and stdout. Its output is neither masked nor stored. */
 import { spawn } from 'node:child_process';
+import type { Readable } from 'node:stream';
 import { withFile } from '../files/file-access.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { attempt } from '../platform/attempt.ts';
@@ -41,12 +42,15 @@ async function start(
   const pipes = await openPipes(1);
   pipes?.remove();
   const pipe = pipes?.pipes[0];
-  if (pipe === undefined) throw new Error('this platform has no named pipes');
-  const stdout = new PipeReader(pipe.readEnd);
   // In its own session, the program has no terminal to prompt on.
-  const child = withFile(pipe.writeEnd, (end) =>
-    spawn(program, args, { cwd: '/', env, detached: true, stdio: ['pipe', end, 'pipe'] }),
-  );
+  const detached = process.platform !== 'win32';
+  const spawnWith = (output: number | 'pipe') =>
+    spawn(program, args, { cwd: '/', env, detached, stdio: ['pipe', output, 'pipe'] });
+  const reader = pipe === undefined ? null : new PipeReader(pipe.readEnd);
+  const child = pipe === undefined ? spawnWith('pipe') : withFile(pipe.writeEnd, spawnWith);
+  // Without a listener, Node discards unread output when the program exits.
+  child.stdout?.on('readable', () => {}).on('error', () => {});
+  const stdout = reader ?? child.stdout;
   let stderr = '';
   let hasEnded = false;
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
@@ -58,16 +62,27 @@ async function start(
       hasEnded = true;
       resolve({ exitCode, stderr });
     };
-    child.once('close', end).once('error', () => end(null));
+    // The child's `close` event would also wait until the caller has read the output.
+    const stderrClosed = new Promise((closed) => child.stderr?.once('close', closed));
+    child.once('exit', (exitCode) => void stderrClosed.then(() => end(exitCode)));
+    child.once('error', () => end(null));
   });
   return {
     write: (text) => void child.stdin?.write(text),
-    output: stdout[Symbol.asyncIterator](),
+    output: readChunks(stdout),
     ended,
     stop() {
       const { pid } = child;
-      if (!hasEnded && pid !== undefined) attempt(() => process.kill(-pid, 'SIGKILL'));
+      if (!hasEnded && pid !== undefined) attempt(() => process.kill(detached ? -pid : pid, 'SIGKILL'));
       for (const stream of [child.stdin, stdout]) stream?.destroy();
     },
   };
+}
+
+async function* readChunks(stream: Readable | null): AsyncGenerator<Uint8Array> {
+  try {
+    for await (const chunk of stream ?? []) if (chunk instanceof Uint8Array) yield chunk;
+  } catch {
+    // Stopping the session destroys the stream, which ends the output.
+  }
 }

@@ -6,6 +6,7 @@ import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { z } from 'zod';
 import { errorMessage } from '../../../contract/error-message.ts';
+import { drainInBackground } from './drain-in-background.ts';
 import { PipeReader } from './pipe-reader.ts';
 import { openPipes, type Pipe, type PipeSet } from './pipes.ts';
 import { startTimeOf } from './process-table.ts';
@@ -194,7 +195,7 @@ function keepAwake(stages: readonly StartedStage[], inputs: readonly Pipe[], rem
   });
 }
 
-/** Fallback for platforms without named pipes: Node copies the data between stages. */
+/** Uses Node's own child pipes, on platforms without usable named pipes. */
 export async function startOverSockets(
   stages: readonly PipelineStage[],
   options: StartOptions,
@@ -207,7 +208,10 @@ export async function startOverSockets(
   try {
     for (const [index, stage] of stages.entries()) {
       const from: Source = index > 0 || bytes !== null ? 'pipe' : (input ?? 'ignore');
-      const one = await startOne(stage, index, options, [from, 'pipe', 'pipe'], started);
+      // If this process copied the data and died, the next stage would take that for the end of its input.
+      const link: Readable | null = process.platform === 'win32' ? null : before;
+      const one: OneStarted = await startOne(stage, index, options, [link ?? from, 'pipe', 'pipe'], started);
+      link?.destroy();
       started.push(one.stage);
       if (before !== null && one.stdin !== null) connect(before, one.stdin);
       if (index === 0 && bytes instanceof Uint8Array) one.stdin?.end(bytes);
@@ -238,7 +242,7 @@ async function startOne(
   stage: PipelineStage,
   index: number,
   options: StartOptions,
-  stdio: [Source, Source, Source],
+  stdio: [Source | Readable, Source, Source],
   before: readonly StartedStage[],
 ): Promise<OneStarted> {
   const child = execa(stage.program, stage.arguments, {
@@ -271,7 +275,10 @@ async function startOne(
       startTime: startTimeOf(pid),
       program: stage.program,
       ended,
-      forget: () => child.nodeChildProcess.unref(),
+      forget() {
+        if (child.stderr !== null) drainInBackground(child.stderr);
+        child.nodeChildProcess.unref();
+      },
     },
     stdin: child.stdin,
     stdout: child.stdout,
@@ -283,7 +290,7 @@ async function startOne(
  * These streams only pass a file descriptor to the child and are never read or written here. execa's types allow only
  * nine numeric descriptors.
  */
-function incoming(source: Source): 'ignore' | 'pipe' | Readable {
+function incoming(source: Source | Readable): 'ignore' | 'pipe' | Readable {
   return typeof source === 'number' ? createReadStream('', { fd: source, autoClose: false }) : source;
 }
 
