@@ -1,7 +1,6 @@
 /** Checks a host as the target of a rebuild. */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { describeUnacceptedKey } from '../../contract/host-key.ts';
 import type { RebuildFinding } from '../../contract/rebuild.ts';
 import { planAddresses } from './addresses.ts';
@@ -12,6 +11,7 @@ import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './
 import { judgeTargetClock } from './judge-target-clock.ts';
 import { offerPackages } from './offer-packages.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
+import { waitAtMost } from '../base/platform/answer-timeout.ts';
 
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
 
@@ -71,5 +71,5 @@ export async function inspectHost(
 export async function resolveHost(host: string | null): Promise<string | null> {
   if (host === null || isIP(host) !== 0) return host;
   const found = lookup(host, { order: 'ipv4first' }).then(({ address }) => address);
-  return Promise.race([found, delay(2_000, null, { ref: false })]).catch(() => null);
+  return waitAtMost(found, 2_000).catch(() => null);
 }

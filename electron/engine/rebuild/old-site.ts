@@ -10,6 +10,7 @@ import { askProgram } from '../base/tool/start-attached.ts';
 import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
 import { ownAddresses } from './addresses.ts';
 import type { ProbeRequest } from './platform.ts';
+import { answerTimeoutSignal } from '../base/platform/answer-timeout.ts';
 
 const PATIENCE_MS = 2_000;
 const MAX_PORTS = 20;
@@ -21,7 +22,7 @@ const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
 /** Returns null if this laptop cannot tell. */
 export function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) });
+    const socket = connect({ host, port, signal: AbortSignal.any([signal, answerTimeoutSignal(PATIENCE_MS)]) });
     socket.once('error', (error) => resolve(UNTOLD.includes(errorCode(error)) ? null : false));
     socket.once('connect', () => {
       socket.destroy();

@@ -10,12 +10,15 @@ import type { ScratchFolder } from './postgres/scratch-folder.ts';
 const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store'];
 const SYSTEM_DATA = ['/etc/ld.so.cache', '/etc/alternatives', '/etc/localtime', '/var/cache/postgresql/dicts'];
 
+/** A system that forbids namespaces refuses at once. A slow start must not cost a server its isolation. */
+const PROBE_MS = 120_000;
+
 const probed = new Map<string, boolean>();
 
 function works(prefix: readonly string[]): boolean {
   const key = prefix.join('\0');
   const isWorking =
-    probed.get(key) ?? runBlocking([...prefix, '/bin/sh', '-c', ':'], { env: {}, timeoutMs: 5_000 }).status === 0;
+    probed.get(key) ?? runBlocking([...prefix, '/bin/sh', '-c', ':'], { env: {}, timeoutMs: PROBE_MS }).status === 0;
   probed.set(key, isWorking);
   return isWorking;
 }

@@ -1,6 +1,6 @@
 /**
- * Runs synchronous work on the engine's thread with a 1-second timeout, as protection against catastrophic
- * backtracking.
+ * Runs synchronous work on the engine's thread for about 1 second of CPU time, as protection against catastrophic
+ * backtracking. Time spent waiting for a processor does not count, so the result is the same on a busy laptop.
  */
 import { createContext, Script, type Context } from 'node:vm';
 
@@ -16,11 +16,20 @@ export type TimeLimitedResult<T> = { done: true; value: T } | { done: false };
 
 /**
  * Runs `work` until it completes or times out. Exceptions from `work` propagate.
- * @param work Must have no side effects. It gets a second attempt, because a busy laptop can stall the first.
+ * @param work Must have no side effects. V8 only has a wall-clock timeout, so work that was stalled is restarted.
  */
 export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimitedResult<T> {
-  const first = runOnce(work, limitMs);
-  return first.done ? first : runOnce(work, limitMs);
+  for (let wallMs = Math.ceil(limitMs * 1.25); ; wallMs *= 2) {
+    const before = cpuTimeMs();
+    const result = runOnce(work, wallMs);
+    if (result.done || cpuTimeMs() - before >= limitMs) return result;
+  }
+}
+
+function cpuTimeMs(): number {
+  // Before 22.19, Node only reports the sum of all threads.
+  const { user, system } = Object.hasOwn(process, 'threadCpuUsage') ? process.threadCpuUsage() : process.cpuUsage();
+  return (user + system) / 1000;
 }
 
 function runOnce<T>(work: () => T, limitMs: number): TimeLimitedResult<T> {

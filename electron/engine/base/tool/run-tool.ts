@@ -7,7 +7,6 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Readable } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
 import { CapturedBytes } from './captured-bytes.ts';
 import { findProgram } from './find-program.ts';
 import { findSurvivors, killSurvivors } from './find-survivors.ts';
@@ -27,15 +26,15 @@ import { startOnTerminal } from './start-terminal.ts';
 import type { RunTool, StageOutcome, ToolOutcome, ToolRequest } from './tool.ts';
 import { killWindowsTree } from './processes-without-proc.ts';
 import { attempt } from '../platform/attempt.ts';
+import { setAnswerTimeout, waitAtMost } from '../platform/answer-timeout.ts';
+import { hasNamedPipes } from './pipes.ts';
 
 const KEEP_BYTES = 16 * 1024 * 1024;
-/** Maximum delay of a Node timer. */
-const MAX_TIMER = 2 ** 31 - 1;
 
 export interface RunToolOptions {
   /** Delay between SIGTERM and SIGKILL in milliseconds. */
   graceMs?: number;
-  /** How long to keep reading output after the process exits, if a child still holds its pipes open. */
+  /** How long to wait for further output after the process exits, if a child still holds its pipes open. */
   drainMs?: number;
   /** Node binary for the spawner. If omitted, programs are spawned directly from this process. */
   node?: string;
@@ -78,7 +77,7 @@ class ToolRun {
     this.#request = request;
     this.#graceMs = graceMs;
     this.#drainMs = drainMs;
-    this.#spawner = node === undefined || process.platform === 'win32' ? null : () => spawnerIn(node); // The spawner requires named pipes.
+    this.#spawner = node === undefined || !hasNamedPipes() ? null : () => spawnerIn(node); // The spawner requires named pipes.
     this.#killed = new Promise((resolve, reject) => {
       this.#kill = () => void this.#killAll().then(resolve, reject);
     });
@@ -144,7 +143,7 @@ class ToolRun {
     const limit =
       this.#request.timeoutMs === undefined
         ? null
-        : setTimeout(() => this.#end('timed-out'), Math.min(this.#request.timeoutMs, MAX_TIMER));
+        : setAnswerTimeout(() => this.#end('timed-out'), this.#request.timeoutMs);
     const abort = (): void => this.#end('killed');
     this.#request.signal?.addEventListener('abort', abort, { once: true });
     if (this.#request.signal?.aborted === true) abort(); // The abort happened during startup.
@@ -326,13 +325,6 @@ class ToolRun {
       output: await this.#request.output.finish(),
     };
   }
-}
-
-/** Cancels its timer afterwards, so the timer does not keep the process alive. */
-async function waitAtMost(work: Promise<unknown>, ms: number): Promise<void> {
-  const over = new AbortController();
-  await Promise.race([work, delay(ms, undefined, { signal: over.signal }).catch(() => {})]);
-  over.abort();
 }
 
 async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): Promise<StartedStage[]> {

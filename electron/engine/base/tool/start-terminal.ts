@@ -1,5 +1,6 @@
 /** Starts a program on its own PTY, for tools that prompt the operator or require a terminal. */
 import { spawn, type IPty } from '@lydell/node-pty';
+import { readSync } from 'node:fs';
 import { constants } from 'node:os';
 import { Readable } from 'node:stream';
 import { errorMessage } from '../../../contract/error-message.ts';
@@ -14,6 +15,8 @@ import type { StageOutcome } from './tool.ts';
  */
 const MAX_ARGUMENT_LENGTH = 131_071;
 const ALL_ARGUMENTS = 2_000_000;
+/** More than a PTY holds. */
+const MAX_UNREAD_BYTES = 256 * 1024;
 
 /** @throws StartFailure */
 export function startOnTerminal(
@@ -61,8 +64,36 @@ function screen(terminal: IPty): Readable {
   terminal.onData((data: string | Uint8Array) => {
     if (!stream.push(typeof data === 'string' ? Buffer.from(data) : data)) terminal.pause();
   });
+  if (process.platform !== 'win32') readRestBeforeClose(terminal, stream);
   terminal.onExit(() => stream.push(null));
   return stream;
+}
+
+/** node-pty destroys its socket 200 ms after the program exits, with any unread output, and has no hook for that. */
+function readRestBeforeClose(terminal: IPty, stream: Readable): void {
+  const socket: unknown = Reflect.get(terminal, '_socket');
+  const descriptor: unknown = Reflect.get(terminal, 'fd');
+  if (!(socket instanceof Readable) || typeof descriptor !== 'number') return;
+  const destroy = socket.destroy.bind(socket);
+  socket.destroy = (error) => {
+    socket.destroy = destroy;
+    // Reading emits the buffered output as a data event.
+    if (socket.readableLength > 0) socket.read(socket.readableLength);
+    stream.push(readAvailable(descriptor));
+    return destroy(error);
+  };
+}
+
+/** The descriptor does not block, so a read fails once it is empty. */
+function readAvailable(descriptor: number): Buffer {
+  const buffer = Buffer.alloc(MAX_UNREAD_BYTES);
+  let size = 0;
+  for (;;) {
+    const free = buffer.subarray(size);
+    const count = attempt(() => readSync(descriptor, free)) ?? 0;
+    if (count === 0) return buffer.subarray(0, size);
+    size += count;
+  }
 }
 
 function signalName(number: number | undefined): NodeJS.Signals | null {

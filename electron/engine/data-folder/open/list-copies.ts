@@ -17,6 +17,7 @@ import { withCoverage } from '../../backups/recognise/select-for-time.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import type { Laptop } from '../../backups/recognise/backup-locations.ts';
+import { answerTimeoutSignal } from '../../base/platform/answer-timeout.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
@@ -40,7 +41,7 @@ export function recogniseOwnBackup(
     (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
     async (secrets) => {
       for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
-      const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
+      const signal = answerTimeoutSignal(LIST_TIMEOUT_MS);
       return folder.proofs.withContext({ at: backup.at }, { secrets, signal }, async (given) => {
         const context: BackupContext = {
           ...given,

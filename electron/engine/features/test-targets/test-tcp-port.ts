@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import type { TargetTest } from '../../../contract/place-tests.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
 
 const CONNECT_MS = 5000;
 
@@ -23,13 +24,14 @@ export function listServers({ steps }: Runbook, fill: (text: string) => string):
 
 export function testTcpPort({ host, port }: { host: string; port: number }): Promise<TargetTest> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: CONNECT_MS });
+    const socket = connect({ host, port });
+    const timer = setAnswerTimeout(() => end(false, 'The connection timed out.'), CONNECT_MS);
     const end = (ok: boolean, words: string): void => {
+      clearTimeout(timer);
       socket.destroy();
       resolve({ title: `${host}, port ${port}`, findings: [{ about: 'login', outcome: ok ? 'pass' : 'fail', words }] });
     };
     socket.once('connect', () => end(true, 'The port is open. Login was not tested.'));
-    socket.once('timeout', () => end(false, 'The connection timed out.'));
     socket.once('error', (error) => end(false, `The connection failed: ${error.message}.`));
   });
 }

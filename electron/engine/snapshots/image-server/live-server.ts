@@ -16,6 +16,7 @@ import { liveFolder, type LiveServer, readLiveServer, statePath } from './live-s
 import { scriptPath, writeNodeScripts } from './node-setting.ts';
 import { type ServedSystem, withSystem } from './served-images.ts';
 import { recordServerEvent, type ServerHost } from './server-host.ts';
+import { answerTimeoutSignal } from '../../base/platform/answer-timeout.ts';
 
 const CHILD = fileURLToPath(new URL('./image-server-child.ts', import.meta.url));
 const PROBE_MS = 5_000;
@@ -27,7 +28,7 @@ const takeTurn = createTurns();
 export async function isServing({ host, port, ca }: LiveServer): Promise<boolean> {
   const socket = connect({ host, port, ca, checkServerIdentity: () => undefined });
   try {
-    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(PROBE_MS) });
+    await once(socket, 'secureConnect', { signal: answerTimeoutSignal(PROBE_MS) });
     return true;
   } catch {
     return false;

@@ -24,6 +24,7 @@ import {
   type Subject,
   subjectDigest,
 } from './script/read-script.ts';
+import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
 
 export interface RequestLimits {
   maxBytes?: number;
@@ -208,7 +209,7 @@ export class ProductionHost {
   }
 
   async #next(timeoutMs: number): Promise<Uint8Array | null> {
-    const timer = setTimeout(() => {
+    const timer = setAnswerTimeout(() => {
       this.#hasTimedOut = true;
       this.#stop();
     }, timeoutMs);

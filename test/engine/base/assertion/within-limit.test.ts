@@ -40,7 +40,7 @@ describe('a runbook condition', () => {
 });
 
 it('does not time out fast work when the laptop stalls', () => {
-  const stallsMs = [60_000, 0];
+  const stallsMs = [60_000, 60_000, 60_000, 0];
   const work = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallsMs.shift());
-  expect(runWithTimeLimit(work).done).toBe(true);
+  expect(runWithTimeLimit(work, 50).done).toBe(true);
 });

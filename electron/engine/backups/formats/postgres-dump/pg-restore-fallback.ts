@@ -18,6 +18,7 @@ import { SqlDumpNotes } from './sql-dump-notes.ts';
 import { type BackupInput, folderOfInput } from '../../core/backup-input.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { findErrorLine, requireProgram } from '../../core/run-program.ts';
+import { setAnswerTimeout } from '../../../base/platform/answer-timeout.ts';
 
 /** pg_restore loops forever on some truncated tar archives. */
 const SILENCE_MS = 15_000;
@@ -95,7 +96,7 @@ async function* readOutput(program: string, args: readonly string[], context: Ba
   const failure = new CorruptDump('pg_restore cannot read the dump');
   try {
     for (;;) {
-      const timer = setTimeout(() => silent.abort(failure), SILENCE_MS);
+      const timer = setAnswerTimeout(() => silent.abort(failure), SILENCE_MS);
       const next = await output.next().finally(() => clearTimeout(timer));
       if (next.done !== true) yield next.value;
       else if (next.value.exitCode === 0 && next.value.words === '') return;

@@ -13,6 +13,7 @@ import { writeClientConfig } from './client-config.ts';
 import { type ConnectFailure, explainFailure } from './connect-failure.ts';
 import { openingScript } from './host-scripts.ts';
 import type { SshStage } from './ssh-stage.ts';
+import { setAnswerTimeout } from '../../platform/answer-timeout.ts';
 
 export interface ConnectionSetting {
   /** Path of the `ssh` executable. */
@@ -66,7 +67,7 @@ export class Connection {
       for (const answer of this.#asked.values()) answer(null);
     };
     this.#child.on('error', end).on('close', end);
-    this.#child.on('exit', () => setTimeout(end, STDERR_GRACE_MS).unref());
+    this.#child.on('exit', () => setAnswerTimeout(end, STDERR_GRACE_MS).unref());
     stdin.on('error', () => {}); // The failure is reported when the process exits.
     stderr.on('data', (chunk) => {
       this.#stderr = `${this.#stderr}${String(chunk)}`.slice(-KEPT_CHARACTERS);
@@ -111,7 +112,7 @@ export class Connection {
         resolve(text);
       };
       const giveUp = (): void => answer(null);
-      const timer = setTimeout(giveUp, withinMs);
+      const timer = setAnswerTimeout(giveUp, withinMs);
       signal?.addEventListener('abort', giveUp);
       this.#asked.set(id, answer);
       this.#child.stdin.write(`question() {\n${script}\n}\nanswer ${id} </dev/null &\nunset -f question\n`);

@@ -15,6 +15,7 @@ import { isUnreachable, UNTRUSTED } from '../../../backups/sources/s3/s3-faults.
 import { readTrustedAuthorities } from '../../../backups/core/trusted-authorities.ts';
 import { InconclusiveError, fail, unknown, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
+import { answerTimeoutSignal } from '../../../base/platform/answer-timeout.ts';
 
 type Http = ProbeOf<'http'>;
 
@@ -55,7 +56,7 @@ async function ask(url: URL, probe: Http, context: ProbeContext): Promise<{ stat
     method: 'GET',
     headers: { accept: '*/*', 'user-agent': 'blackstart', connection: 'close' },
     agent: false,
-    signal: AbortSignal.any([context.signal, AbortSignal.timeout(durationSeconds(probe.timeout) * 1000)]),
+    signal: AbortSignal.any([context.signal, answerTimeoutSignal(durationSeconds(probe.timeout) * 1000)]),
     ...(url.protocol === 'https:' && probe.ca === undefined
       ? { ca: await readTrustedAuthorities(context.env) }
       : await authorities(probe.ca, context)),

@@ -45,7 +45,7 @@ function executedIn(runbook: Runbook, world: VariableAssignment, conditionIn: Co
   return executed;
 }
 
-/** Even on a busy machine, only a runaway regex takes this long. */
+/** Only a runaway regex takes this much CPU time. */
 const CONDITION_MS = 400;
 const MAX_SLOW = 3;
 
