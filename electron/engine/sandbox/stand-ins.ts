@@ -5,6 +5,7 @@
 import { dirname } from 'node:path';
 import { shellText } from '../../contract/quoting.ts';
 import { isUnitName, type DatabaseServer, type Snapshot } from '../../contract/snapshot.ts';
+import { howToChooseSandbox } from '../../contract/setup-commands.ts';
 import { SERVER_PRODUCTS } from '../../contract/databases.ts';
 import {
   comparePackages,
@@ -32,6 +33,14 @@ printf '%s\n' '[Service]' CPUSchedulingPolicy= IOSchedulingClass= >/etc/systemd/
 : >${STAND_INS}`;
 
 const STAND_IN = scriptFile(new URL('./stand-in.sh', import.meta.url));
+
+const NAME_OS = '. /etc/os-release; echo "os $PRETTY_NAME"';
+
+/** Compares the names up to the major version, because a point release has the same packages. */
+function areDifferentReleases(one: string, other: string): boolean {
+  const releaseOf = (name: string): string => name.replace(/(?<=\d)\D.*/u, '');
+  return one !== '' && other !== '' && releaseOf(one) !== releaseOf(other);
+}
 
 const majorOf = ({ id, version }: DatabaseServer): number =>
   Number.parseInt(version ?? /\d+/u.exec(id)?.[0] ?? '0', 10);
@@ -67,11 +76,19 @@ export async function installStandIns(
   const installed = packages.map(({ name }) => name);
   const wanted = packages.filter(({ name }) => !packaged.some((server) => server.replacesPackage(name, installed)));
   const names = wanted.map(({ name }) => name).filter(isPackageName);
-  const rows = (await run(`${packageQuery(names)}\n${FOLDERS}`, names)).split('\n').map((line) => line.split(' '));
+  const answer = await run(`${packageQuery(names)}\n${FOLDERS}\n${NAME_OS}`, names);
+  const rows = answer.split('\n').map((line) => line.split(' '));
   const { missing, different } = comparePackages(
     wanted,
     rows.flatMap(([key, ...rest]) => (key === 'package' ? [rest] : [])),
   );
+  const unavailable = [...missing, ...different].map(({ name }) => name).filter(isPackageName);
+  const os = /^os (.+)$/mu.exec(answer)?.[1] ?? '';
+  const productionOs = snapshot.host?.os ?? '';
+  if (unavailable.length > 0 && areDifferentReleases(os, productionOs)) {
+    const list = unavailable.join(', ').slice(0, 200);
+    return `A sandbox server with ${productionOs}, or production's versions of these packages on ${where} (${os}): ${list}. ${howToChooseSandbox(snapshot.system)}`;
+  }
   if (missing.length > 0)
     return `Packages on ${where}. Run: ${installCommand(rows.find(([key]) => key === 'manager')?.[1] ?? '', missing)}`.slice(
       0,

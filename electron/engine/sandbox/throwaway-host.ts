@@ -87,7 +87,7 @@ export async function awaitHost(
     throw new MissingPrerequisiteError(
       `${need
         .replace('HERE', () => where)
-        .slice(0, 500)
+        .slice(0, 800)
         .replace(/[.:\s]+$/u, '')}.`,
     );
   }

@@ -1,36 +1,32 @@
 // @needs hosts
 /** Tests the throwaway host on real machines: as root and as an ordinary user, with Docker, Podman and systemd. */
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
-import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
-import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
-import { startHostFor, readGuest } from '../../../electron/engine/sandbox/rebuild-host.ts';
+import { readGuest } from '../../../electron/engine/sandbox/rebuild-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../../support/hosts/host.ts';
 import { imageArchive } from '../../support/hosts/images.ts';
 import { MAIL_PORT } from '../../support/hosts/mail-sink.ts';
 import { quote } from '../../support/hosts/shell.ts';
-import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { isLongRun } from '../../support/property-seed.ts';
 import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.ts';
 import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
-import { Machine } from '../../../electron/engine/sandbox/machine.ts';
 import { OFFICE_HOST } from '../../support/hosts/projects/office.ts';
 import { ALLOW_SANDBOX } from '../../support/hosts/allow-sandbox.ts';
+import { ADD_USER, leftOn, sandboxOn } from './sandbox-on.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
   web: { image: IMAGE, user: '999', command: [httpd, -f, -p, '8080', -h, /etc], ports: ['443:8080'], environment: [KEY=canary] }
   tool: { image: IMAGE, command: [sleep, '600'], cap_add: [ALL], volumes: ['/:/host', 'files:/files'] }
 volumes: { files: {} }`;
-const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R kim /home/kim/.ssh; usermod -p '*' kim`;
 /** The test hosts have no PAM module for systemd. */
 const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
 printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
+/** The sandbox prefers Docker, so it must fall back to Podman. */
+const BROKEN_DOCKER_STAND_IN = 'for name in docker dockerd containerd; do cp /bin/false /usr/local/bin/$name; done';
 /** A server that tells each client its address. */
 const TELL_PEER = String.raw`$server = IO::Socket::INET->new(LocalPort => 5432, Listen => 5) or die; exit if fork;
 while ($client = $server->accept) { print $client $client->peerhost, "\n"; close $client }`;
@@ -48,30 +44,6 @@ async function startServer(options: HostOptions, user: string): Promise<Host> {
   return server;
 }
 
-async function sandboxOn(
-  server: Host,
-  user: string,
-  runs: HostSpec['runs'],
-  host_keys = ['SHA256:production'],
-  platform = 'linux/amd64',
-) {
-  const dataDir = mkdtempSync(join(tmpdir(), 'sandbox-'));
-  const ssh = new SshTransport({ runTool, processEnv: lab.env, acceptedKeys: () => [] });
-  onTestFinished(() => {
-    ssh.close();
-    rmSync(dataDir, { recursive: true });
-  });
-  const host = { address: '', name: '', os: '', platform, host_keys, ip_addresses: [] };
-  await storeSnapshot(dataDir, await sampleReading({ deployment: { host } }));
-  const on = ['ssh', `${TARGET_OPTION}server`, '--', `${user}@${server.address}`, 'sh'];
-  const env = { ...lab.env, PATH: process.env['PATH'] ?? '' };
-  const start = () =>
-    startHostFor({ kind: 'host', system: 'shop', runs, on }, { dataDir, runTool: ssh.runTool, env }, true);
-  return { start, dataDir, machine: new Machine(on, { dataDir, runTool: ssh.runTool, env }) };
-}
-
-const leftOn = (server: Host): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');
-
 const ENGINE_USERS = [
   { engine: 'podman', user: 'kim' },
   { engine: 'docker', user: 'kim' },
@@ -84,7 +56,8 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
   SLOW,
   async ({ user, ...options }) => {
     const server = await startServer(options, user);
-    const { start, dataDir } = await sandboxOn(server, user, 'containers');
+    if (options.engine === 'podman') await server.run(BROKEN_DOCKER_STAND_IN);
+    const { start, dataDir } = await sandboxOn(lab, server, user, 'containers');
     const sandbox = await start();
     const inside = (script: string, input?: Buffer): Promise<string> =>
       server.run(
@@ -145,7 +118,7 @@ it.runIf(isLongRun).each(['root', 'kim'])(
   async (user) => {
     const server = await startServer({ systemd: true }, user);
     await server.run(START_SESSION);
-    const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
+    const sandbox = await (await sandboxOn(lab, server, user, 'systemd')).start();
     const script =
       'systemd-run --quiet --wait --pipe --property=User=postgres id -un; systemctl is-active postgresql nginx || true';
     expect(await server.run(`sh ${sandbox.path}/enter -- sh -c ${quote(script)} | cat`)).toBe(
@@ -169,7 +142,7 @@ it.each(isLongRun ? SHARED_HOSTS : SHARED_HOSTS.slice(0, 1))(
     const server = await startServer(options, user);
     const hasSystemd = options.systemd !== false;
     if (hasSystemd) await server.run(START_SESSION);
-    const { machine, dataDir } = await sandboxOn(server, user, 'containers');
+    const { machine, dataDir } = await sandboxOn(lab, server, user, 'containers');
     const guest = (system: string, runs: HostSpec['runs']) => ({
       ...readGuest({ kind: 'host', system: 'shop', runs }, dataDir),
       system,
@@ -213,11 +186,11 @@ it.each(isLongRun ? SHARED_HOSTS : SHARED_HOSTS.slice(0, 1))(
 
 it('refuses production, an unidentified server, another processor and a server without an engine', SLOW, async () => {
   const server = await startServer({ systemd: true }, 'root');
-  const refusal = async (keys?: string[]) => (await sandboxOn(server, 'root', 'containers', keys)).start();
+  const refusal = async (keys?: string[]) => (await sandboxOn(lab, server, 'root', 'containers', keys)).start();
   await expect(refusal([server.fingerprint])).rejects.toThrow("It has production's host key.");
   await expect(refusal([])).rejects.toThrow('it may be production');
   await expect(refusal()).rejects.toThrow('A container engine on root@');
-  const other = await sandboxOn(server, 'root', 'systemd', undefined, 'linux/s390x');
+  const other = await sandboxOn(lab, server, 'root', 'systemd', undefined, 'linux/s390x');
   await expect(other.start()).rejects.toThrow('s390x processor');
   expect(await leftOn(server)).toBe('');
 });

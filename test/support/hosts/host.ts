@@ -15,7 +15,7 @@ export interface HostOptions {
   systemd?: boolean | 'bare';
   /** The only account that can log in, as on a cloud image. It has sudo without a password. */
   sudoUser?: string;
-  /** Debian 12, the default, has Docker 20.10 and Podman 4.3. Debian 13 has Docker 26 and Podman 5.4. */
+  /** Debian 12, the default, has Docker 20.10 and Podman 4.3. Debian 13 has Docker 26 and Podman 5.4, and sid Docker 28. */
   debian?: DebianVersion;
   /** Extra settings for Docker's `daemon.json`. */
   daemon?: Readonly<Record<string, unknown>>;
@@ -54,9 +54,14 @@ export interface Host {
 const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
 const SERVICE_PACKAGES = ['postgresql', 'nginx-light', 'git'];
 const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose', 'uidmap'];
+const DOCKER_PACKAGES = ['docker.io', 'docker-cli', 'iptables'];
 const ENGINE_PACKAGES = {
-  docker: { 12: ['docker.io', 'iptables'], 13: ['docker.io', 'docker-cli', 'iptables'] },
-  podman: { 12: PODMAN_PACKAGES, 13: PODMAN_PACKAGES },
+  docker: {
+    12: ['docker.io', 'iptables'],
+    13: DOCKER_PACKAGES,
+    sid: [...DOCKER_PACKAGES, 'uidmap', 'util-linux-extra'],
+  },
+  podman: { 12: PODMAN_PACKAGES, 13: PODMAN_PACKAGES, sid: PODMAN_PACKAGES },
 };
 const PODMAN_SETTINGS = `[containers]
 default_ulimits = []

@@ -2,15 +2,20 @@ import { delimiter, dirname, join } from 'node:path';
 import { installMongoDb } from '../mongodb.ts';
 import { buildOnce, contentsOf, supportFile } from './cache.ts';
 
-const SUITES = { 12: 'bookworm', 13: 'trixie' };
+const SUITES = { 12: 'bookworm', 13: 'trixie', sid: 'sid' };
 export type DebianVersion = keyof typeof SUITES;
+
+/** The index of sid expires within days, so a mirror of an earlier day only works with this machine's settings. */
+const BUILD_ROOT = `mkdir -p files/etc/apt/apt.conf.d
+apt-config dump Acquire::Check-Valid-Until Acquire::Check-Date >files/etc/apt/apt.conf.d/dates
+exec bash "$0" "$PWD" "$@"`;
 
 /** Builds a Debian root with these packages, and returns it as the `lowerdir` option of an overlay mount. */
 export async function debianRoot(version: DebianVersion, packages: readonly string[]): Promise<string> {
   const suite = SUITES[version];
   const script = supportFile('build-root.sh');
   const build = (name: string, args: readonly string[]): Promise<string> =>
-    buildOnce(name, [contentsOf(script), ...args], ['sh', '-c', 'exec bash "$0" "$PWD" "$@"', script, ...args]);
+    buildOnce(name, [contentsOf(script), ...args], ['sh', '-ec', BUILD_ROOT, script, ...args]);
   const base = await build(suite, [suite]);
   const layers = packages.length === 0 ? [base] : [await build(`${suite}-${packages[0]}`, [base, ...packages]), base];
   return layers.map((layer) => join(layer, 'files')).join(':');

@@ -27,7 +27,8 @@ mount --rbind dev dev
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
 mount -t tmpfs shm dev/shm
 if [ "$kind" != command ]; then
-  mount -t sysfs sysfs sys || mount -t sysfs -o ro sysfs sys
+  # If the machine's /sys is read-only, this one must be so from the start. Since util-linux 2.39, that is a second step.
+  mount -t sysfs sysfs sys || LIBMOUNT_FORCE_MOUNT2=always mount -t sysfs -o ro sysfs sys
   mount -t cgroup2 cgroup2 sys/fs/cgroup
   mount --rbind run run
 fi

@@ -34,7 +34,7 @@ umask 022
 shift
 first=$stage
 
-mkdir root
+mkdir -p root
 for path in $ON_DISK; do
   mkdir -p "disk$path"
 done
@@ -109,7 +109,11 @@ fi
 [ "$kind" = command ] || (
   mkdir root/run/usr
   cd root/run/usr
-  mkdir -p work upper/bin upper/sbin upper/libexec upper/share upper/local upper/lib/systemd/system
+  mkdir work
+  for name in bin sbin libexec share local lib/systemd/system; do
+    # A folder would hide a link, such as /usr/sbin on Fedora and Arch.
+    [ -h "/usr/${name%%/*}" ] || mkdir -p "upper/$name"
+  done
 )
 [ "$first" = 0 ] || chown -hR "$first:$first" root disk
 
@@ -191,6 +195,8 @@ sed -n 's|^[^/]* /|/|p' /proc/net/unix | sort -u | while read -r path; do
 done
 
 join_new_cgroup() {
+  # An attempt with another engine may have left its group.
+  [ ! -s cgroup ] || find "$(cat cgroup)" -depth -type d -delete 2>/dev/null
   mkdir "$1" || return
   echo "$1" >cgroup || return
   echo $$ >"$1/cgroup.procs"

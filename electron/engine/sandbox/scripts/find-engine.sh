@@ -1,13 +1,10 @@
 #!/bin/sh
-# Lists the container engine's programs in `engine-programs`. Those that the host does not get with /usr are listed in
-# `programs`, as `SOURCE TARGET`. It follows id-functions.sh.
-if has dockerd && has docker; then
-  names='docker dockerd docker-proxy docker-init containerd containerd-shim-runc-v2 runc'
-elif has podman; then
-  names='podman podman-compose conmon crun runc'
-else
-  fail 'A container engine on HERE. Install Docker Engine or Podman.'
-fi
+# `find-engine ENGINE` lists the engine's programs that the host does not get with /usr in `programs`, as `SOURCE TARGET`.
+# It follows id-functions.sh.
+case $1 in
+  Docker) names='docker dockerd docker-proxy docker-init containerd containerd-shim-runc-v2 runc' ;;
+  Podman) names='podman podman-compose conmon crun runc' ;;
+esac
 
 for name in $names; do
   has "$name" || continue
@@ -30,4 +27,4 @@ for path in $(list_compose_paths); do
     break
   fi
 done
-echo "$names" >engine-programs
+echo "$1" >engine

@@ -4,6 +4,7 @@ import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
 import { DATA_DISK, ON_DISK } from './disk-folders.ts';
+import { TRY_ENGINE } from './engine.ts';
 
 const KEEP = scriptFile(new URL('./keep.sh', import.meta.url));
 const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
@@ -11,6 +12,8 @@ const BUILD = scriptFile(new URL('./build.sh', import.meta.url));
 const BOOT = scriptFile(new URL('./boot.sh', import.meta.url));
 const FIND_ENGINE = scriptFile(new URL('./find-engine.sh', import.meta.url));
 const INSTALL_ENGINE = scriptFile(new URL('./install-engine.sh', import.meta.url));
+const RUNC = scriptFile(new URL('./runc.sh', import.meta.url));
+const START_DOCKER = scriptFile(new URL('./start-docker.sh', import.meta.url));
 const SWITCH = scriptFile(new URL('./switch.sh', import.meta.url));
 const KIND = scriptFile(new URL('./kind.sh', import.meta.url));
 const SERVICES = scriptFile(new URL('./services.sh', import.meta.url));
@@ -32,7 +35,8 @@ const FILES = {
   build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(withKind(BUILD))),
   boot: withVariables({ SANDBOX_ADDRESS }, withKind(BOOT)),
   'find-engine': withFunctions(FIND_ENGINE),
-  'install-engine': withFunctions(INSTALL_ENGINE),
+  'install-engine': withVariables({ RUNC, START_DOCKER }, withFunctions(INSTALL_ENGINE)),
+  'try-engine': TRY_ENGINE,
   services: withVariables({ DATA_DISK }, withKind(SERVICES)),
 };
 

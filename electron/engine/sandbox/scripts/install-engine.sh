@@ -1,6 +1,6 @@
 #!/bin/sh
 # Configures the host's own, empty container engine. It is offered under the commands of both Docker and Podman, because
-# the steps use those of production. It follows id-functions.sh.
+# the steps use those of production. It follows id-functions.sh, and reads the scripts RUNC and START_DOCKER.
 # shellcheck disable=SC2016 # The offered commands expand their variables when they run.
 set -e
 
@@ -10,11 +10,15 @@ offer() {
   chmod 755 "root/usr/local/sbin/$1"
 }
 
-mkdir -p root/etc/docker root/etc/containers
-if grep -q dockerd engine-programs; then
+mkdir -p root/etc/docker root/etc/containerd root/etc/containers
+if grep -q Docker engine; then
   offer podman 'exec docker "$@"'
   offer podman-compose 'exec docker compose "$@"'
-  echo '{ "rootless": true, "log-opts": { "max-size": "10m" } }' >root/etc/docker/daemon.json
+  offer runc "$RUNC"
+  offer start-docker "$START_DOCKER"
+  # Docker 29 defaults to the containerd image store, which keeps each image both packed and unpacked.
+  echo '{ "features": { "containerd-snapshotter": false }, "log-opts": { "max-size": "10m" } }' >root/etc/docker/daemon.json
+  printf '%s\n' 'version = 2' 'disabled_plugins = ["io.containerd.grpc.v1.cri"]' >root/etc/containerd/config.toml
   exit
 fi
 
@@ -42,18 +46,8 @@ static_dir = "/var/lib/containers/storage/libpod"
 EOF
 
 if ! has crun; then
-  # Podman only runs crun without cgroups. runc can do the same, but only without resource limits and crun's option.
-  offer crun '
-    for arg; do
-      shift
-      [ "$last" != --bundle ] || sed -i "s/\"resources\":{/\"unused\":{/" "$arg/config.json"
-      last=$arg
-      case $arg in
-        --cgroup-manager | disabled) ;;
-        *) set -- "$@" "$arg" ;;
-      esac
-    done
-    exec '"$(command -v runc)"' "$@"'
+  # Podman only allows a runtime of this name to run without cgroups.
+  offer crun "$RUNC"
   cat >>root/etc/containers/containers.conf <<EOF
 runtime = "crun"
 [engine.runtimes]

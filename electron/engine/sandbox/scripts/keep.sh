@@ -11,8 +11,7 @@ shift 2
 cd "$folder" || exit
 echo $$ >keeper
 
-end() {
-  trap '' HUP INT TERM PIPE
+stop_host() {
   if [ -n "$host" ]; then
     if read -r init _ <pid && [ -d /proc/"$host" ]; then
       kill -s KILL "$init"
@@ -21,6 +20,13 @@ end() {
     fi
     wait "$host"
   fi 2>/dev/null
+  host=
+  rm -f pid
+}
+
+end() {
+  trap '' HUP INT TERM PIPE
+  stop_host
   cd / || true
   sh "$folder/remove" "$folder"
 }
@@ -55,6 +61,7 @@ trap exit HUP INT TERM PIPE
 for need in unshare:util-linux nsenter:util-linux setpriv:util-linux ip:iproute2; do
   has "${need%:*}" || fail "Program ${need%:*} on HERE. Install ${need#*:}."
 done
+has pivot_root || fail 'Program pivot_root on HERE. Install util-linux-extra or util-linux.'
 if [ "$kind" != command ] && [ "$(id -u)" != 0 ]; then
   has newuidmap || fail 'Program newuidmap on HERE. Install uidmap or shadow-utils.'
   if [ -z "$(first_id /etc/subuid)" ] || [ -z "$(first_id /etc/subgid)" ]; then
@@ -62,8 +69,11 @@ if [ "$kind" != command ] && [ "$(id -u)" != 0 ]; then
       'Add them with usermod --add-subuids and --add-subgids.'
   fi
 fi
+engines=
 if runs containers; then
-  sh ./find-engine || exit
+  has dockerd && has docker && engines=Docker
+  has podman && engines="$engines Podman"
+  [ -n "$engines" ] || fail 'A container engine on HERE. Install Docker Engine or Podman.'
 fi
 
 scope=
@@ -79,22 +89,54 @@ if runs systemd; then
 fi
 script=build
 [ "$kind" != network ] || script=switch
-# The removal must not use the network, which may be gone by then.
-HOST_NETWORK=$network $scope sh ./$script start "$kind" "$@" </dev/null >log 2>&1 &
-host=$!
-until [ -s pid ]; do
-  is_running "$host" || fail_without_namespaces
-  sleep 0.02
-done
 
-read -r init _ <pid
-[ "$(readlink /proc/"$init"/ns/net)" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
-if [ -n "$network" ]; then
-  sh "$network/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
-    >log 2>&1 || fail_with_log 'The kernel modules bridge and veth on HERE.'
-fi
-if [ "$kind" != network ]; then
-  sh ./enter -- sh -s "$kind" "$@" <services >log 2>&1 || fail_with_log 'A working sandbox on HERE.'
+# Returns false if only the container engine has failed. The log then ends with its reason.
+start_host() {
+  # The removal must not use the network, which may be gone by then.
+  HOST_NETWORK=$network $scope sh ./$script start "$kind" "$@" </dev/null >log 2>&1 &
+  host=$!
+  until [ -s pid ]; do
+    is_running "$host" || fail_without_namespaces
+    sleep 0.02
+  done
+
+  read -r init _ <pid
+  [ "$(readlink /proc/"$init"/ns/net)" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
+  if [ -n "$network" ]; then
+    sh "$network/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
+      >log 2>&1 || fail_with_log 'The kernel modules bridge and veth on HERE.'
+  fi
+  [ "$kind" != network ] || return 0
+  sh ./enter -- sh -s "$kind" "$@" <services >log 2>&1
+  case $? in
+    0) ;;
+    3) return 1 ;;
+    *) fail_with_log 'A working sandbox on HERE.' ;;
+  esac
+}
+
+# A daemon may start, and still be unable to run a container. That only needs a test here if there is another engine.
+accept_engine() {
+  [ "$1" = "${engines##* }" ] || sh ./enter -- sh -c "$(cat try-engine)" bridge </dev/null >log 2>&1
+}
+
+# Each engine gets a new host, because a failed one leaves its mounts and firewall rules behind.
+start_with_engine() {
+  reasons=
+  for engine in $engines; do
+    sh ./find-engine "$engine" || exit
+    start_host "$@" && accept_engine "$engine" && return
+    reason=$(grep -v -e '^$' -e --help log | tail -n 1 | sed -E 's/^(.{80}).{4,}(.{220})$/\1...\2/')
+    reasons="$reasons $engine: ${reason%.}."
+    stop_host
+  done
+  fail "A container engine on HERE that starts in a user namespace.$reasons"
+}
+
+if runs containers; then
+  start_with_engine "$@"
+else
+  start_host "$@"
 fi
 echo "ready $(uname -m) $(df -Pk . | awk 'NR == 2 { print $4 }') $folder"
 while read -r _; do

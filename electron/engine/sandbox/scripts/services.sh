@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs inside the host with its kind and mounts, and returns when its services answer. `disk - PATH` puts a folder on
-# disk, below DATA_DISK, and `memory - PATH` puts it in memory.
+# disk, below DATA_DISK, and `memory - PATH` puts it in memory. If the container engine fails, it prints the reason and
+# exits with 3.
 # shellcheck disable=SC2034 # kind.sh reads it.
 kind=$1
 shift
@@ -10,12 +11,12 @@ fail() {
   exit 1
 }
 
-# Repeats a command until it succeeds. It gives up after a minute, or when the daemon has exited.
+# Repeats a command until it succeeds. It gives up after five minutes, or when the daemon has exited.
 await() {
   tries=0
   until "$@" >/dev/null 2>&1; do
-    [ $((tries += 1)) -lt 600 ] || return
-    [ -z "$daemon" ] || kill -s 0 "$daemon" || return
+    [ $((tries += 1)) -lt 3000 ] || return
+    [ -z "$daemon" ] || [ -d /proc/"$daemon" ] || return
     sleep 0.1
   done
 }
@@ -31,9 +32,24 @@ hold_secrets_in_memory() {
   mount -t tmpfs -o mode=700 secrets "$1"
 }
 
+# A daemon opens its socket before it has started, and may close it again before it logs why it failed.
 await_engine() {
   await test -S /run/docker.sock || return
-  docker info >/dev/null 2>>/var/log/engine.log
+  docker info >/dev/null 2>&1 && return
+  for _ in $(seq 100); do
+    [ ! -d /proc/"$daemon" ] || sleep 0.1
+  done
+  return 1
+}
+
+# The reason is often followed by a stack trace, or by the messages of the shutdown.
+explain_engine() {
+  if [ -d /proc/"$daemon" ]; then
+    docker info 2>&1 >/dev/null | grep -m 1 . && return
+  fi
+  grep -E -m 1 '^(failed to|unable to|panic:|Error:)' /var/log/engine.log ||
+    grep -Ev '^$|level=(info|warn)' /var/log/engine.log ||
+    echo 'It exited without an error message'
 }
 
 while [ $# -gt 0 ]; do
@@ -50,11 +66,11 @@ done
 # Production's units may require the engine's unit. Under systemd, the engine must also be in one of the host's cgroups.
 start_engine() {
   if ! runs systemd; then
-    setsid env "$@" </dev/null >/var/log/engine.log 2>&1 &
+    setsid "$@" </dev/null >/var/log/engine.log 2>&1 &
     daemon=$!
     return
   fi
-  printf '%s\n' '[Service]' "ExecStart=/usr/bin/env $*" Environment=HOME=/root Delegate=yes TasksMax=infinity \
+  printf '%s\n' '[Service]' "ExecStart=/usr/bin/env PATH=$PATH $*" Environment=HOME=/root Delegate=yes TasksMax=infinity \
     "LimitNOFILE=$(awk '/open files/ { print $5 }' /proc/self/limits)" \
     StandardOutput=file:/var/log/engine.log >/etc/systemd/system/docker.service
   systemctl daemon-reload
@@ -71,17 +87,17 @@ runs containers || exit 0
 if [ -e /etc/docker/daemon.json ]; then
   hold_secrets_in_memory /var/lib/docker/containers
   hold_secrets_in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
-  start_engine XDG_RUNTIME_DIR=/run dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock \
-    --data-root /var/lib/docker --exec-root /run/docker --pidfile /run/docker.pid \
-    --exec-opt native.cgroupdriver=cgroupfs
+  start_engine start-docker
 else
   for name in libpod overlay-containers vfs-containers; do
     hold_secrets_in_memory /var/lib/containers/storage/$name
   done
   start_engine podman system service --time=0 unix:///run/docker.sock
 fi
-await_engine ||
-  fail "A container engine on HERE that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
+if ! await_engine; then
+  explain_engine
+  exit 3
+fi
 # Podman relies on systemd timers for health checks.
 [ -e /etc/docker/daemon.json ] || setsid sh -c '
   while sleep 2; do
