@@ -1,4 +1,4 @@
-// @integration
+// @needs strace
 /**
  * Tests an audit log that is large enough to be indexed. Commands must give the same results with the index, without
  * it, and with an index corrupted by a power loss.
@@ -31,7 +31,7 @@ import { forgeIndexFile } from '../support/record/index-files.ts';
 import { writeImage } from '../support/record/power-loss.ts';
 import { seededRandom } from '../support/record/random.ts';
 import { repeatRun } from '../support/record/repeat-run.ts';
-import { hasStrace, traceNode } from '../support/record/syscall-trace.ts';
+import { traceNode } from '../support/record/syscall-trace.ts';
 
 const IMAGES = process.env['BLACKSTART_LONG_TESTS'] === '1' ? 1000 : 25;
 const ECHO = wikiStep('greet', 'kind: run\nrun: [sleep, "0.01"]');
@@ -213,7 +213,7 @@ describe('evidence from a large audit log', () => {
   });
 });
 
-describe.skipIf(!hasStrace)('after a power cut while the index was written', () => {
+describe('after a power cut while the index was written', () => {
   it('every result is correct despite torn writes', async () => {
     await ensureBuilt(['engine']);
     const random = seededRandom();

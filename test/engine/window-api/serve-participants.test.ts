@@ -1,5 +1,5 @@
 /** Tests that the projector shows no answers, notes or upcoming content, and that its port is one-way. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
 import { viewParticipants } from '../../../electron/engine/recovery/run/state/tabletop/view-exercise.ts';
 import { ExercisePlan, type FacilitatorAction } from '../../../electron/contract/tabletop/plan.ts';
@@ -103,17 +103,15 @@ describe('the participant view', () => {
     });
   });
 
-  it('is sent immediately and after each change to the run, and input from the page is ignored', async () => {
+  it('is sent immediately and after each change to the run, and input from the page is ignored', () => {
     const sent: unknown[] = [];
     const heard: ((frame: unknown) => void)[] = [];
     let tell: (event: { event: string; run?: string }) => void = () => undefined;
     let calls = 0;
     const closed = new AbortController();
-    const waiters: (() => void)[] = [];
     const port = {
       post: (frame: unknown) => {
         sent.push(frame);
-        waiters.splice(0).forEach((wake) => wake());
       },
       onFrame: (listener: (frame: unknown) => void) => {
         heard.push(listener);
@@ -165,14 +163,19 @@ describe('the participant view', () => {
       ])
         listener({ id: 1, method: 'run.command', params: { run: 'r', command } });
     expect(sent).toHaveLength(1);
-    const next = new Promise<void>((resolve) => waiters.push(resolve));
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     tell({ event: 'run.changed', run: 'other' });
+    vi.runAllTimers();
+    expect(calls).toBe(1);
     tell({ event: 'run.changed', run: 'r' });
     tell({ event: 'run.changed', run: 'r' });
-    await next;
+    vi.runAllTimers();
     expect(calls).toBe(2);
+    tell({ event: 'run.changed', run: 'r' });
     closed.abort();
     tell({ event: 'run.changed', run: 'r' });
+    expect(vi.getTimerCount()).toBe(0);
+    vi.runAllTimers();
     expect(sent).toHaveLength(2);
   });
 });

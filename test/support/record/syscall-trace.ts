@@ -1,5 +1,5 @@
 /** Parses a program's file operations in a folder from strace output (`-f -y -xx`). */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 
@@ -19,8 +19,6 @@ const CALLS =
   'openat,open,creat,write,pwrite64,pwritev,writev,fsync,fdatasync,sync_file_range,ftruncate,fallocate,rename,renameat,renameat2,unlink,unlinkat,mkdir,mkdirat,rmdir,link,linkat,symlink,copy_file_range,sendfile';
 /** In-kernel copies do not show their data in the trace. If both calls fail, Node falls back to read and write. */
 const NO_KERNEL_COPY = ['-e', 'inject=copy_file_range:error=ENOSYS', '-e', 'inject=sendfile:error=EINVAL'];
-
-export const hasStrace = process.platform === 'linux' && spawnSync('strace', ['-V']).status === 0;
 
 /** Runs `node script …` under strace. Returned paths are relative to `folder`, which must already exist. */
 export function traceNode(folder: string, traceFile: string, script: string, args: readonly string[]): Operation[] {
@@ -76,9 +74,9 @@ function parseLine(line: string, folder: string): Operation | null {
   const inside = (path: string): string | null =>
     path === folder ? '' : path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : null;
   const open = opened?.[2] === undefined ? null : inside(fromHex(opened[2]).toString('utf8'));
-  const texts = [...args.matchAll(/"((?:\\x[0-9a-f]{2})*)"/gu)].map((match) =>
-    fromHex(match[1] ?? '').toString('utf8'),
-  );
+  // Quotes inside a string are escaped as hex. A pattern that repeats a group would overflow the stack on a large write.
+  const quoted = args.split('"').filter((_, index) => index % 2 === 1);
+  const texts = quoted.map((hex) => fromHex(hex).toString('utf8'));
   const named = texts.map(inside);
   const text = texts[0] ?? '';
   const link = named[1];

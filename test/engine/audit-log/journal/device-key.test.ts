@@ -1,4 +1,4 @@
-// @integration
+// @needs strace
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -31,7 +31,6 @@ import { createSystemKeychain } from '../../../../electron/engine/base/secrets/k
 import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
 import { hasKeyring, keyringSession } from '../../../support/keyring-session.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { setClock, type SetClock } from '../../../support/set-clock.ts';
 import { TEXTS } from '../../../support/texts.ts';
 import { testProgram } from '../../../support/test-programs.ts';
@@ -309,7 +308,7 @@ describe('a wrapped key that was tampered with', () => {
   });
 });
 
-describe.skipIf(!hasStrace)('an interrupted change of key protection', () => {
+describe('an interrupted change of key protection', () => {
   it.runIf(isLongRun)(
     'leaves the old or the new protection, never none, after a power cut at any point',
     async () => {
