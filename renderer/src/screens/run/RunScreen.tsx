@@ -7,7 +7,7 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { BarLink } from '../../app/TopBar.tsx';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
@@ -49,7 +49,12 @@ export function RunScreen({ route: { run: id }, ...screen }: ScreenProps<'run'>)
   return (
     <Page>
       <PageHead title={RUN.title} detail={run.error === null ? RUN.loading : undefined}>
-        <PrimaryButton id="home" label={RUN.home} to={{ screen: 'home' }} />
+        {/* While the run is loading, an Enter is meant for its step, and must not leave the screen. */}
+        {run.error === null ? (
+          <Button to={{ screen: 'home' }}>{RUN.home}</Button>
+        ) : (
+          <PrimaryButton id="home" label={RUN.home} to={{ screen: 'home' }} />
+        )}
       </PageHead>
       <ErrorMessage error={run.error} />
     </Page>

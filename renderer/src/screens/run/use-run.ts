@@ -1,6 +1,6 @@
 /** Hooks for a single run: its latest view, its commands and its step output. */
-import { useEffect, useMemo, useState } from 'react';
-import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
+import { useEffect, useMemo, useRef, useState } from 'react';
+import { type ErrorEnvelope, toEnvelope } from '../../../../electron/contract/errors.ts';
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
 import type { Submission } from '../../components/FormDialog.tsx';
 import type { OutputSource } from '../../components/TerminalOutput.tsx';
@@ -77,6 +77,14 @@ function asksToResume({ resumable, mode, edited }: RunView): boolean {
   return resumable === true && (mode === 'live' || edited !== undefined);
 }
 
+/**
+ * These commands have single-key shortcuts, which can be pressed faster than the engine responds. They are sent even
+ * while another command is pending, unless they repeat it.
+ */
+function mayOverlap(command: RunCommand): boolean {
+  return command.do === 'exercise' || command.do === 'pace';
+}
+
 export interface Received {
   view: RunView;
   at: number;
@@ -101,15 +109,21 @@ export function useRun(run: string, known: Received | null = null): RunSession {
   const call = async (wanted: RunCommand): Promise<void> =>
     take(await client.call('run.command', { run, command: wanted }));
   const command = useAction(call);
-  // Scores bypass the busy check, because a facilitator can score faster than the engine responds and scoring is
-  // idempotent.
-  const sendNow = (wanted: RunCommand): Promise<boolean> =>
-    command.busy && wanted.do === 'exercise' && ['score', 'rate'].includes(wanted.act.act)
-      ? call(wanted).then(
-          () => true,
-          () => false,
-        )
-      : command.run(wanted);
+  const [refusal, setRefusal] = useState<ErrorEnvelope | null>(null);
+  const lastSent = useRef<string | null>(null);
+  const sendNow = async (wanted: RunCommand): Promise<boolean> => {
+    const previous = lastSent.current;
+    lastSent.current = mayOverlap(wanted) ? JSON.stringify(wanted) : null;
+    setRefusal(null);
+    if (!command.busy || lastSent.current === null || lastSent.current === previous) return command.run(wanted);
+    try {
+      await call(wanted);
+      return true;
+    } catch (thrown) {
+      setRefusal(toEnvelope(thrown));
+      return false;
+    }
+  };
   const resuming = useAction(async () => {
     take(await client.call('run.resume', { run }));
   });
@@ -128,11 +142,12 @@ export function useRun(run: string, known: Received | null = null): RunSession {
   return {
     view,
     received: newest?.at ?? 0,
-    error: command.error ?? resuming.error ?? asked.error,
+    error: command.error ?? refusal ?? resuming.error ?? asked.error,
     busy: command.busy || resuming.busy,
     show: take,
     clear: () => {
       command.clear();
+      setRefusal(null);
       resuming.clear();
     },
     send: async (wanted) => (!askFirst || (await ask())) && sendNow(wanted),
