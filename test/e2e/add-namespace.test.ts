@@ -12,7 +12,6 @@ import { CLUSTER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { BUCKET_KEYS } from '../support/hosts/bucket.ts';
 import { PGBACKREST } from '../support/hosts/database-host.ts';
@@ -21,6 +20,7 @@ import { type Cluster, startCluster } from '../support/hosts/kubernetes/cluster.
 import { installHelmShop, startOutsideDatabase } from '../support/hosts/projects/helm-shop.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { answerStart } from '../support/start-run.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const SLOW = { timeout: 240_000 };
@@ -109,7 +109,7 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await button(DATA.find).click();
   await button(DATA.unlock).click(SLOW);
   await page.getByLabel(DATA.passphrase).fill(PGBACKREST.passphrase);
-  await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+  await enterToHide(page, page.getByRole('dialog'));
   await expect.poll(() => page.getByLabel(SETTINGS.text).inputValue(), SLOW).toBe('Storm lantern');
   await button(DATA.actionFor(DATA.select, 'uploads')).click();
   await page.getByRole('dialog').getByRole('textbox', { name: DATA.where.label }).fill(nas);
@@ -122,7 +122,7 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await button(ADD_SYSTEM.add).click();
   for (const label of [FIELDS.newPassphrase, FIELDS.repeatPassphrase])
     await page.getByLabel(label, { exact: true }).fill(PASSPHRASE);
-  await enterUntil(page, async () => !(await page.getByLabel(FIELDS.repeatPassphrase).isVisible()));
+  await enterToHide(page, page.getByLabel(FIELDS.repeatPassphrase));
   await button(ADDED.open).waitFor(SLOW);
   await look('added');
   expect.soft(await page.locator('h1').textContent()).toBe(ADDED.headline('Shop', 'Not rehearsed'));

@@ -10,11 +10,12 @@ import { ROOT } from '../../scripts/places.mjs';
 import { DRIVE } from '../../renderer/src/screens/kit/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ADD, RUNBOOKS, SUMMARY } from '../../renderer/src/screens/runbooks/texts.ts';
-import { enterUntil, goAnywhere, tabTo, typeHere } from '../support/drive-console.ts';
+import { goAnywhere, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { goToRunbook } from '../support/go-to.ts';
 import { FROM_KIT } from '../../renderer/src/screens/recover-from-kit/texts.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-add-'));
 const file = join(folder, 'kit', 'runbooks', 'wiki.runbook.md');
@@ -22,7 +23,7 @@ let opened: LaunchedConsole;
 let page: Page;
 const dialog = () => page.locator('.dialog');
 const added = () => page.getByRole('region', { name: RUNBOOKS.title });
-const submit = () => enterUntil(page, async () => !(await dialog().isVisible()));
+const submit = () => enterToHide(page, dialog());
 const comeBack = () => page.evaluate(() => window.dispatchEvent(new Event('focus')));
 
 beforeAll(async () => {
@@ -82,7 +83,7 @@ it('never signs a text that changed after it was confirmed', async () => {
   await expect.poll(() => dialog().getByLabel(FIELDS.yourName).inputValue()).toBe('Kim Lee');
   await tick(ADD.sign);
   appendFileSync(file, '\nOne more sentence.\n');
-  await enterUntil(page, () => dialog().getByText('The files have changed').isVisible());
+  await enterToShow(page, dialog().getByText('The files have changed'));
   await comeBack();
   await dialog().getByText('Changed: wiki.runbook.md.').waitFor();
   await dialog().getByText(ADD.needTrust).waitFor();
@@ -114,7 +115,7 @@ it('the top bar is reachable again after zooming in, scrolling and zooming out',
 
 it('offers the roles of the runbooks for a new person, and warns of another one', async () => {
   await goAnywhere(page, 'People');
-  await enterUntil(page, () => dialog().isVisible());
+  await enterToShow(page, dialog());
   await dialog().getByRole('checkbox', { name: 'wiki-owner' }).waitFor();
   await dialog().getByLabel(ENROL.otherRoles).fill('wiki-onwer');
   await dialog()

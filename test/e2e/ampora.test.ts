@@ -18,7 +18,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { blackstart, RunAnswer, stepOf, type CommandResult } from '../integration/command-line.ts';
 import { missingForLab, REHEARSAL_PORT, startAmporaLab, TENANTS, type AmporaLab } from '../lab/ampora/ampora-lab.ts';
 import { asLabAccount, giveToLab } from '../lab/lab-account.ts';
-import { enterUntil, stepHeading, tabTo } from '../support/drive-console.ts';
+import { stepHeading, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { driveLines, expectLinesToFit } from '../support/drive-lines.ts';
 import { takePictures } from '../support/look.ts';
@@ -27,6 +27,7 @@ import { press, write } from '../support/fill-in.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, showExamples, submitStart } from '../support/start-run.ts';
 import { goToChecks, goToRunbook } from '../support/go-to.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const missing = missingForLab();
 if (missing.length > 0)
@@ -34,7 +35,7 @@ if (missing.length > 0)
 const pictures = join(ROOT, 'screenshots', 'ampora');
 
 // Each test depends on the state left by the previous one, so retries are disabled.
-describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { retry: 0 }, () => {
+describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () => {
   let lab: AmporaLab;
   let values: AmporaLab['values'];
   let masterKey: string;
@@ -126,16 +127,16 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await dialog.locator('.params').waitFor();
     await fillValues(dialog);
     await look('readiness-values');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await press(page, page.getByRole('button', { name: 'Backups', exact: true, expanded: false }));
-    await tabTo(page, page.getByRole('button', { name: 'Provide secret…' }));
-    await enterUntil(page, () => dialog.isVisible());
+    await press(page, page.getByRole('button', { name: 'Provide secret…' }));
+    await dialog.waitFor();
     await choose(dialog.getByLabel('Secret name'), 'master');
     await tabTo(page, dialog.getByLabel('Secret', { exact: true }));
     await page.keyboard.type(masterKey);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await tabTo(page, page.locator('[data-primary]'));
-    await enterUntil(page, () => page.getByRole('button', { name: /Stop checks/u }).isVisible());
+    await enterToShow(page, page.getByRole('button', { name: /Stop checks/u }));
     await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
     await look('readiness');
     expect(await page.locator('.page-head, main').first().textContent()).toContain('Checks passed');
@@ -212,7 +213,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   }
 
   it('shows the same results in the report', async () => {
-    await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+    await enterToShow(page, page.locator('iframe.sheet'));
     const frame = page.frameLocator('iframe.sheet');
     await frame.getByText(TEXTS.rehearsalBanner).waitFor();
     await look('report');

@@ -7,14 +7,7 @@ import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import {
-  driveRun,
-  enterUntil,
-  DEMO_DRIVE_OPTIONS,
-  primaryLabel,
-  stepHeading,
-  typeHere,
-} from '../support/drive-console.ts';
+import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -22,6 +15,7 @@ import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startDemo } from '../support/start-run.ts';
 import { more } from '../support/fill-in.ts';
 import { TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { awaitEnterReady, pressEnter } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-broken-'));
 const pictures = join(ROOT, 'screenshots', 'broken');
@@ -70,11 +64,9 @@ describe('a corrupt backup', () => {
     await page.keyboard.press('Enter');
     expect(await dialog.isVisible()).toBe(true);
     await typeHere(page, 'Yesterday’s backup is taken instead');
+    await awaitEnterReady(page);
     await page.keyboard.press('Control+Enter');
-    await enterUntil(page, async () => {
-      await page.keyboard.press('Control+Enter');
-      return !(await dialog.isVisible());
-    });
+    await dialog.waitFor({ state: 'hidden' });
     await more(page, TOOLS.runbook);
     await dialog.getByRole('listitem').filter({ hasText: 'Verify the backup checksum' }).getByText('Skipped').waitFor();
     await page.keyboard.press('Escape');
@@ -99,7 +91,8 @@ describe('an engine that is killed', () => {
       .waitFor({ state: 'detached', timeout: 30_000 });
     await expect.poll(() => primaryLabel(page)).toContain(TEXTS.resumeRun);
     await page.screenshot({ path: join(pictures, 'interrupted.png') });
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Approve') === true);
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Approve/u);
     await expect.poll(() => stepHeading(page)).toBe(heading);
   });
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, pressUntil, primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enrol, more, pick, press, sendWords, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -19,6 +19,7 @@ import { ABORT, HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts
 import { startRun } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 import { goTo } from '../support/go-to.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-comms-'));
 const pictures = join(ROOT, 'screenshots', 'comms');
@@ -55,7 +56,8 @@ const row = (title: string): Locator => side().locator('li', { hasText: title })
 
 /** Reads an audience's row in the details dialog. */
 async function readRow(title: string): Promise<string> {
-  await pressUntil(page, 'v', side());
+  // A tabletop exercise shows the rows beside the step.
+  if (await side().isHidden()) await pressToShow(page, 'v', side());
   const text = await row(title).innerText();
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
@@ -145,7 +147,7 @@ describe('a run', () => {
     await look('tell-mail');
     await tabTo(page, dialog.getByRole('checkbox', { name: 'Marta Silva' }));
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await expect.poll(() => readRow('Executive team')).toMatch(/notified \d\d:\d\d by email/u);
   });
 
@@ -154,9 +156,9 @@ describe('a run', () => {
     await dialog.getByText('used to notify Executive team').first().waitFor();
     await tabTo(page, dialog.getByRole('checkbox', { name: /^phone/u }));
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await expect.poll(() => readRow('Executive team')).toContain('phone is down; use another channel');
-    await pressUntil(page, 'v', side());
+    await pressToShow(page, 'v', side());
     await press(page, row('Executive team').getByRole('button'));
     await dialog.getByText('phone skipped: marked as down').waitFor();
     await tabTo(page, dialog.locator('.radio input:checked'));
@@ -165,19 +167,21 @@ describe('a run', () => {
     await look('tell-sms');
     await tabTo(page, dialog.getByRole('checkbox', { name: 'Nkechi Adeyemi' }));
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await expect.poll(() => readRow('Executive team')).toMatch(/notified \d\d:\d\d by sms/u);
   });
 
   it('is handed over while a step runs, signed by both', async () => {
     await expect.poll(() => primaryLabel(page)).toMatch(/^Confirm as done/u);
-    await enterUntil(page, async () => (await stepHeading(page)).includes('Is the regulator'));
+    await pressEnter(page);
+    await expect.poll(() => stepHeading(page)).toContain('Is the regulator');
     await tabTo(page, page.locator('.ask .radio input').first());
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => (await stepHeading(page)).includes('Pump the hall dry'));
+    await pressEnter(page);
+    await expect.poll(() => stepHeading(page)).toContain('Pump the hall dry');
     await expect.poll(() => readRow('Regulators')).not.toContain('decided in a later step');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 3/u);
-    await enterUntil(page, async () => !/^Run step 3/u.test((await primaryLabel(page)) ?? ''));
+    await pressEnter(page, 'Run step 3');
     await page.getByRole('button', { name: 'Stop step…' }).waitFor();
     await page.keyboard.press('w');
     await dialog.getByRole('heading', { name: HANDOVER.title }).waitFor();
@@ -195,11 +199,11 @@ describe('a run', () => {
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await pick(page, dialog.getByLabel('Person', { exact: true }), RUTH.name);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), 'not her passphrase');
-    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} for Ruth Adeyemi.`).isVisible());
+    await enterToShow(page, dialog.getByText(`${TEXTS.notThePassphrase} for Ruth Adeyemi.`));
     await look('handover');
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), RUTH.passphrase);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     const aside = page.getByRole('complementary', { name: 'Context' });
     await page.keyboard.press('v');
     await aside.getByText('Jonas Weidmann to Ruth Adeyemi, signed by both').waitFor();
@@ -218,7 +222,7 @@ describe('a run', () => {
     await write(page, abort.getByLabel(ABORT.confirm), 'abort');
     await sendWords(page, abort, abort.getByLabel('Reason'), 'The rehearsal has shown what it should');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Open report/u);
-    await enterUntil(page, async () => !/^Open report/u.test((await primaryLabel(page)) ?? ''));
+    await pressEnter(page, 'Open report');
     await page.locator('iframe').waitFor();
     const report = page.frameLocator('iframe').locator('body');
     const text = (await report.innerText()).replace(/\s+/gu, ' ');
@@ -246,14 +250,14 @@ describe('a tabletop', () => {
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await readRow('Partners and clients')).toContain('nothing due');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Start exercise/u);
-    await enterUntil(page, async () => !/^Start exercise/u.test((await primaryLabel(page)) ?? ''));
+    await enterToHide(page, page.getByRole('button', { name: /^Start exercise/u }));
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
     expect(await readRow('Partners and clients')).toMatch(/in 1[45] min/u);
     await page.keyboard.press('c');
     await dialog.waitFor();
     await typeHere(page, 'H+0:21');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await expect.poll(() => readRow('Partners and clients')).toMatch(/overdue by 6 minutes/u);
     await look('tabletop');
     await press(page, row('Executive team').getByRole('button'));
@@ -266,7 +270,7 @@ describe('a tabletop', () => {
     await look('tabletop-tell');
     await tabTo(page, dialog.getByRole('checkbox', { name: 'Nkechi Adeyemi' }));
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await expect.poll(() => readRow('Executive team')).toMatch(/notified H\+0:21\S* by phone/u);
     expect(opened.complaints).toEqual([]);
   });

@@ -10,10 +10,11 @@ import { EXAMPLE_DEMO } from '../../renderer/src/screens/demo/texts.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { driveRun, enterUntil, tabTo } from '../support/drive-console.ts';
+import { driveRun, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { press } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-example-'));
 let opened: LaunchedConsole;
@@ -35,7 +36,7 @@ afterAll(async () => {
 });
 
 // Each test depends on the state left by the previous one.
-describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
+describe('an example in the window', { timeout: 240_000 }, () => {
   const button = (name: string) => opened.page.getByRole('button', { name, exact: true });
   const rows = (state: string) => opened.page.locator(`.prerequisites > .is-${state}`);
 
@@ -55,7 +56,7 @@ describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
     await press(page, button(EXAMPLE_DEMO.repairNamed('keys')));
     await expect.poll(() => rows('ok').count()).toBe(5);
     await tabTo(page, page.locator('[data-primary]'));
-    await enterUntil(page, async () => !(await page.locator('.prerequisites').isVisible()));
+    await enterToHide(page, page.locator('.prerequisites'));
     await page.locator('.line-list').waitFor();
   });
 
@@ -67,7 +68,7 @@ describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
     expect(await page.locator('.outcome h1').textContent()).toBe('Demo complete');
     expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).not.toContain('RTO met');
     await picture('end');
-    await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+    await enterToShow(page, page.locator('iframe.sheet'));
     await page.frameLocator('iframe.sheet').getByText('This is a demo on sample data').first().waitFor();
     await picture('report');
   });

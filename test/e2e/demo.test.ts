@@ -9,7 +9,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   countFailuresOnTimeline,
   driveRun,
-  enterUntil,
   DEMO_DRIVE_OPTIONS,
   primaryLabel,
   tabTo,
@@ -20,14 +19,15 @@ import { TEXTS } from '../support/texts.ts';
 import { startDemo } from '../support/start-run.ts';
 import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
-import { takePictures } from '../support/look.ts';
+import { takePictures, wantsPictures } from '../support/look.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
 const pictures = join(ROOT, 'screenshots', 'demo');
 let opened: LaunchedConsole;
 
 async function picture(name: string): Promise<void> {
-  await opened.page.screenshot({ path: join(pictures, `${name}.png`) });
+  if (wantsPictures) await opened.page.screenshot({ path: join(pictures, `${name}.png`) });
 }
 
 beforeAll(async () => {
@@ -71,11 +71,11 @@ describe('the demo in the window', () => {
     expect(await page.locator('.bar').textContent()).not.toContain('Down:');
     expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('RTO met');
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
-  }, 180_000);
+  });
 
   it('shows the report in a sandboxed frame', async () => {
     const { page } = opened;
-    await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+    await enterToShow(page, page.locator('iframe.sheet'));
     const frame = page.frameLocator('iframe.sheet');
     await frame.getByText('Demo: recover a web shop').first().waitFor();
     expect(await frame.locator('body').innerText()).toMatch(/Operator\s+Demo Operator/u);
@@ -104,7 +104,7 @@ describe('the demo in the window', () => {
     await dialog.getByText('The demo passphrase is demo1234.').waitFor();
     await page.keyboard.type('demo1234');
     await picture('sign');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.locator('.signed').getByText('Demo Operator').waitFor({ timeout: 60_000 });
     await page
       .frameLocator('iframe.sheet')

@@ -8,12 +8,13 @@ import { NEW_RUNBOOK_QUESTIONS } from '../../electron/contract/new-runbook.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { EDITOR, NEW } from '../../renderer/src/screens/editor/texts.ts';
 import { ADD, RUNBOOKS, TEMPLATES } from '../../renderer/src/screens/runbooks/texts.ts';
-import { enterUntil, goAnywhere, pressUntil, tabTo, typeHere } from '../support/drive-console.ts';
+import { goAnywhere, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { SEARCH } from '../../renderer/src/app/texts.ts';
 import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
+import { enterToHide, enterToShow, pressToShow } from '../support/press-once.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-editor-'));
 let opened: LaunchedConsole;
@@ -50,19 +51,21 @@ async function willChoose(name: string): Promise<string> {
 it('creates a runbook from five answers, and edits the original with inline errors', async () => {
   const file = await willChoose('wiki.runbook.md');
   await goAnywhere(page, SEARCH.addRunbook);
-  await pressUntil(page, 'n', page.getByText(NEW.detail));
+  await page.getByRole('button', { name: RUNBOOKS.create }).waitFor();
+  await pressToShow(page, 'n', page.getByText(NEW.detail));
   for (const { question, example } of NEW_RUNBOOK_QUESTIONS) {
     await tabTo(page, page.getByLabel(question));
     await page.keyboard.insertText(example);
   }
   await page.getByRole('heading', { name: 'Notify the support team' }).waitFor();
   await look('new');
-  await enterUntil(page, () => page.getByLabel(ADD.sign).isVisible());
+  await enterToShow(page, page.getByLabel(ADD.sign));
   await typeHere(page, 'Kim Lee');
   await button(ADD.words.add.unsigned).click();
   await page.locator('.dialog').waitFor({ state: 'detached' });
   await button('Restore the wiki').click();
-  await pressUntil(page, 'e', source());
+  await page.locator('.runbook-head').getByRole('button', { name: RUNBOOKS.edit }).waitFor();
+  await pressToShow(page, 'e', source());
   await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
   await button('Error on line').click();
   expect(await page.locator('[data-severity=error] span').textContent()).toBe('kind: otify');
@@ -88,7 +91,8 @@ it('imports a page, whose steps are accepted one by one', async () => {
     '# Restore the shop\n\nLoad the dump:\n\n```sh\ncd /srv\nexport PGPASSWORD=hunter22\npsql shop < shop.sql\n```\n\nCall Kim.\n',
   );
   await goAnywhere(page, SEARCH.addRunbook);
-  await pressUntil(page, 'a', page.getByText(ADD.notRunbook));
+  await page.getByRole('button', { name: RUNBOOKS.create }).waitFor();
+  await pressToShow(page, 'a', page.getByText(ADD.notRunbook));
   await button(ADD.importFile).click();
   await page.getByText(EDITOR.toReview(2)).waitFor();
   await look('import');
@@ -119,6 +123,6 @@ it('starts from a template, whose file stays visible and removable when it break
   await look('missing');
   await button('Remove redis').click();
   await page.getByLabel('Your name').fill('Kim Lee');
-  await enterUntil(page, async () => !(await page.locator('.dialog').isVisible()));
+  await enterToHide(page, page.locator('.dialog'));
   await page.getByRole('heading', { name: RUNBOOKS.add }).waitFor();
 });

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import type { Locator, Page } from 'playwright';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { defineBackupSet } from '../../electron/engine/keys/register/backup-sets.ts';
@@ -18,7 +18,7 @@ import { setCustody } from '../../electron/engine/keys/register/custodians.ts';
 import { enrollFromShares, enrollKmsKey, enrollWholeKey } from '../../electron/engine/keys/register/enroll.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, primaryLabel, signAll, tabTo } from '../support/drive-console.ts';
+import { primaryLabel, signAll, tabTo } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
@@ -29,6 +29,7 @@ import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
 import { BACKUP_SET, DESTROYED, GOALS, WHOLE_GOALS, RETIRE } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, VERDICT, RECORD_SIDE } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { ESCROW_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/escrow/texts.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow-more');
 const BY = 'Jonas Weidmann';
@@ -178,11 +179,6 @@ beforeAll(async () => {
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await page.screenshot({ path: join(pictures, `failed-${Date.now()}.png`) });
 });
-/** An extra Enter while a dialog closes can open the menu that regains focus. */
-beforeEach(async () => {
-  if (await page.getByRole('menu').isVisible()) await page.keyboard.press('Escape');
-});
-
 afterAll(async () => {
   await opened.close();
   for (const made of [folder, data]) rmSync(made, { recursive: true, force: true });
@@ -203,9 +199,7 @@ async function press(name: string | RegExp, of: Locator | Page = page): Promise<
 
 const dialog = (): Locator => page.getByRole('dialog').or(page.getByRole('alertdialog')).last();
 const heading = (name: string | RegExp): Locator => page.getByRole('heading', { level: 1, name });
-const closed = async (): Promise<boolean> =>
-  !(await page.getByRole('dialog').or(page.getByRole('alertdialog')).first().isVisible());
-const enterTo = (name: string | RegExp): Promise<void> => enterUntil(page, () => heading(name).isVisible());
+const enterTo = (name: string | RegExp): Promise<void> => enterToShow(page, heading(name));
 
 async function menu(button: string, item: RegExp): Promise<void> {
   await page.getByRole('button', { name: button, exact: true }).press('Enter');
@@ -236,7 +230,7 @@ async function choose(key: string): Promise<void> {
 
 async function begin(goal: string, { signed = false } = {}): Promise<void> {
   await tabTo(page, page.locator('[data-primary]'));
-  await enterUntil(page, () => dialog().isVisible());
+  await enterToShow(page, dialog());
   await dialog()
     .getByText(/^This laptop is (?:offline|online)\.$/u)
     .waitFor();
@@ -289,10 +283,10 @@ async function recordIt(reason: RegExp | null, done: RegExp): Promise<void> {
 }
 
 async function toRegister(): Promise<void> {
-  await enterUntil(page, () => page.getByRole('region', { name: 'Verifications', exact: true }).isVisible());
+  await enterToShow(page, page.getByRole('region', { name: 'Verifications', exact: true }));
 }
 
-describe('backup sets and other key types in the window', { retry: 0 }, () => {
+describe('backup sets and other key types in the window', () => {
   it('defines a backup set, with located parse errors and the system file dialog', async () => {
     await choose('Harbour log key');
     await page.keyboard.press('b');
@@ -309,14 +303,14 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
       await dialog().getByText(`log-${which}.enc (created`, { exact: false }).waitFor();
     }
     await tabTo(page, dialog().locator('[data-primary]'));
-    await enterUntil(page, () => dialog().getByText('Line 2: alg', { exact: false }).isVisible());
+    await enterToShow(page, dialog().getByText('Line 2: alg', { exact: false }));
     await look('set-refused');
     await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
     await dialog().getByText(BACKUP_SET.found(2), { exact: true }).waitFor();
     expect(await dialog().getByText('Line 2: alg', { exact: false }).count()).toBe(0);
     await look('set-defined', false);
     await tabTo(page, dialog().locator('[data-primary]'));
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page.getByRole('columnheader', { name: /Daily dumps/u }).waitFor();
   });
 
@@ -365,7 +359,7 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     expect(await dialog().getByLabel(BACKUP_SET.knownAnswer.label).inputValue()).toContain('alg: aes-256-gcm');
     await fill(dialog().getByLabel('Your name'), BY);
     await tabTo(page, dialog().locator('[data-primary]'));
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page.getByRole('columnheader', { name: /Nightly dumps/u }).waitFor();
     await page.getByRole('cell', { name: KEY_OPENS }).waitFor();
     await look('register', false);
@@ -373,7 +367,7 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     await fill(dialog().getByLabel('Reason'), 'The log is no longer backed up');
     await fill(dialog().getByLabel('Your name'), BY);
     await look('set-remove', false);
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page.getByRole('columnheader', { name: /no backup sets yet/u }).waitFor();
   });
 
@@ -383,7 +377,7 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     await fill(dialog().getByLabel('Your name'), BY);
     await fill(dialog().getByLabel('Witness'), 'Ruth Adeyemi');
     await look('destroyed', false);
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await expect.poll(() => page.getByText('not recorded as destroyed', { exact: false }).count()).toBe(0);
   });
 
@@ -392,12 +386,12 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     await menu('Export', /^Custodian cards/u);
     await page.frameLocator('iframe.escrow-sheet').getByText('Anders Holm').waitFor();
     await look('cards', false);
-    await enterUntil(page, () => dialog().getByText('Saved:').isVisible());
+    await enterToShow(page, dialog().getByText('Saved:'));
     const paper = readFileSync(at('cards-harbour-log-v1.pdf')).toString('latin1');
     expect(paper.slice(0, 5)).toBe('%PDF-');
     expect(paper.match(/\/Type \/Page\b/gu)?.length).toBe(3); // One page per custodian.
     await page.keyboard.press('Escape');
-    await expect.poll(closed).toBe(true);
+    await dialog().waitFor({ state: 'hidden' });
   });
 
   it('accepts mnemonic shares, and retires a version that is no longer needed', async () => {
@@ -419,7 +413,7 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     await fill(dialog().getByLabel(RETIRE.confirm(1)), 'v1');
     await fill(dialog().getByLabel('Your name'), BY);
     await look('retire', false);
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page.getByRole('rowheader').getByText('retired, until', { exact: false }).waitFor();
     await page.getByText(ESCROW_HEAD.status('Beacon key', TEXTS.allVersionsRetired)).waitFor();
     expect(await primaryLabel(page)).toBeNull();
@@ -443,6 +437,7 @@ describe('backup sets and other key types in the window', { retry: 0 }, () => {
     await look('whole-no-match', false);
     await enterTo('Correct or retype the key');
     await page.locator('[data-picker=share]').setInputFiles(at('tide.key'));
+    await page.getByText(TEXTS.contentHidden).waitFor();
     await enterTo('The whole key matches');
     await page.getByText(VERDICT.opensBackups(2)).waitFor();
     await look('whole-match');

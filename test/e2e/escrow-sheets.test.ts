@@ -28,7 +28,7 @@ import { withTypo } from '../support/paper-sheets.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
 
-const SLOW = { timeout: 180_000, retry: 0 };
+const SLOW = { timeout: 180_000 };
 const VAULT = 'four unrelated words here';
 const ENV = { BLACKSTART_CREDENTIALS: 'vault' };
 const cli = commandFolder({ ...ENV, VAULT });

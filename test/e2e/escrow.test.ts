@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import encodeQR from 'qr';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
-import { enterUntil, primaryLabel, signAll, tabTo } from '../support/drive-console.ts';
+import { primaryLabel, signAll, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
@@ -26,6 +26,7 @@ import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/cer
 import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { startRun } from '../support/start-run.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow');
 const secret = randomBytes(32);
@@ -149,11 +150,6 @@ beforeAll(async () => {
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await page.screenshot({ path: join(pictures, `failed-${Date.now()}.png`) });
 });
-/** An extra Enter while a dialog closes can open the menu that regains focus. */
-beforeEach(async () => {
-  if (await page.getByRole('menu').isVisible()) await page.keyboard.press('Escape');
-});
-
 afterAll(async () => {
   await opened.close();
   kit.remove();
@@ -169,9 +165,7 @@ const fill = (field: Locator, text: string): Promise<void> => write(page, field,
 
 const dialog = (): Locator => page.getByRole('dialog').or(page.getByRole('alertdialog')).last();
 const heading = (name: string | RegExp): Locator => page.getByRole('heading', { level: 1, name });
-const closed = async (): Promise<boolean> =>
-  !(await page.getByRole('dialog').or(page.getByRole('alertdialog')).first().isVisible());
-const enterTo = (name: string | RegExp): Promise<void> => enterUntil(page, () => heading(name).isVisible());
+const enterTo = (name: string | RegExp): Promise<void> => enterToShow(page, heading(name));
 
 async function menu(button: string | RegExp, item: RegExp): Promise<void> {
   await page
@@ -199,6 +193,10 @@ async function typeShare(text: string): Promise<void> {
 
 async function sealAgain(number: number): Promise<void> {
   await enterTo(/^Seal share/u);
+  await enterNewBag(number);
+}
+
+async function enterNewBag(number: number): Promise<void> {
   await fill(page.getByLabel(TEXTS.newBagNumber), `C-3041${number}`);
   await enterTo(/is sealed in new bag/u);
 }
@@ -230,7 +228,7 @@ describe('escrow in the window', () => {
       .setInputFiles([1, 2, 3, 4, 5].map((number) => join(stick, `share-${number}.txt`)));
     await fill(dialog().getByLabel(ENROL_KEY.custodianOf('share-3.txt')), 'Noor Haddad');
     await look('enrol-key');
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page
       .getByRole('region', { name: 'Custodians of version 1' })
       .getByText('5 of 5 shares available', { exact: false })
@@ -246,12 +244,12 @@ describe('escrow in the window', () => {
       await fill(dialog().getByLabel('Bag number'), `B-2041${index + 1}`);
       await fill(dialog().getByLabel('Your name'), 'Jonas Weidmann');
       if (index === 1) await look('custody');
-      await enterUntil(page, closed);
+      await enterToHide(page, dialog());
     }
     await menu('Share 5', /Mark custodian as away/u);
     await fill(dialog().getByLabel('Your name'), 'Jonas Weidmann');
     await look('away');
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await page
       .getByRole('row', { name: /David Moreau/u })
       .getByText('away', { exact: true })
@@ -261,7 +259,7 @@ describe('escrow in the window', () => {
 
   it('starts a ceremony only under dual control, and logs the network state', async () => {
     await tabTo(page, page.locator('[data-primary]'));
-    await enterUntil(page, () => dialog().isVisible());
+    await enterToShow(page, dialog());
     await dialog()
       .getByText(/^This laptop is (?:offline|online)\.$/u)
       .waitFor();
@@ -295,12 +293,12 @@ describe('escrow in the window', () => {
     await page.keyboard.insertText(share);
     await dialog().getByText(REFUSED_SHARE.cleared(REFUSED_SHARE.ssssShare)).waitFor();
     await look('refused-share');
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     expect(await page.getByLabel(TEXTS.bagNumber).inputValue()).toBe('');
     await tabTo(page, page.getByLabel(TEXTS.bagNumber));
     await page.keyboard.type(share);
     await dialog().getByText(REFUSED_SHARE.cleared(REFUSED_SHARE.ssssShare)).waitFor();
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     expect(await page.getByLabel(TEXTS.bagNumber).inputValue()).not.toContain(share.slice(0, 16));
   });
 
@@ -323,7 +321,7 @@ describe('escrow in the window', () => {
     await look('ceremony-match');
     await enterTo(/^Seal share 1/u);
     await look('ceremony-new-bag');
-    await sealAgain(1);
+    await enterNewBag(1);
     await look('ceremony-between');
   });
 
@@ -347,7 +345,8 @@ describe('escrow in the window', () => {
     await look('ceremony-correct');
     await enterTo('Share 2 does not match');
     await page.getByRole('button', { name: /^Accept result/u }).press('Enter');
-    await sealAgain(2);
+    await heading(/^Seal share 2/u).waitFor();
+    await enterNewBag(2);
   });
 
   it('reads a share from a file, and one from a picture of its QR code', async () => {
@@ -378,11 +377,11 @@ describe('escrow in the window', () => {
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
     await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type('not the passphrase');
-    await enterUntil(page, () => page.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`).isVisible());
+    await enterToShow(page, page.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`));
     await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type(passphrases.JONAS);
     await look('ceremony-sign');
-    await enterUntil(page, () => page.getByLabel('Blackstart passphrase for Ruth Adeyemi').isVisible());
+    await enterToShow(page, page.getByLabel('Blackstart passphrase for Ruth Adeyemi'));
     await tabTo(page, page.getByLabel('Blackstart passphrase for Ruth Adeyemi'));
     await page.keyboard.type(passphrases.RUTH);
     await enterTo(/^Not all checks passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // Because of share 2.
@@ -398,7 +397,7 @@ describe('escrow in the window', () => {
       expect(text).toContain(said);
     await look('record');
     await page.keyboard.press('Escape');
-    await enterUntil(page, () => page.getByRole('region', { name: 'Verifications', exact: true }).isVisible());
+    await enterToShow(page, page.getByRole('region', { name: 'Verifications', exact: true }));
     await page.getByRole('region', { name: 'Verifications', exact: true }).getByText('Ruth Adeyemi').waitFor();
     await page
       .getByRole('row', { name: /Mei Tanaka/u })
@@ -411,7 +410,7 @@ describe('escrow in the window', () => {
     await startRun(page, { runbook: 'wiki-restore', mode: 'rehearsal' });
     await expect.poll(() => primaryLabel(page)).toContain(SECRET.startCeremony);
     await look('run-secret');
-    await enterUntil(page, () => dialog().getByText('Verify Ampora master key v1').isVisible());
+    await enterToShow(page, dialog().getByText('Verify Ampora master key v1'));
     await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog()
       .getByRole('checkbox', { name: /Ruth Adeyemi/u })
@@ -429,6 +428,7 @@ describe('escrow in the window', () => {
         .press('Enter');
       await openBag(number);
       await page.locator('[data-picker=share]').setInputFiles(join(stick, `share-${number}.txt`));
+      await page.getByText(TEXTS.contentHidden).waitFor();
       if (number === 3) await look('run-ceremony');
       await enterTo(`Share ${number} is unchanged`);
       await sealAgain(number);
@@ -442,10 +442,10 @@ describe('escrow in the window', () => {
     ]);
     await heading(/^Recorded and signed by/u).waitFor();
     expect(await primaryLabel(page)).toContain(IN_RUN.deliver);
-    await enterUntil(page, closed);
+    await enterToHide(page, dialog());
     await expect.poll(() => primaryLabel(page)).toContain(NEXT_ACTION.confirmAsDone);
     await look('run-after');
-  }, 180_000);
+  });
 
   it('left no share and no key in the page or in the data folder', async () => {
     const hidden = [...shares, secret.toString('hex'), secret.toString('base64')];
@@ -456,7 +456,7 @@ describe('escrow in the window', () => {
     }
     expect(readFileSync(join(stick, 'share-1.txt'), 'utf8').trim()).toBe(shares[0]);
     expect(opened.complaints).toEqual([]);
-  }, 180_000);
+  });
 
   // A heap snapshot of the renderer takes almost a minute.
   if (process.env['BLACKSTART_LONG_TESTS'] === '1') {
@@ -465,7 +465,7 @@ describe('escrow in the window', () => {
       expect(memory.includes('Bring the wiki back')).toBe(true); // Confirms that this is the renderer's heap.
       for (const text of [...shares, secret.toString('hex'), secret.toString('base64')])
         expect(memory.includes(text)).toBe(false);
-    }, 180_000);
+    });
   }
 });
 

@@ -11,7 +11,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { blackstart, RunAnswer } from '../integration/command-line.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { enterUntil, tabTo } from '../support/drive-console.ts';
+import { tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { pick, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -21,6 +21,7 @@ import { ITEM_FORM, LONG_TEXTS } from '../../renderer/src/screens/findings/texts
 import { COPIES, COPY } from '../../renderer/src/screens/record/texts.ts';
 import { NAVIGATION } from '../../renderer/src/app/texts.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-findings-'));
 const pictures = join(ROOT, 'screenshots', 'findings');
@@ -80,7 +81,7 @@ async function look(name: string, iframes = true): Promise<void> {
   await takePictures(opened, pictures, name);
   await expectAccessible(page, name, { iframes });
 }
-const sends = (): Promise<void> => enterUntil(page, async () => !(await dialog.isVisible()));
+const sends = (): Promise<void> => enterToHide(page, dialog);
 const day = (from: number): string => new Date(Date.now() + from * DAY).toISOString().slice(0, 10);
 
 describe('the end of a run', () => {
@@ -187,7 +188,7 @@ describe('an audit log replica', () => {
     await goTo(page, 'Settings');
     await ask('http://127.0.0.1:9');
     await tabTo(page, dialog.locator('[data-primary]'));
-    await enterUntil(page, () => dialog.getByText('is unreachable').isVisible());
+    await enterToShow(page, dialog.getByText('is unreachable'));
     await look('copy-unreachable');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
@@ -196,7 +197,7 @@ describe('an audit log replica', () => {
   it('is uploaded once the store is up, read back, and listed with time, location and last entry', async () => {
     await ask(store.endpoint);
     await tabTo(page, dialog.locator('[data-primary]'));
-    await enterUntil(page, () => dialog.getByText('All files are verified and locked').isVisible());
+    await enterToShow(page, dialog.getByText('All files are verified and locked'));
     await look('copied');
     await sends();
     const copies = page.getByRole('region', { name: COPIES.title });

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, tabTo } from '../support/drive-console.ts';
+import { tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { choose, pick, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -18,6 +18,7 @@ import { TEXTS } from '../support/texts.ts';
 import { ADD_CREDENTIAL, CREDENTIALS, KEYS, UNLOCK } from '../../renderer/src/screens/record/texts.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { goTo } from '../support/go-to.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-guards-'));
 const dataDir = join(folder, 'data');
@@ -65,11 +66,10 @@ describe('key and credential protection', { timeout: 240_000 }, () => {
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), `${DEVICE}x`);
     await look('protect-key');
     await tabTo(page, dialog.getByLabel(TEXTS.repeatPassphrase));
-    await page.keyboard.press('Enter');
-    await dialog.getByText(FIELDS.passphrasesDiffer).waitFor();
+    await enterToShow(page, dialog.getByText(FIELDS.passphrasesDiffer));
     await write(page, dialog.getByLabel('New passphrase'), DEVICE);
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), DEVICE);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByText(TEXTS.wrappedByPassphrase).waitFor();
     expect(await wholePage(page)).not.toContain(DEVICE);
   });
@@ -82,11 +82,11 @@ describe('key and credential protection', { timeout: 240_000 }, () => {
     await write(page, dialog.getByLabel(/^Value/u), VALUE);
     await pick(page, dialog.getByLabel(ADD_CREDENTIAL.saveItIn, { exact: true }), 'Encrypted file');
     await write(page, dialog.getByLabel(FIELDS.yourName), 'Kim Lee');
-    await enterUntil(page, () => dialog.getByLabel(FIELDS.newPassphrase).isVisible());
+    await enterToShow(page, dialog.getByLabel(FIELDS.newPassphrase));
     await write(page, dialog.getByLabel(FIELDS.newPassphrase), VAULT);
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), VAULT);
     await look('credential-set');
-    await enterUntil(page, () => dialog.getByLabel(FIELDS.newPassphrase).isHidden());
+    await enterToHide(page, dialog.getByLabel(FIELDS.newPassphrase));
     await dialog.waitFor({ state: 'detached' });
     for (const name of ['blackstart-s3/default', 'Kim Lee'])
       await page.getByRole('cell', { name, exact: true }).waitFor();
@@ -114,10 +114,10 @@ describe('key and credential protection', { timeout: 240_000 }, () => {
     await press(page, page.getByRole('button', { name: 'Unlock…' }));
     const dialog = page.getByRole('dialog');
     await write(page, dialog.getByLabel(UNLOCK.passphraseOfKey), 'three quick grey herons');
-    await enterUntil(page, () => dialog.getByText(`The key is still locked: ${TEXTS.notItsPassphrase}.`).isVisible());
+    await enterToShow(page, dialog.getByText(`The key is still locked: ${TEXTS.notItsPassphrase}.`));
     await write(page, dialog.getByLabel(UNLOCK.passphraseOfKey), DEVICE);
     await look('unlock-key');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByText(TEXTS.wrappedByPassphrase, { exact: true }).waitFor();
     await press(page, page.getByRole('button', { name: 'Create checkpoint…', exact: true }));
     await page.locator('.words-big').waitFor();

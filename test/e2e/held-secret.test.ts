@@ -12,13 +12,13 @@ import { fileURLToPath } from 'node:url';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { press, selectCheck, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts';
 import { TEXTS } from '../support/texts.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 const KEY = 'seven grey herons at the weir';
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-held-'));
@@ -57,7 +57,7 @@ async function give(): Promise<void> {
   await press(page, page.getByRole('button', { name: 'Provide secret…' }));
   await dialog.waitFor();
   await write(page, dialog.getByRole('textbox'), KEY);
-  await enterUntil(page, async () => !(await dialog.isVisible()));
+  await enterToHide(page, dialog);
   await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
 }
 

@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
-import { enterUntil, tabTo } from '../support/drive-console.ts';
+import { tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { CAN_RUN_SSHD, SshLab } from '../support/ssh-host.ts';
 import { startRun } from '../support/start-run.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 it.runIf(CAN_RUN_SSHD)(
   'shows both fingerprints, and continues only when the new one is accepted',
@@ -36,7 +37,7 @@ it.runIf(CAN_RUN_SSHD)(
     await page.getByRole('navigation', { name: 'Main' }).waitFor({ timeout: 60_000 });
     await startRun(page, { runbook: 'shop-back', mode: 'rehearsal' });
     const question = page.locator('.ask', { hasText: HOST_KEY.hasChanged(host.name) });
-    await enterUntil(page, () => question.isVisible());
+    await enterToShow(page, question);
     await page.keyboard.press('Enter');
     expect(await question.locator('code').allTextContents()).toEqual([host.fingerprint(), former]);
     await takePictures(opened, join(ROOT, 'screenshots'), 'host-key');
@@ -44,7 +45,7 @@ it.runIf(CAN_RUN_SSHD)(
     expect(host.logins()).toBe(0);
     await tabTo(page, page.getByLabel(HOST_KEY.compared));
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await question.isVisible()));
+    await enterToHide(page, question);
     await expect.poll(() => host.logins(), { timeout: 60_000 }).toBe(1);
   },
 );

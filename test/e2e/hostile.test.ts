@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { enterUntil, primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { TEXTS } from '../support/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { goTo, goToTab } from '../support/go-to.ts';
+import { enterToShow, pressEnter } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-hostile-'));
 const ATTACK = '<img src=x onerror="document.title=`owned`"><script>document.title="owned"</script>';
@@ -117,14 +118,15 @@ describe('hostile text', () => {
 
   it('is escaped in a person’s name', async () => {
     await goTo(page, 'Settings');
-    await enterUntil(page, () => page.getByRole('dialog').isVisible());
+    await enterToShow(page, page.getByRole('dialog'));
     const dialog = page.getByRole('dialog');
     await typeHere(page, 'Mallory <img src=x>');
     for (const field of [dialog.getByLabel(TEXTS.newPassphrase), dialog.getByLabel(TEXTS.repeatPassphrase)]) {
       await tabTo(page, field);
       await page.keyboard.type('copper lantern harbour tide');
     }
-    await enterUntil(page, async () => !(await dialog.isVisible()) || (await dialog.getByRole('alert').count()) > 0);
+    await pressEnter(page);
+    await dialog.filter({ hasNot: page.getByRole('alert') }).waitFor({ state: 'hidden' });
     await expectInert();
     if (await dialog.isVisible()) await page.keyboard.press('Escape'); // Rejecting the name is also acceptable.
   });
@@ -135,11 +137,7 @@ describe('hostile text', () => {
     await expectInert();
     await tabTo(page, screen.locator('[data-primary]'));
     await submitStart(page);
-    await enterUntil(
-      page,
-      async () =>
-        (await primaryLabel(page))?.startsWith('Run step 1') !== true && (await page.locator('.clocks').isVisible()),
-    );
+    await pressEnter(page, 'Run step 1');
     // The selection follows the run as it advances, so wait until the run is idle before selecting a step.
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 2/u);
     await page.locator('.line-step', { hasText: 'Print' }).click();
@@ -157,13 +155,8 @@ describe('hostile text', () => {
 describe('a flood of output', () => {
   it('keeps the page responsive, and ends with the last line', async () => {
     await page.locator('.now-step').focus();
-    await enterUntil(
-      page,
-      async () =>
-        (await primaryLabel(page))?.startsWith('Run step 2') === true ||
-        (await page.locator('.line-step[aria-pressed=true]').textContent())?.includes('Flood') === true,
-    );
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 2') !== true);
+    await pressEnter(page, 'Go to step 2');
+    await pressEnter(page, 'Run step 2');
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
     // The step may already have finished, in which case the run waits at the next step, which shows no terminal.
     await expect.poll(() => primaryLabel(page), { timeout: 90_000 }).toMatch(/^Confirm/u);

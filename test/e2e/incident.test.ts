@@ -1,4 +1,3 @@
-// @long variant of test/e2e/start-screen.test.ts
 /** Works through incidents in the real window, then takes over a run from a failed laptop. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +16,7 @@ import { HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
-import { enterUntil, pressUntil, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { pick, write } from '../support/fill-in.ts';
@@ -25,6 +24,7 @@ import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { submitStart } from '../support/start-run.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const FIXTURE = join(ROOT, 'test', 'fixtures', 'incident');
 const pictures = join(ROOT, 'screenshots', 'incident');
@@ -66,18 +66,13 @@ const text = async (where: Locator): Promise<string> => (await where.innerText()
 const row = (name: string): Locator =>
   page.locator('.system-rows tr', { has: page.getByRole('button', { name, exact: true }) });
 const shownSystem = (): Promise<string> => page.locator('.member-heading b').innerText();
-const sendDialog = (): Promise<void> => enterUntil(page, async () => !(await dialog.isVisible()));
+const sendDialog = (): Promise<void> => enterToHide(page, dialog);
 const expectPrimary = (label: string): Promise<void> => expect.poll(() => primaryLabel(page)).toBe(label);
 async function fromMenu(item: string): Promise<void> {
   await page.getByRole('button', { name: INCIDENT.menu, exact: true }).click();
   await page.getByRole('menuitem', { name: item }).click();
 }
-/** Presses Enter once, after the guard against a held key has expired. */
-async function pressPrimary(label: string): Promise<void> {
-  await expectPrimary(label);
-  await page.waitForTimeout(650);
-  await page.keyboard.press('Enter');
-}
+const pressPrimary = (label: string): Promise<void> => pressEnter(page, label);
 
 describe('an incident of three systems', () => {
   const at = (name: string): string => join(cli.folder, name);
@@ -115,7 +110,7 @@ describe('an incident of three systems', () => {
 
   async function resume(): Promise<void> {
     await expectPrimary(INTERRUPTED.resume);
-    await enterUntil(page, () => dialog.isVisible());
+    await enterToShow(page, dialog);
     await typeHere(page, NINA.passphrase);
     await sendDialog();
     await page.locator('.needs').getByText(NEEDS.title(2)).waitFor();
@@ -144,7 +139,7 @@ describe('an incident of three systems', () => {
     await conductor.close();
     await data.close();
     await launch();
-  }, 180_000);
+  });
   afterAll(quit);
 
   it('shows a failure with the system that it blocks, while an independent system continues', async () => {
@@ -161,15 +156,16 @@ describe('an incident of three systems', () => {
     await page.getByText(MEMBER.startsWhen(true)).waitFor();
     await expectPrimary(INCIDENT.goTo('login'));
     await look('blocked');
-  }, 180_000);
+  });
 
   it('shows all steps of one run with one key, and returns', async () => {
     await page.keyboard.press('ArrowDown');
-    await pressUntil(page, 'i', page.locator('.line-list'));
+    await expectPrimary(NEXT_ACTION.confirmAsDone);
+    await pressToShow(page, 'i', page.locator('.line-list'));
     expect(await stepHeading(page)).toContain('Rebuild the search index');
     expect(await page.locator('.system-rows tbody tr').count()).toBe(1);
     await look('steps');
-    await pressUntil(page, 'i', page.locator('.needs'));
+    await pressToShow(page, 'i', page.locator('.needs'));
   });
 
   it('is resumed with one passphrase after the window was killed', async () => {
@@ -185,7 +181,7 @@ describe('an incident of three systems', () => {
     await look('home');
     await page.getByRole('button', { name: OPEN_WORK.back(false) }).click();
     await resume();
-  }, 120_000);
+  });
 
   it('is handed over with all its systems', async () => {
     await fromMenu(INCIDENT.handOver);
@@ -214,7 +210,7 @@ describe('an incident of three systems', () => {
     await expect.poll(() => text(row('Shop'))).toMatch(/Recovered/u);
     await pressPrimary(INCIDENT.goTo('wiki'));
     await pressPrimary(NEXT_ACTION.confirmAsDone);
-  }, 240_000);
+  });
 
   it('ends with its measurements, and is closed and signed with one passphrase', async () => {
     await expectPrimary(END.close);
@@ -236,7 +232,7 @@ describe('an incident of three systems', () => {
     await page.locator('.parts').getByText(TOMAS.name).first().waitFor();
     expect(await primaryLabel(page)).toMatch(/^Save evidence bundle/u);
     expect(opened.complaints).toEqual([]);
-  }, 120_000);
+  });
 });
 
 describe('an incident of 30 systems from the command “incident open”', () => {
@@ -257,7 +253,7 @@ describe('an incident of 30 systems from the command “incident open”', () =>
 
   it('starts and removes systems, and keeps the selected row in view', async () => {
     await page.locator('.needs').getByText(NEEDS.title(30)).waitFor();
-    await enterUntil(page, () => page.locator('.startpage').isVisible());
+    await enterToShow(page, page.locator('.startpage'));
     await submitStart(page);
     await pressPrimary(NEXT_ACTION.confirmAsDone);
     await expect.poll(() => text(row('Service 1'))).toMatch(/Recovered/u);
@@ -271,12 +267,12 @@ describe('an incident of 30 systems from the command “incident open”', () =>
     await write(page, dialog.getByLabel('Your name'), NINA.name);
     await sendDialog();
     await row('Service 30').waitFor({ state: 'detached' });
-  }, 120_000);
+  });
 
   it('ends red if it is closed while systems are down', async () => {
     await fromMenu(INCIDENT.close);
     await write(page, page.getByLabel('Your name'), NINA.name);
-    await enterUntil(page, () => page.locator('.outcome').isVisible());
+    await enterToShow(page, page.locator('.outcome'));
     expect(await text(page.locator('.outcome.c-red'))).toMatch(
       /Rehearsal incomplete.*24 other systems are not recovered/u,
     );
@@ -328,7 +324,7 @@ describe('a run from a failed laptop', () => {
     await goTo(page, 'Reports');
     await page.getByRole('button', { name: /Import evidence bundle/u }).click();
     const take = page.getByRole('button', { name: new RegExp(`^Take over .*${run}`, 'u') });
-    await take.waitFor({ timeout: 30_000 });
+    await take.waitFor();
     await look('imported');
     await take.click();
     await dialog.waitFor();
@@ -345,7 +341,7 @@ describe('a run from a failed laptop', () => {
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
     await look('taken-over');
-  }, 180_000);
+  });
 
   it('is not taken over twice', async () => {
     await goTo(page, 'Reports');

@@ -6,13 +6,14 @@ import { ROOT } from '../../scripts/places.mjs';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { LINE_PANEL, LINES, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
 import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
-import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, typeHere } from '../support/drive-console.ts';
 import { driveLines, expectLinesToFit } from '../support/drive-lines.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { finish, openLab, readText, step } from '../support/run-lab.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'lines');
 const ENV = { INES: 'nine boats in the fog', PER: 'seven lamps on the pier', ADA: 'light the north quay' };
@@ -91,7 +92,7 @@ it.runIf(isLongRun)(
     await page.getByRole('button', { name: 'Switch to step mode' }).waitFor();
     await page.keyboard.press('l');
     await typeHere(page, ENV.INES);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
     await page.keyboard.press('l');
     await page.getByRole('button', { name: 'Switch to step mode' }).waitFor();
@@ -231,7 +232,7 @@ it('switches from a failed step to its fallback with one key, and fits long titl
 
   await page.keyboard.press('f');
   await page.getByRole('button', { name: NEXT_ACTION.startLine(false) }).waitFor();
-  await enterUntil(page, () => page.locator('.step-progress').isVisible());
+  await enterToShow(page, page.locator('.step-progress'));
   await page.locator('.step-progress').getByText(PROGRESS.rows(1, 2)).waitFor();
   await takePictures(opened, PICTURES, 'rows');
   expect(await page.locator('.bar .title').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { blackstart } from '../integration/command-line.ts';
-import { enterUntil, primaryLabel, readContext, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, readContext, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { choose, enrol, more, press, selectCheck, sendWords, write } from '../support/fill-in.ts';
@@ -25,6 +25,7 @@ import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
+import { enterToHide, enterToShow, pressEnter } from '../support/press-once.ts';
 
 const FIXTURE = fileURLToPath(new URL('../fixtures/live-lab', import.meta.url));
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-live-'));
@@ -67,12 +68,11 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name, { iframes: false });
 }
 
-/** Presses Enter until the dialog is visible. */
 async function openDialog(box: Locator): Promise<void> {
-  await enterUntil(page, () => box.isVisible());
+  await enterToShow(page, box);
 }
 async function sendDialog(box: Locator): Promise<void> {
-  await enterUntil(page, async () => !(await box.isVisible()));
+  await enterToHide(page, box);
 }
 async function isAt(heading: string | RegExp, label: string | RegExp): Promise<void> {
   await expect.poll(() => stepHeading(page)).toMatch(heading);
@@ -97,10 +97,10 @@ describe('before an incident', () => {
     const second = dialog.getByLabel(TEXTS.repeatPassphrase);
     await write(page, first, OPERATOR.passphrase);
     await write(page, second, 'amber buoys drift slowl');
-    await enterUntil(page, () => dialog.getByText(TEXTS.passphrasesDiffer).isVisible());
+    await enterToShow(page, dialog.getByText(TEXTS.passphrasesDiffer));
     await write(page, first, 'short');
     await write(page, second, 'short');
-    await enterUntil(page, () => dialog.getByText('at least 8 characters').isVisible());
+    await enterToShow(page, dialog.getByText('at least 8 characters'));
     await look('enrol-refused');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
@@ -121,13 +121,7 @@ describe('before an incident', () => {
     expect((await wholePage(page)).includes(VAULT_KEY)).toBe(false);
     await tabTo(page, page.locator('[data-primary]'));
     await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
-    // Stop pressing Enter once the checks start, or a second round would begin while the test watches this one.
-    const judged = page.locator('.prerequisites > .is-other').getByText('2 failed');
-    await enterUntil(
-      page,
-      async () => (await judged.isVisible()) || page.getByRole('button', { name: /Stop checks/u }).isVisible(),
-    );
-    await judged.waitFor();
+    await enterToShow(page, page.locator('.prerequisites > .is-other').getByText('2 failed'));
     await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 60_000 });
     await page
       .getByRole('row', { name: /The key opens the vault/u })
@@ -179,7 +173,7 @@ describe('the start', () => {
     await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The spare pump is not needed tonight');
     await write(page, screen.getByLabel(WARNINGS.whyUnsigned), 'Read line by line with Ada Keeper');
     await look('start');
-    await enterUntil(page, () => screen.getByText(`Incorrect passphrase for ${OPERATOR.name}`).isVisible());
+    await enterToShow(page, screen.getByText(`Incorrect passphrase for ${OPERATOR.name}`));
     await look('start-refused');
     await write(page, screen.getByLabel(TEXTS.passphrase), OPERATOR.passphrase);
     await submitStart(page);
@@ -197,7 +191,7 @@ describe('the run', () => {
     await page.keyboard.press('1');
     const passphrase = form.getByLabel(APPROVAL.passphrase);
     await write(page, passphrase, JONAS.passphrase);
-    await enterUntil(page, () => form.getByText(`Incorrect passphrase for ${ADA.name}`).isVisible());
+    await enterToShow(page, form.getByText(`Incorrect passphrase for ${ADA.name}`));
     const isInSight = (field: HTMLElement): boolean => {
       const { x, y, height } = field.getBoundingClientRect();
       return document.elementFromPoint(x + 10, y + height - 5) === field;
@@ -205,11 +199,11 @@ describe('the run', () => {
     await expect.poll(() => passphrase.evaluate(isInSight)).toBe(true);
     await look('approval-refused');
     await write(page, passphrase, ADA.passphrase);
-    await enterUntil(page, () => form.getByRole('listitem').filter({ hasText: ADA.name }).isVisible());
+    await enterToShow(page, form.getByRole('listitem').filter({ hasText: ADA.name }));
     await expect.poll(() => primaryLabel(page)).toBe(`Approve as ${JONAS.name}`);
     await look('approval-second');
     await write(page, passphrase, JONAS.passphrase);
-    await enterUntil(page, async () => !(await passphrase.isVisible()));
+    await enterToHide(page, passphrase);
     await isAt('Fetch the password of the gates', /^Provide secret/u);
   });
 
@@ -220,8 +214,8 @@ describe('the run', () => {
       'disc',
     );
     await look('secret');
-    await enterUntil(page, async () => /^Run step 3/u.test((await primaryLabel(page)) ?? ''));
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 3') !== true);
+    await pressEnter(page, 'Provide secret');
+    await pressEnter(page, 'Run step 3');
     await isAt('Empty the lock', /^Run step 4/u);
     await page.getByLabel(NO_RETURN.confirm('empty-lock')).blur();
     await page.keyboard.press('k');
@@ -240,17 +234,17 @@ describe('the run', () => {
     await isAt('Empty the lock', /^Run step 4/u);
     await write(page, page.getByLabel(NO_RETURN.confirm('empty-lock')), 'empty-loc');
     await look('no-return');
-    await page.keyboard.press('Enter');
+    await page.locator('[data-primary][aria-disabled=true]').waitFor();
     await page.keyboard.press('Enter');
     expect(await stateOf('Empty the lock')).not.toContain('Done');
     await page.keyboard.type('k');
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 4') !== true);
+    await pressEnter(page, 'Run step 4');
     await isAt('Answer the gate', /^Run step 5/u);
     expect(await stateOf('Empty the lock')).toContain('Done');
   });
 
   it('forwards keystrokes to an interactive tool', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 5') !== true);
+    await pressEnter(page, 'Run step 5');
     await page.locator('.xterm-rows').getByText('Which harbour is this?').waitFor();
     await page.keyboard.press('e');
     await typeHere(page, 'Nordhafen');
@@ -269,12 +263,13 @@ describe('the run', () => {
   it('waits for a decision', async () => {
     await choose(page, page.locator('.ask'), 'The gate to the river');
     await look('decide');
-    await enterUntil(page, async () => !/^Decide/u.test((await primaryLabel(page)) ?? ''));
+    await pressEnter(page, 'Decide');
     await isAt('Move the first gate', /^Run step 7/u);
   });
 
   it('goes to a later step after a failure, with a reason', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toBe('Retry');
     expect(await page.locator('.sus').first().textContent()).toContain('Its pump has no pressure');
     await look('failed');
     const output = page.locator('.now-step .xterm textarea');
@@ -296,7 +291,8 @@ describe('the run', () => {
   });
 
   it('overrides what failed, with a reason', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toBe('Retry');
     await more(page, 'Override…');
     await dialog.waitFor();
     await look('override');
@@ -334,7 +330,7 @@ describe('the run', () => {
   });
 
   it('asks for the outcome if the engine was killed while a tool kept running', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 12') !== true);
+    await pressEnter(page, 'Run step 12');
     const runs = join(dataDir, 'runs');
     const filling = (): string | undefined =>
       readdirSync(runs, { recursive: true })
@@ -354,8 +350,8 @@ describe('the run', () => {
     await openDialog(dialog);
     await dialog.getByText('Still running:').waitFor();
     await look('outcome-alive');
-    await tabTo(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
-    await enterUntil(page, async () => !(await dialog.getByText('Still running:').isVisible()));
+    await press(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
+    await dialog.getByText('Still running:').waitFor({ state: 'hidden' });
     await dialog.getByText('The command has exited').waitFor();
     // Simulate opening the last valve manually. The engine verifies the step's assertions regardless of what the
     // operator claims.
@@ -367,7 +363,8 @@ describe('the run', () => {
   });
 
   it('evaluates output pasted from another machine for a program that this laptop lacks', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toBe('Retry');
     const step = page.getByRole('region', { name: 'Current step' });
     await step.getByText('read-gauge was not found on this laptop.').waitFor();
     await step.getByText('Read the staff at the upper gate.').waitFor();
@@ -390,8 +387,10 @@ describe('the run', () => {
   });
 
   it('prompts for deferred steps at the end, and completes', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
-    await enterUntil(page, async () => (await primaryLabel(page)) === END.close);
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toBe('Confirm as done');
+    await pressEnter(page);
+    await expect.poll(() => primaryLabel(page)).toBe(END.close);
     expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 1 h');
     expect(await page.getByRole('list', { name: 'Warnings' }).innerText()).toMatch(
       /1 step failed[^]*“Move the second gate” was overridden/u,
@@ -464,7 +463,7 @@ describe('the documents', () => {
   it('saves an evidence bundle that verifies without Blackstart', async () => {
     // Focus has returned to the menu, where Enter would reopen it.
     await tabTo(page, page.getByRole('button', { name: 'Save evidence bundle' }));
-    await enterUntil(page, () => page.getByText(/blackstart-.*\.zip/u).isVisible());
+    await enterToShow(page, page.getByText(/blackstart-.*\.zip/u));
     const bundle = await written('.zip');
     const unpacked = join(papers, 'unpacked');
     execFileSync(PYTHON, ['-m', 'zipfile', '-e', bundle, unpacked]);

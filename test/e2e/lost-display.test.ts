@@ -10,11 +10,12 @@ import { z } from 'zod';
 import { RecordVerification } from '../../electron/contract/record.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
-import { driveRun, enterUntil, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../support/drive-console.ts';
+import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { startScreen } from '../support/screen.ts';
 import { TEXTS } from '../support/texts.ts';
 import { startDemo } from '../support/start-run.ts';
+import { pressEnter } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-display-'));
 const demoDir = join(dataDir, 'first-drill');
@@ -56,7 +57,7 @@ it.runIf(process.platform === 'linux')(
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });
     // A run that is waiting for input opens immediately. An interrupted run is offered on Home.
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Return to open run|Resume run|Confirm)/u);
-    await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Return to open run');
+    if ((await primaryLabel(second.page)) === 'Return to open run') await pressEnter(second.page);
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.

@@ -23,7 +23,7 @@ import { NOTES, TYPED_TIME } from '../../renderer/src/screens/start/timeline/tex
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
-import { enterUntil, goAnywhere, pressUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
+import { goAnywhere, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { choose, more, press, sendWords, write } from '../support/fill-in.ts';
@@ -34,6 +34,7 @@ import { isLongRun } from '../support/property-seed.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const pictures = join(ROOT, 'screenshots', 'night');
 const PORT_LABEL = 'Target db (port)';
@@ -43,11 +44,16 @@ async function look(opened: LaunchedConsole, name: string): Promise<void> {
   await expectAccessible(opened.page, name, { iframes: false });
 }
 
-const enterUntilLabel = ({ page }: LaunchedConsole, label: string): Promise<void> =>
-  enterUntil(page, async () => (await primaryLabel(page)) === label);
+const expectPrimary = ({ page }: LaunchedConsole, label: string): Promise<void> =>
+  expect.poll(() => primaryLabel(page), { timeout: 60_000 }).toBe(label);
+
+async function startFillingCache({ page }: LaunchedConsole): Promise<void> {
+  await pressEnter(page, NEXT_ACTION.run(2));
+  await page.locator('.step-head', { hasText: /Fill the cache\s*Running/u }).waitFor();
+}
 
 async function sendDialog({ page }: LaunchedConsole): Promise<void> {
-  await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+  await enterToHide(page, page.getByRole('dialog'));
 }
 
 async function openStart({ page }: LaunchedConsole): Promise<void> {
@@ -76,7 +82,8 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
 async function changePort(opened: LaunchedConsole, night: NightlyRun): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await enterUntilLabel(opened, TOOLS.change);
+  await pressEnter(page, NEXT_ACTION.run(1));
+  await expectPrimary(opened, TOOLS.change);
   await page.locator('.clocks').getByText('Blocked at step').waitFor();
   await look(opened, 'failed');
   await press(page, page.locator('.ways-on').getByRole('button', { name: PORT_LABEL }));
@@ -90,28 +97,28 @@ async function changePort(opened: LaunchedConsole, night: NightlyRun): Promise<v
 }
 
 async function mendPort(opened: LaunchedConsole, night: NightlyRun): Promise<void> {
-  const { page } = opened;
   await changePort(opened, night);
-  await enterUntil(page, () => page.locator('.step-head', { hasText: /Fill the cache\s*Running/u }).isVisible());
+  await startFillingCache(opened);
 }
 
 async function resume(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
+  await enterToShow(page, dialog.getByLabel(TEXTS.passphrase));
   await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
   await sendDialog(opened);
   await page.getByText('The check passed: The cache is there').waitFor();
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   await look(opened, 'looked');
   await sendDialog(opened);
-  await enterUntilLabel(opened, NEXT_ACTION.tryAgain);
+  await pressEnter(page, NEXT_ACTION.run(3));
+  await expectPrimary(opened, NEXT_ACTION.tryAgain);
 }
 
 async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await pressUntil(page, 'u', dialog);
+  await pressToShow(page, 'u', dialog);
   await write(page, dialog.getByLabel(STATUS.back.label), '20');
   await write(page, dialog.getByLabel(STATUS.whom.label), 'Aylin, by phone');
   expect(await dialog.getByLabel(STATUS.text.label).inputValue()).toMatch(
@@ -119,27 +126,28 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   );
   await look(opened, 'status');
   await sendDialog(opened);
-  await pressUntil(page, 'b', page.getByLabel(READING.region));
+  await pressToShow(page, 'b', page.getByLabel(READING.region));
   await look(opened, 'runbook');
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  await pressUntil(page, 'x', dialog);
+  await pressToShow(page, 'x', dialog);
   await write(page, dialog.locator('textarea'), "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
   await write(page, dialog.getByLabel(COMMAND.password, { exact: true }), ROLE_PASSWORD);
-  await enterUntil(page, () => dialog.getByText('Succeeded').isVisible());
+  await enterToShow(page, dialog.getByText('Succeeded'));
   await write(page, dialog.locator('textarea'), 'GRANT SELECT ON orders TO shop_web');
-  await enterUntil(page, async () => (await dialog.getByText('Succeeded').count()) === 2);
+  await enterToShow(page, dialog.getByText('Succeeded').nth(1));
   await look(opened, 'command');
   expect(await wholePage(page)).not.toContain(ROLE_PASSWORD);
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  await enterUntilLabel(opened, END.close);
+  await pressEnter(page, NEXT_ACTION.tryAgain);
+  await expectPrimary(opened, END.close);
   await look(opened, 'end');
 }
 
 async function closeOutage(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
-  await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
+  await enterToShow(page, page.getByRole('heading', { name: CLOSING.title }));
   await write(page, page.getByLabel(CLOSING.note), 'I placed an order');
   await press(page, page.getByRole('button', { name: OPEN_WORK.add, exact: true }));
   await write(page, page.getByLabel(OPEN_WORK.what(1)), 'Point the backups at the new server');
@@ -152,8 +160,8 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
   await page.locator('.check', { hasText: /GRANT SELECT.*CREATE ROLE shop_web.*cannot be saved/u }).waitFor();
   await look(opened, 'closing');
   expect(await page.getByLabel(CLOSING.page).evaluate((card) => card.scrollWidth - card.clientWidth)).toBe(0);
-  await enterUntil(page, () => page.getByText('Closed by').isVisible());
-  await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+  await enterToShow(page, page.getByText('Closed by'));
+  await enterToShow(page, page.locator('iframe.sheet'));
   const report = page.frameLocator('iframe.sheet');
   for (const answer of [
     /Shop was down for 1\d min\. Service is restored/u,
@@ -221,7 +229,7 @@ it.runIf(isLongRun)(
     await write(page, abort.getByLabel(ABORT.confirm), 'abort');
     await sendWords(page, abort, abort.getByLabel(ABORT.why), 'The cache takes too long');
     await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toBe(END.startAgain(null));
-    await enterUntil(page, () => page.locator('.startpage').isVisible());
+    await enterToShow(page, page.locator('.startpage'));
 
     expect(await page.locator('.startpage').getByLabel(PORT_LABEL).inputValue()).toBe(night.port);
     await page.getByText('Connected and authenticated').waitFor();
@@ -297,7 +305,7 @@ async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The newest copy is cut off');
   await look(opened, 'other-copy');
   await sendDialog(opened);
-  await enterUntil(page, () => page.locator('.step-head', { hasText: /Fill the cache\s*Running/u }).isVisible());
+  await startFillingCache(opened);
 }
 
 const TOMAS = { name: 'Tomas Berg', passphrase: 'tomas takes the night' };
@@ -306,14 +314,14 @@ async function handOverToSomeoneElse(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog', { name: HANDOVER.title });
   const enrolment = page.getByRole('dialog', { name: ENROL.title });
-  await pressUntil(page, 'w', dialog);
+  await pressToShow(page, 'w', dialog);
   await write(page, dialog.getByLabel(HANDOVER.concerns.label), 'The cache is slow');
   await press(page, dialog.getByRole('button', { name: HANDOVER.someoneElse }));
   await write(page, enrolment.getByLabel(ENROL.name, { exact: true }), TOMAS.name);
   await write(page, enrolment.getByLabel(TEXTS.newPassphrase), TOMAS.passphrase);
   await write(page, enrolment.getByLabel(TEXTS.repeatPassphrase), TOMAS.passphrase);
   await look(opened, 'someone-else');
-  await enterUntil(page, async () => !(await enrolment.isVisible()));
+  await enterToHide(page, enrolment);
   await expect.poll(() => primaryLabel(page)).toContain(HANDOVER.submitTo(TOMAS.name));
   await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), NINA.passphrase);
   await write(page, dialog.getByLabel(HANDOVER.newPassphrase), TOMAS.passphrase);
@@ -343,14 +351,15 @@ it.runIf(isLongRun)(
     await handOverToSomeoneElse(opened);
     await night.ask('CREATE ROLE shop_web LOGIN; GRANT SELECT ON orders TO shop_web');
     await night.finishSlowStep();
-    await enterUntilLabel(opened, END.close);
+    await pressEnter(page, NEXT_ACTION.run(3));
+    await expectPrimary(opened, END.close);
 
     // Saving the new port must not also sign changes that someone else has made in the folder.
     night.cli.write('shop/system.yaml', `${night.read('shop/system.yaml')}# Ask Aylin.\n`);
-    await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
+    await enterToShow(page, page.getByRole('heading', { name: CLOSING.title }));
     await page.getByRole('checkbox').press('Space');
     await write(page, page.getByLabel(CLOSING.passphrase), TOMAS.passphrase);
-    await enterUntil(page, () => page.getByText('Closed by').isVisible());
+    await enterToShow(page, page.getByText('Closed by'));
     await page.getByText('Runbook shop-restore was updated but is not signed yet.').waitFor();
     await look(opened, 'closed');
 
@@ -387,11 +396,11 @@ PATH=\${PATH#*:} exec psql "$@"
   onTestFinished(() => opened.close());
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
+  await enterToShow(page, dialog.getByLabel(TEXTS.passphrase));
   await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
   await sendDialog(opened);
   await page.getByText('it is safe to retry').first().waitFor();
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   expect(await dialog.getByLabel(OUTCOME.reason.label).count()).toBe(0);
   await look(opened, 'safe');
   await sendDialog(opened);

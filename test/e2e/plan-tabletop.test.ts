@@ -10,10 +10,10 @@ import { CHOICE, EDITOR, FACTS, INVITE, PLANNER, PREVIEW } from '../../renderer/
 import { INJECT_FORM } from '../../renderer/src/screens/tabletop/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { enterToShow } from '../support/press-once.ts';
 
 const here = commandFolder();
 const pictures = join(ROOT, 'screenshots', 'plan-tabletop');
@@ -102,7 +102,7 @@ it('gets from the start page to a running clock with three presses and the names
   await goTo(page, 'Systems');
   await goTo(page, 'Exercises');
   await preview.locator('mark', { hasText: 'Accounts and Shop' }).waitFor();
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   await dialog.getByLabel(INVITE.facilitator).fill('Jonas Reuter');
   await dialog.getByLabel(INVITE.people).fill('Aylin Kaya, management\nPaul Okafor, legal\nMira Sandoval');
   await click(INVITE.invite('Nina Vogt'));

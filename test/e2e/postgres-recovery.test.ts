@@ -26,7 +26,7 @@ import { ADD_SYSTEM, ANSWERS, NIGHTLY, SETTINGS } from '../../renderer/src/scree
 const OPERATOR = { name: 'Test Operator', roles: 'operator', passphrase: 'amber buoys drift slowly' };
 
 describe('a dump of PostgreSQL 18 in the window', () => {
-  it('is verified, and restored into a database', { retry: 0, timeout: DOWNLOAD_MS }, async () => {
+  it('is verified, and restored into a database', { timeout: DOWNLOAD_MS }, async () => {
     const place = await folderWithServer('postgres@18');
     onTestFinished(place.remove);
     const bench = makeBench();

@@ -28,7 +28,7 @@ import { EDIT, ROWS } from '../../renderer/src/screens/system/settings/texts.ts'
 import { goToTab } from '../support/go-to.ts';
 
 const VAULT = ['--vault-passphrase-env', 'VAULT'];
-const LONG = { timeout: 300_000, retry: 0 };
+const LONG = { timeout: 300_000 };
 
 let lab: HostLab;
 let cli: CommandFolder;

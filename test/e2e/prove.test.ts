@@ -26,11 +26,11 @@ import { CHECKLIST } from '../../renderer/src/screens/home/texts.ts';
 import { NIGHTLY } from '../../renderer/src/screens/laptop/texts.ts';
 import { RESTORE_TESTS } from '../../renderer/src/screens/reports/texts.ts';
 import { blackstart } from '../integration/command-line.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { goToProve } from '../support/go-to.ts';
 import { ADD_SYSTEM, ADDED, ANSWERS, NIGHTLY as OFFER, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -96,7 +96,7 @@ async function open(path: string): Promise<void> {
 }
 
 // Each test depends on the state left by the previous one.
-describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () => {
+describe('testing a backup in the window', { timeout: 180_000 }, () => {
   it('recognises a folder that is dropped on Home, and asks until the passphrase is right', async () => {
     await heading(CHOOSE.drop).waitFor();
     await look('home');
@@ -121,7 +121,7 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   });
 
   it('shows the restored data', async () => {
-    await enterUntil(page, async () => !(await button(CHOSEN.start).isVisible()));
+    await enterToHide(page, button(CHOSEN.start));
     expect(await page.getByRole('region', { name: TABLES.label }).innerText()).toMatch(
       /orders\s+1,342.*sessions\s+empty/su,
     );
@@ -134,7 +134,7 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await limit.fill('many');
     await page.getByText(KEEP.needLimits).waitFor();
     await limit.fill('1,111');
-    await enterUntil(page, async () => !(await heading(KEEP.checks).isVisible()));
+    await enterToHide(page, heading(KEEP.checks));
     await heading(ANSWERS.title).waitFor();
     await page.getByLabel(/^Target host/u).fill('root@shop.example.com');
     await page.getByLabel(/^Your name/u).fill('Kim Lee');
@@ -152,7 +152,7 @@ describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button('Save as system').click();
     expect(await output.inputValue()).toBe(folder);
     await output.fill(at('own'));
-    await enterUntil(page, async () => !(await button(ADD_SYSTEM.add).isVisible()));
+    await enterToHide(page, button(ADD_SYSTEM.add));
     await button(ADDED.open).waitFor({ timeout: 90_000 });
     await page.getByText('Backup shop is verified until').waitFor();
     await page.getByText(ADDED.unsaved).waitFor();
@@ -328,7 +328,7 @@ it('shows the invisible characters in the names of a backup and its tables as co
   await open(at('odd'));
   await heading('SQLite').waitFor();
   expect(await shown()).not.toMatch(/[\u001b\u202e]/u);
-  await enterUntil(page, async () => !(await button(CHOSEN.start).isVisible()));
+  await enterToHide(page, button(CHOSEN.start));
   await page.getByRole('region', { name: TABLES.label }).getByText('sa‹U+202E›les').waitFor();
   await look('odd-names');
   expect(await shown()).not.toMatch(/[\u001b\u202e]/u);

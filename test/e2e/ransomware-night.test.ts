@@ -17,7 +17,7 @@ import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts
 import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
-import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, readPrompt, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -27,11 +27,12 @@ import { SHOP } from '../support/hosts/projects/shop.ts';
 import { expectCleanData, liveThroughAttack, type RansomwareNight } from '../support/hosts/ransomware-night.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { TEXTS } from '../support/texts.ts';
+import { answerPrompt, enterToHide, enterToShow } from '../support/press-once.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
 const SLOW = { timeout: 900_000, interval: 300 };
 const ESTIMATE_S = 600;
-const LONG = { timeout: 1_800_000, retry: 0 };
+const LONG = { timeout: 1_800_000 };
 
 let lab: HostLab;
 let night: RansomwareNight;
@@ -163,16 +164,16 @@ it('in the window, with six clicks and three fields, although it is killed', LON
   opened = await launchConsole({ dataDir: night.cli.data, env: laptopEnv() });
   ({ page } = opened);
   await page.getByRole('heading', { name: INTERRUPTED.title }).waitFor(SLOW);
-  await enterUntil(page, () => page.getByRole('dialog').isVisible());
+  await enterToShow(page, page.getByRole('dialog'));
   await typeHere(page, PASSPHRASE);
-  await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+  await enterToHide(page, page.getByRole('dialog'));
   await answerUntil(page, async () => (await primaryLabel(page)) === END.close);
   expect(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
   await look('end');
 
-  await enterUntil(page, () => page.getByLabel(CLOSING.passphrase).isVisible());
+  await enterToShow(page, page.getByLabel(CLOSING.passphrase));
   await typeHere(page, PASSPHRASE);
-  await enterUntil(page, () => page.getByText('Closed by Kim').isVisible());
+  await enterToShow(page, page.getByText('Closed by Kim'));
   await expectCleanData(lab, empty);
   await expectTrueReport();
 });
@@ -180,16 +181,17 @@ it('in the window, with six clicks and three fields, although it is killed', LON
 /** Unlocks the credential file and confirms each cutover. Fails if a step fails. */
 async function answerUntil(page: Page, isThere: () => Promise<boolean>): Promise<void> {
   const unlock = page.getByLabel(CREDENTIALS.passphrase);
+  const describePrompt = async (): Promise<string> =>
+    JSON.stringify([await page.locator('.member-heading b').allTextContents(), await readPrompt(page)]);
   const answer = async (): Promise<boolean> => {
     if (await isThere()) return true;
     expect(await page.locator('.system-rows').allInnerTexts()).not.toContainEqual(expect.stringMatching(/failed/u));
-    const label = (await primaryLabel(page)) ?? '';
+    const prompt = await describePrompt();
+    const { label } = await readPrompt(page);
     const isLocked = await unlock.isVisible();
     if (isLocked) await unlock.fill(PASSPHRASE, { timeout: 2_000 }).catch(() => {}); // Another run may have unlocked it.
-    if (isLocked || label.startsWith('Go to ') || label === NEXT_ACTION.confirmAsDone) {
-      await page.waitForTimeout(700); // The guard against a held key.
-      await page.keyboard.press('Enter');
-    }
+    if (isLocked || label.startsWith('Go to ') || label === NEXT_ACTION.confirmAsDone)
+      await answerPrompt(page, async () => (await describePrompt()) !== prompt);
     return false;
   };
   await vi.waitUntil(answer, { ...SLOW, interval: 1_000 });

@@ -23,13 +23,13 @@ import { PLAN, PLAN_LABELS } from '../../renderer/src/screens/recovery-plan/text
 import { CONTACT, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
 import { SNAPSHOT } from '../../renderer/src/screens/system/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
-import { HOST_KEY, SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
+import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
 import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, ESTIMATE, LOCATE, MODES, OUTAGE, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { countClicks } from '../support/count-clicks.ts';
-import { enterUntil, tabTo, typeHere } from '../support/drive-console.ts';
+import { readPrompt, tabTo, typeHere } from '../support/drive-console.ts';
 import { assignCustodians, saveSheets, scanOfPdf, selectSheets } from '../support/drive-sheets.ts';
 import { answerOpenDialogs, answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
@@ -49,6 +49,7 @@ import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 import { openFolder } from '../support/till.ts';
 import { mountUsbDriveStandIn } from '../support/small-disk.ts';
+import { answerPrompt, enterToHide, pressEnter } from '../support/press-once.ts';
 
 const PASSPHRASES = { kim: 'a long passphrase of Kim', tomas: 'four unrelated words here' };
 const PICTURES = join(ROOT, 'screenshots', 'rebuild');
@@ -94,7 +95,6 @@ async function launch(dataDir = cli.data, HOME = lab.env.HOME): Promise<void> {
   const account = { HOME, XDG_CONFIG_HOME: join(HOME, '.config'), SSH_AUTH_SOCK: '' };
   opened = await launchConsole({ dataDir, env: { ...account, PATH, BLACKSTART_CREDENTIALS: 'vault' } });
   page = opened.page;
-  page.setDefaultTimeout(60_000);
   await page.locator('[data-primary]').waitFor(SLOW);
 }
 
@@ -112,8 +112,7 @@ async function choosePassphrase(passphrase: string): Promise<void> {
 
 /** Answers each prompt with Enter, and returns the prompts. */
 async function drive(passphrase: string, isThere: () => Promise<boolean>): Promise<string[]> {
-  const asked = (): Promise<string> =>
-    page.locator('.now-step').evaluateAll(([step]) => step?.getAttribute('data-asked') ?? '');
+  const asked = async (): Promise<string> => (await readPrompt(page)).question;
   const stops: string[] = [];
   for (;;) {
     const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
@@ -131,8 +130,7 @@ async function drive(passphrase: string, isThere: () => Promise<boolean>): Promi
     if (what === 'secret') await page.getByLabel(CREDENTIALS.passphrase).waitFor();
     if (step === 'check-target' || step === 'review') await look(`${step}-${what}`);
     if (what === 'secret') await typeHere(page, passphrase);
-    await enterUntil(page, async () => (await hasMoved()) || page.getByText(SECRET.unlocking).isVisible());
-    await vi.waitUntil(hasMoved, SLOW);
+    await answerPrompt(page, hasMoved, SLOW);
   }
 }
 
@@ -214,7 +212,8 @@ describe('Kim, with no terminal and one passphrase', () => {
 
     await page.getByRole('textbox', { name: ADD.DATA.where.label }).fill(at('nas'), SLOW);
     await look('scanned');
-    await enterUntil(page, async () => !(await button(ADD.DATA.find).isVisible()));
+    await pressEnter(page, ADD.DATA.find);
+    await button(ADD.DATA.find).waitFor({ ...SLOW, state: 'hidden' });
     const text = page.getByLabel(ADD.SETTINGS.text);
     await button(ADD.ADD_SYSTEM.add).waitFor(SLOW);
     await look('proposal');
@@ -237,7 +236,7 @@ describe('Kim, with no terminal and one passphrase', () => {
     await text.fill('Set up your shop');
     await button(ADD.ADD_SYSTEM.add).click();
     await choosePassphrase(PASSPHRASES.kim);
-    await enterUntil(page, async () => !(await page.getByLabel(FIELDS.repeatPassphrase).isVisible()));
+    await enterToHide(page, page.getByLabel(FIELDS.repeatPassphrase));
     await page.getByRole('alertdialog', { name: ADD.SETTINGS.unverified }).waitFor(SLOW);
     await page.keyboard.press('Escape');
     await text.fill(SHOP.order);
@@ -266,7 +265,7 @@ describe('Kim, with no terminal and one passphrase', () => {
     const ignore = async (): Promise<void> => {
       await unprotected.getByRole('button', { name: /^Ignore.*scratch/u }).click();
       await page.getByLabel(UNPROTECTED.reason.label).fill('An experiment');
-      await enterUntil(page, () => page.getByRole('dialog').isHidden());
+      await enterToHide(page, page.getByRole('dialog'));
     };
     await ignore();
     await page.getByText(UNPROTECTED.ignored(1, old.address)).click();
@@ -500,10 +499,10 @@ describe('Tomas, with only the kit and two sheets', () => {
     await fresh.setLink('up');
 
     await launch(at('tomas', 'data'), at('tomas'));
-    await enterUntil(page, () => dialog().isVisible());
+    await pressEnter(page, 'Resume');
     await dialog().getByText('rebuild steps are repeated automatically').waitFor();
     await write(page, dialog().getByLabel(TEXTS.passphrase), PASSPHRASES.tomas);
-    await enterUntil(page, async () => !(await dialog().isVisible()));
+    await enterToHide(page, dialog());
     const records = page.getByRole('region', { name: HANDOVER.dnsToChange });
     const stops = await drive(PASSPHRASES.tomas, () => page.locator('.now-step[data-asked^="cutover "]').isVisible());
     await records.waitFor();
@@ -537,7 +536,7 @@ describe('Tomas, with only the kit and two sheets', () => {
     expect.soft(await fresh.run('docker ps')).not.toContain('worker');
     await press(page, list.getByRole('button', { name: 'Release worker' }));
     await dialog().waitFor();
-    await enterUntil(page, async () => !(await dialog().isVisible()));
+    await enterToHide(page, dialog());
     await list.getByText(/^Released by/u).waitFor();
     expect.soft(await fresh.run('docker ps')).toContain('worker');
     if (isLongRun) {

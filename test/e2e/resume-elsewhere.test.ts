@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, pressUntil, primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { choose, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -13,6 +13,7 @@ import { TEXTS } from '../support/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { APPROVAL } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'resumed');
 const INES = { name: 'Ines Moreau', roles: ['operator'], passphrase: 'nine boats in the fog' };
@@ -76,33 +77,36 @@ it('resumes a recovery from the terminal with the corrected runbook, and shows w
   expect(await page.locator('.said').innerText()).toContain('No such file or directory');
   await look('failed');
 
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   await dialog.getByText('2 Step fetch').waitFor();
   const passphrase = dialog.getByLabel(TEXTS.passphrase);
   // The required field must already have focus, because letters typed outside a field act as shortcuts.
   await expect.poll(() => passphrase.evaluate((field) => field === document.activeElement)).toBe(true);
   await choose(page, dialog, 'Use the new version');
   await write(page, passphrase, PER.passphrase);
-  await enterUntil(page, () => dialog.locator('.wrong').isVisible());
+  await enterToShow(page, dialog.locator('.wrong'));
   await look('wrong-passphrase');
   await write(page, passphrase, INES.passphrase);
-  await enterUntil(page, async () => !(await dialog.isVisible()));
+  await enterToHide(page, dialog);
   // Enter a wrong value first. The program rejects it, and the prompt is shown again.
   const word = page.locator('.ask textarea');
-  await enterUntil(page, () => word.isVisible());
+  await pressEnter(page, 'Run step 3');
+  await word.waitFor();
   await typeHere(page, 'blue dor');
-  await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+  await pressEnter(page);
+  await expect.poll(() => primaryLabel(page)).toBe('Retry');
   await page.getByText('The word for the door. Press').waitFor();
-  await pressUntil(page, 'r', word);
+  await pressToShow(page, 'r', word);
   await typeHere(page, 'blue door');
-  await enterUntil(page, async () => /^Approve/u.test((await primaryLabel(page)) ?? ''));
+  await pressEnter(page);
+  await expect.poll(() => primaryLabel(page)).toMatch(/^Approve/u);
   expect(await page.locator('.line-step', { hasText: 'Step fetch' }).locator('.sr').first().textContent()).toContain(
     'Done',
   );
 
   await page.keyboard.press('Control+h');
   await page.getByRole('heading', { name: 'Open incident: Recovery of Test' }).waitFor();
-  await enterUntil(page, () => page.locator('.step-head').isVisible());
+  await enterToShow(page, page.locator('.step-head'));
   expect(await stepHeading(page)).toContain('Step agree');
 
   const form = page.locator('.ask');
@@ -113,9 +117,10 @@ it('resumes a recovery from the terminal with the corrected runbook, and shows w
   const own = form.getByLabel(APPROVAL.passphrase);
   await tabTo(page, own);
   await page.keyboard.type(PER.passphrase);
-  await enterUntil(page, async () => !(await own.isVisible()));
+  await enterToHide(page, own);
 
-  await enterUntil(page, async () => (await stepHeading(page)).includes('Step wipe'));
+  await pressEnter(page, 'Run step 5');
+  await expect.poll(() => stepHeading(page)).toContain('Step wipe');
   await page.getByLabel(NO_RETURN.confirm('wipe')).and(page.locator(':focus')).waitFor();
   // A single Enter immediately after the last letter must be accepted.
   await typeHere(page, 'wipe');

@@ -13,7 +13,6 @@ import {
   goAnywhere,
   driveRun,
   DEMO_DRIVE_OPTIONS,
-  enterUntil,
   primaryLabel,
   stepHeading,
   tabTo,
@@ -35,6 +34,7 @@ import { showExamples } from '../support/start-run.ts';
 import { goTo, goToChecks, goToRunbook, goToTab } from '../support/go-to.ts';
 import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
 import { press, write } from '../support/fill-in.ts';
+import { awaitEnterReady, enterToHide, enterToShow, pressEnter } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-screens-'));
 const pictures = join(ROOT, 'screenshots', 'screens');
@@ -111,10 +111,10 @@ describe('the screens outside a run', () => {
     await page.getByRole('button', { name: SERVICES.markNamed(false, 'cluster'), exact: true }).click();
     await page.locator('[data-primary]').focus();
     await page.getByText(SERVICES.notSavedYet).waitFor();
-    await enterUntil(page, () => page.getByRole('dialog').isVisible());
+    await enterToShow(page, page.getByRole('dialog'));
     await typeHere(page, 'Jonas Weidmann');
     await look('outage-mark');
-    await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+    await enterToHide(page, page.getByRole('dialog'));
     await page.getByRole('heading', { level: 1, name: '1 service is down' }).waitFor();
     await look('outage');
     await goToChecks(page, 'Verification commands and quarterly drill checklist');
@@ -123,9 +123,9 @@ describe('the screens outside a run', () => {
     await page.getByRole('button', { name: READINESS.openServiceStatus }).click();
     await page.getByRole('heading', { level: 1, name: '1 service is down' }).waitFor();
     await page.keyboard.press('d');
-    await enterUntil(page, () => page.getByRole('dialog').isVisible());
+    await enterToShow(page, page.getByRole('dialog'));
     await typeHere(page, 'Jonas Weidmann');
-    await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+    await enterToHide(page, page.getByRole('dialog'));
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
   });
 
@@ -151,7 +151,7 @@ describe('the screens outside a run', () => {
 
   it('enrols a person, and says when the passphrases differ', async () => {
     await goTo(page, 'Settings');
-    await enterUntil(page, () => page.getByRole('dialog').isVisible());
+    await enterToShow(page, page.getByRole('dialog'));
     const dialog = page.getByRole('dialog');
     await typeHere(page, 'Jonas Weidmann');
     const first = dialog.getByLabel(TEXTS.newPassphrase);
@@ -161,13 +161,13 @@ describe('the screens outside a run', () => {
     await tabTo(page, second);
     await page.keyboard.type('copper lantern harbour tid');
     await look('enrol');
-    await enterUntil(page, () => dialog.getByText(TEXTS.passphrasesDiffer).isVisible());
+    await enterToShow(page, dialog.getByText(TEXTS.passphrasesDiffer));
     expect(await first.inputValue()).toBe('');
     await tabTo(page, first);
     await page.keyboard.type('copper lantern harbour tide');
     await tabTo(page, second);
     await page.keyboard.type('copper lantern harbour tide');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
     await look('people');
   });
@@ -214,23 +214,23 @@ describe('the screens outside a run', () => {
 
   it('lets a person confirm the identity of one who was enrolled later', async () => {
     const dialog = page.getByRole('dialog');
-    await enterUntil(page, () => dialog.isVisible());
+    await enterToShow(page, dialog);
     await typeHere(page, 'Mira Holt');
     for (const field of [dialog.getByLabel(TEXTS.newPassphrase), dialog.getByLabel(TEXTS.repeatPassphrase)]) {
       await tabTo(page, field);
       await page.keyboard.type('wide amber ferry gate');
     }
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await tabTo(page, page.getByRole('button', { name: PEOPLE.endorseNamed('Mira Holt') }));
     await page.keyboard.press('Enter');
     await dialog.getByLabel(ENDORSE.whoEndorses).selectOption('jonas-weidmann');
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
     await look('endorse');
-    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`).isVisible());
+    await enterToShow(page, dialog.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`));
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByText(PEOPLE.endorsed('Mira Holt')).waitFor();
     expect(await page.getByRole('button', { name: PEOPLE.endorseNamed('Jonas Weidmann') }).count()).toBe(0);
   });
@@ -257,7 +257,7 @@ describe('the screens outside a run', () => {
     await page.getByRole('heading', { name: FAILED_SCREEN.head.title }).waitFor();
     await page.screenshot({ path: join(pictures, 'not-drawn.png') });
     await page.evaluate('Date.prototype.getUTCDate = globalThis.sound');
-    await enterUntil(page, async () => (await page.locator('.page h1').textContent()) !== 'This screen failed to load');
+    await enterToHide(page, page.getByRole('heading', { name: FAILED_SCREEN.head.title }));
     opened.complaints.length = 0;
   });
 
@@ -285,7 +285,7 @@ describe('a run', () => {
     await press(page, page.getByRole('button', { name: MODES.live.change }));
     await page.getByRole('checkbox', { name: 'Bring the wiki back', checked: true }).press('Space');
     await write(page, page.getByLabel(PICKER.search), 'first-drill');
-    await enterUntil(page, () => page.locator('.startpage').isHidden());
+    await enterToHide(page, page.locator('.startpage'));
     await page.locator('body[data-mode=rehearsal] .clocks').waitFor({ timeout: 60_000 });
     await look('run-manual');
   });
@@ -336,21 +336,8 @@ describe('a run', () => {
       for (let count = 0; count < times; count += 1)
         await client.send('Input.dispatchKeyEvent', { type: 'keyDown', autoRepeat: true, ...key });
     };
-    // A new action ignores Enter for half a second. If the press falls in that window, press again and hold, as a user
-    // would.
-    await expect
-      .poll(
-        async () => {
-          const waits = (await primaryLabel(page))?.startsWith('Run step 11') === true;
-          if (waits) {
-            await client.send('Input.dispatchKeyEvent', { type: 'keyUp', ...key });
-            await client.send('Input.dispatchKeyEvent', { type: 'keyDown', ...key });
-          }
-          return waits;
-        },
-        { interval: 1_500 },
-      )
-      .toBe(false);
+    await awaitEnterReady(page, 'Run step 11');
+    await client.send('Input.dispatchKeyEvent', { type: 'keyDown', ...key });
     await expect
       .poll(async () => {
         await repeat(20);
@@ -361,7 +348,7 @@ describe('a run', () => {
     await repeat(300);
     expect(await primaryLabel(page)).toMatch(/^Run step 13/u);
     await client.send('Input.dispatchKeyEvent', { type: 'keyUp', ...key });
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 13') !== true);
+    await pressEnter(page, 'Run step 13');
   }, 150_000);
 
   it('continues while the window is closed, and is shown when it reopens', async () => {

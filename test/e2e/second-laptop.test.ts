@@ -14,7 +14,6 @@ import { LOCATE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { sampleShop, sampleShopFiles } from '../engine/rebuild/sample-shop.ts';
 import { commandFolder } from '../support/command-folder.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { selectSheets, typeSheetLines } from '../support/drive-sheets.ts';
 import { answerOpenDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { press, write } from '../support/fill-in.ts';
@@ -23,6 +22,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../support/snapshots.ts';
+import { enterToShow } from '../support/press-once.ts';
 
 const SLOW = { timeout: 300_000 };
 const PICTURES = join(ROOT, 'screenshots', 'second-laptop');
@@ -87,7 +87,7 @@ it('says when a kit lacks a backup, is corrupt or is out of date', SLOW, async (
   await dialog().getByRole('checkbox', { checked: true }).click();
   await write(page, dialog().getByLabel(PACK.folder.label, { exact: true }), first.data);
   const passphrase = dialog().locator('input[type=password]');
-  await enterUntil(page, () => passphrase.isVisible());
+  await enterToShow(page, passphrase);
   await passphrase.fill(VAULT);
   await dialog().locator('[data-primary]').click();
   await dialog().getByText('overlaps with the data folder').waitFor();

@@ -9,11 +9,12 @@ import { NOTES, TIMELINE, TYPED_TIME } from '../../renderer/src/screens/start/ti
 import { ROOT } from '../../scripts/places.mjs';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { KIM } from '../support/dated-copies.ts';
-import { enterUntil, typeHere } from '../support/drive-console.ts';
+import { typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { TEXTS } from '../support/texts.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 const SYSTEMS = { login: [], billing: ['login'], shop: ['login', 'billing'] };
 const PICTURES = join(ROOT, 'screenshots', 'start-screen');
@@ -114,7 +115,7 @@ it('proposes the last clean restore point, and starts all systems from it', { ti
   await claim(', except Billing');
   await page.getByLabel(WARNINGS.whyNotReady).waitFor({ state: 'detached' });
   await page.getByLabel(TEXTS.passphrase).fill(KIM.passphrase);
-  await enterUntil(page, async () => !(await page.locator('.startpage').isVisible()));
+  await enterToHide(page, page.locator('.startpage'));
 
   const restoredAge = (system: string): string | null => {
     const file = join(cli.folder, 'live', system, 'age.txt');

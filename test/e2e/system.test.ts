@@ -11,7 +11,6 @@ import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
 import { NIGHTS, PAPER, SYSTEM } from '../../renderer/src/screens/system/texts.ts';
 import { commandFolder } from '../support/command-folder.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { write } from '../support/fill-in.ts';
 import { goTo, goToTab } from '../support/go-to.ts';
@@ -20,6 +19,7 @@ import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { ADD_STEP } from '../../renderer/src/screens/runbooks/texts.ts';
 import { CONTACT, EDIT, ROWS, VALUES } from '../../renderer/src/screens/system/settings/texts.ts';
 import { describeSaved } from '../../electron/contract/system-settings.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const RUNBOOK = `---
 blackstart: 1
@@ -79,7 +79,7 @@ afterAll(async () => {
 });
 
 const look = (name: string): Promise<void> => takePictures(opened, join(ROOT, 'screenshots', 'system'), name);
-const save = (): Promise<void> => enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+const save = (): Promise<void> => enterToHide(page, page.getByRole('dialog'));
 const file = (name: string): string => readFileSync(join(cli.folder, 'wiki', name), 'utf8');
 
 async function fillIn(button: string, fields: Record<string, string>): Promise<void> {
@@ -121,7 +121,7 @@ it('rejects an invalid objective, and changes a target and a contact', async () 
   await openWiki();
   await goToTab(page, 'settings');
   await fillIn(ROWS.objectives, { [EDIT.rto.label]: 'soon' });
-  await enterUntil(page, () => page.getByText('"soon" is not a valid duration').isVisible());
+  await enterToShow(page, page.getByText('"soon" is not a valid duration'));
   await look('edit');
   await write(page, page.getByRole('dialog').getByLabel(EDIT.rto.label), '3 h');
   await save();

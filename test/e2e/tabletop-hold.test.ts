@@ -9,12 +9,13 @@ import { INVITE, PLANNER } from '../../renderer/src/screens/drills/plan/texts.ts
 import { END, PEOPLE } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ACTIONS, DEBRIEF, NOTE } from '../../renderer/src/screens/tabletop/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, pressUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
+import { typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole, SIZES } from '../support/electron.ts';
 import { more } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, resizeWindow, setTheme } from '../support/look.ts';
 import { expectNothingCut } from '../support/projector.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const pictures = join(ROOT, 'screenshots', 'tabletop-hold');
 
@@ -62,17 +63,18 @@ describe('a built-in scenario', { timeout: 400_000 }, () => {
   }
 
   async function announce(number: number): Promise<void> {
-    await pressUntil(page, 'f', page.getByRole('heading', { level: 1, name: new RegExp(`^${number}\\s`, 'u') }));
+    await pressToShow(page, 'f', page.getByRole('heading', { level: 1, name: new RegExp(`^${number}\\s`, 'u') }));
   }
 
   async function note(key: string, words: string, owner?: string): Promise<void> {
-    await pressUntil(page, key, page.locator('.note-field input:focus'));
+    await pressToShow(page, key, page.locator('.note-field input:focus'));
     await typeHere(page, words);
     if (owner !== undefined) {
       await page.getByLabel(NOTE.owner.label).fill(owner);
       await page.getByLabel(NOTE.due.label).fill('2027-02-01');
     }
-    await enterUntil(page, () => page.getByRole('button', { name: NOTE.save }).isHidden());
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: NOTE.save }).waitFor({ state: 'hidden' });
     await page.locator('main .log').getByText(words).waitFor();
   }
 
@@ -84,7 +86,7 @@ describe('a built-in scenario', { timeout: 400_000 }, () => {
     await page.frameLocator('iframe').getByText('Paul Okafor').waitFor();
     await look(page, 'sheet');
     await page.keyboard.press('Escape');
-    await pressUntil(page, 'r', page.getByRole('dialog'));
+    await pressToShow(page, 'r', page.getByRole('dialog'));
     await page.getByRole('button', { name: PEOPLE.named(PEOPLE.didNotCome(true), 'Paul Okafor') }).click();
     await page.getByRole('cell', { name: 'absent', exact: true }).waitFor();
     await page.keyboard.press('Escape');
@@ -94,13 +96,13 @@ describe('a built-in scenario', { timeout: 400_000 }, () => {
     await look(page, 'inject');
     await announce(2);
     expect(await page.locator('main').innerText()).not.toContain('Kim leads');
-    await pressUntil(page, 'j', page.getByRole('button', { name: ACTIONS.announce }));
-    await pressUntil(page, 'e', page.getByRole('dialog'));
+    await pressToShow(page, 'j', page.getByRole('button', { name: ACTIONS.announce }));
+    await pressToShow(page, 'e', page.getByRole('dialog'));
     await look(page, 'edit');
     await page.getByLabel('Title', { exact: true }).fill('The key is in the safe');
     await page.getByRole('button', { name: 'Save inject' }).click();
     await page.getByRole('heading', { level: 1, name: 'The key is in the safe' }).waitFor();
-    await pressUntil(page, 'b', page.getByText(DEBRIEF.rate));
+    await pressToShow(page, 'b', page.getByText(DEBRIEF.rate));
     await page.getByRole('button', { name: 'Not met' }).first().click();
     await page.locator('.objective input').fill('Nobody took charge');
     await page.getByRole('button', { name: 'Met', exact: true }).nth(1).click();
@@ -112,10 +114,10 @@ describe('a built-in scenario', { timeout: 400_000 }, () => {
     await expectNothingCut(opened.app, projector);
     await look(page, 'debrief');
     await look(projector, 'debrief-projector');
-    await enterUntil(page, () => page.getByRole('alertdialog').isVisible());
+    await enterToShow(page, page.getByRole('alertdialog'));
     await page.getByLabel(END.confirm).fill('end');
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith(ACTIONS.openReport) === true);
-    await enterUntil(page, () => page.locator('iframe').isVisible());
+    await enterToHide(page, page.getByRole('alertdialog'));
+    await pressEnter(page, ACTIONS.openReport);
     await page.frameLocator('iframe').getByText('Nobody took charge').first().waitFor();
     expect(opened.complaints).toEqual([]);
   });

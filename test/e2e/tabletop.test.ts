@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, pressUntil, primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
+import { primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
 import { pick, press, write } from '../support/fill-in.ts';
-import { expectAccessible, resizeWindow, setTheme } from '../support/look.ts';
+import { expectAccessible, resizeWindow, setTheme, wantsPictures } from '../support/look.ts';
 import { ACTIONS, CLOCKS, INJECT_FORM, NOTE } from '../../renderer/src/screens/tabletop/texts.ts';
 import { ADD_INJECT, END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ENDED, FACTS } from '../../renderer/src/wall/texts.ts';
@@ -19,6 +20,7 @@ import { MAX_PLAN_BYTES } from '../../electron/contract/tabletop/plan.ts';
 import { expectNothingCut } from '../support/projector.ts';
 import { startRun } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
+import { enterToHide, enterToShow, pressEnter, pressToShow } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-tabletop-'));
 const pictures = join(ROOT, 'screenshots', 'tabletop');
@@ -46,7 +48,7 @@ afterAll(async () => {
 
 /** Takes screenshots of a window at both sizes and in both themes, and runs axe on it. */
 async function look(which: Page, name: string): Promise<void> {
-  if (process.env['BLACKSTART_PICTURES'] !== undefined) {
+  if (wantsPictures) {
     for (const [width, height] of [
       [1920, 1080],
       [1280, 800],
@@ -65,31 +67,31 @@ async function closes(): Promise<void> {
   await dialog.waitFor({ state: 'detached' });
 }
 async function saveNote(words: string): Promise<void> {
-  await enterUntil(page, () => page.getByRole('button', { name: NOTE.save }).isHidden());
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: NOTE.save }).waitFor({ state: 'hidden' });
   await page.locator('.log').getByText(words).first().waitFor();
 }
 async function note(key: string, words: string): Promise<void> {
-  await pressUntil(page, key, page.locator('.note-field input:focus'));
+  await pressToShow(page, key, page.locator('.note-field input:focus'));
   await typeHere(page, words);
   await saveNote(words);
 }
 async function person(name: string, role: string): Promise<void> {
   await write(page, dialog.getByLabel('Name', { exact: true }), name);
   await write(page, dialog.getByLabel('Role', { exact: true }), role);
-  await enterUntil(page, () => dialog.getByRole('cell', { name, exact: true }).isVisible());
+  await enterToShow(page, dialog.getByRole('cell', { name, exact: true }));
 }
 const clock = async (): Promise<string> => (await page.locator('.clock.big .v').textContent()) ?? '';
 const wallText = async (): Promise<string> => (await wall.locator('body').innerText()).replace(/\s+/gu, ' ');
 async function act(label: RegExp): Promise<void> {
   await expect.poll(() => primaryLabel(page)).toMatch(label);
-  await enterUntil(page, async () => !label.test((await primaryLabel(page)) ?? ''));
+  await pressEnter(page);
+  await expect.poll(async () => (await primaryLabel(page)) ?? '').not.toMatch(label);
 }
 async function jumpTo(time: string): Promise<void> {
-  await pressUntil(page, 'c', dialog);
+  await pressToShow(page, 'c', dialog);
   await typeHere(page, time);
-  // A repeated Enter could reach the step behind the dialog.
-  await dialog.locator('[data-primary]').click();
-  await closes();
+  await enterToHide(page, dialog);
 }
 
 async function startTabletop(): Promise<void> {
@@ -109,7 +111,7 @@ describe('a tabletop', () => {
     await write(page, dialog.getByLabel(PLAN.story), 'The hall burned down last night.');
     await write(page, dialog.getByLabel(PLAN.lengthOptional), '60 min');
     await look(page, 'plan');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.keyboard.press('r');
     await dialog.waitFor();
     await person('Jonas Weidmann', 'operator');
@@ -156,8 +158,8 @@ describe('a tabletop', () => {
       .locator('.inj')
       .getByRole('button', { name: /The key in the manager/u })
       .click();
-    await pressUntil(page, 'v', dialog);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await pressToShow(page, 'v', dialog);
+    await enterToHide(page, dialog);
     await page.keyboard.press('t');
     await act(/^Simulate step 2/u);
     expect(await clock()).toBe(held);
@@ -169,7 +171,7 @@ describe('a tabletop', () => {
     await page.getByRole('heading', { level: 1, name: /A journalist is on the line/u }).waitFor();
     await wall.getByRole('heading', { name: 'A journalist is on the line' }).waitFor();
     await note('n', 'We give them the number of the press office');
-    await pressUntil(page, 'm', page.getByText(`5 ${CLOCKS.ofPoints(5)}`, { exact: true }));
+    await pressToShow(page, 'm', page.getByText(`5 ${CLOCKS.ofPoints(5)}`, { exact: true }));
     await page.keyboard.type('dNo interviews');
     await page.keyboard.press('Escape');
     await jumpTo('H+0:52');
@@ -198,7 +200,7 @@ describe('a tabletop', () => {
   it('is scored by keyboard, with observations and lessons learned', async () => {
     const scores = page.locator('.score button[aria-pressed="true"]');
     for (const [at, key] of ['m', 'y', 'x'].entries()) {
-      await pressUntil(page, key, scores.nth(at));
+      await pressToShow(page, key, scores.nth(at));
       expect(await scores.count()).toBe(at + 1);
     }
     await note('o', 'They asked who may open the safe');
@@ -224,13 +226,13 @@ describe('a tabletop', () => {
     await page.keyboard.press('Enter');
     await pick(page, dialog.getByLabel('Status'), 'unavailable');
     await write(page, dialog.getByLabel('Reason (optional)'), 'on a plane');
-    await enterUntil(page, () => dialog.getByText('unavailable (simulated): on a plane').isVisible());
+    await enterToShow(page, dialog.getByText('unavailable (simulated): on a plane'));
     await page.keyboard.press('Escape');
     await closes();
     await wall.getByText('Helena Brandt').waitFor();
     await page.keyboard.press('t');
     await page.getByRole('heading', { level: 1, name: /Restore the berths/u }).waitFor();
-    await enterUntil(page, () => dialog.isVisible());
+    await enterToShow(page, dialog);
     await dialog.getByText('Unavailable: Helena Brandt (on a plane)').waitFor();
     await look(page, 'approval');
     await page.keyboard.press('Escape');
@@ -241,13 +243,13 @@ describe('a tabletop', () => {
     await page.keyboard.press('Enter');
     await pick(page, dialog.getByLabel('Status'), 'present');
     await write(page, dialog.getByLabel('Reason (optional)'), 'landed early');
-    await enterUntil(page, () => dialog.getByText('present: landed early').isVisible());
+    await enterToShow(page, dialog.getByText('present: landed early'));
     await page.keyboard.press('Escape');
     await closes();
-    await enterUntil(page, () => dialog.isVisible());
+    await enterToShow(page, dialog);
     await tabTo(page, dialog.locator('.radio input').first());
     await page.keyboard.press('Space');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await jumpTo('H+2:10');
     await page.getByText(CLOCKS.timeLeft(true, false, 3600).label).waitFor();
     await wall.getByText(FACTS.timeLeft(true)).waitFor();
@@ -256,7 +258,7 @@ describe('a tabletop', () => {
   });
 
   it('is rated, ended with a typed confirmation, and identified as an exercise in its report', async () => {
-    await pressUntil(page, 'b', page.locator('.objective').first());
+    await pressToShow(page, 'b', page.locator('.objective').first());
     await press(page, page.getByRole('button', { name: 'Partly met' }).first());
     await write(page, page.locator('.objective input'), 'They asked late');
     await page.keyboard.press('Enter');
@@ -265,12 +267,12 @@ describe('a tabletop', () => {
     await look(page, 'debrief');
     await look(wall, 'participants-debrief');
     const end = page.getByRole('alertdialog');
-    await enterUntil(page, () => end.isVisible());
+    await enterToShow(page, end);
     await end.getByText(END.unscored(1, ['Chat and paging are gone too'])).waitFor();
     await end.getByText(END.unrated(['Nobody guesses'])).waitFor();
     await typeHere(page, 'end');
     await look(page, 'end');
-    await enterUntil(page, async () => !(await end.isVisible()));
+    await enterToHide(page, end);
     await wall.getByRole('heading', { name: ENDED.exerciseIsOver }).waitFor();
     await page.getByText('They asked late').waitFor();
     expect(await page.locator('.clocks').innerText()).not.toContain(CLOCKS.nextInject);
@@ -280,7 +282,7 @@ describe('a tabletop', () => {
     await look(page, 'over');
     await look(wall, 'participants-over');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Open report/u);
-    await enterUntil(page, () => page.locator('iframe').isVisible());
+    await enterToShow(page, page.locator('iframe'));
     const report = page.frameLocator('iframe').locator('body');
     const text = await report.innerText();
     for (const words of [
@@ -304,7 +306,7 @@ describe('a tabletop', () => {
     await page.keyboard.press('w');
     await act(/^Start exercise/u);
     await wall.getByText('Situation').waitFor();
-    await pressUntil(page, 'i', dialog);
+    await pressToShow(page, 'i', dialog);
     const sentence = 'The insurer asks for the logs of last night, and for the name of the person who decides. ';
     await dialog.getByLabel(INJECT_FORM.title, { exact: true }).fill('The insurer calls');
     await dialog.getByLabel(INJECT_FORM.time.label, { exact: true }).fill('0 min');
@@ -317,7 +319,7 @@ describe('a tabletop', () => {
     await note('n', 'Finance has the policy');
     await wall.getByRole('heading', { name: 'The insurer calls' }).waitFor();
     await expectNothingCut(opened.app, wall);
-    if (process.env['BLACKSTART_PICTURES'] !== undefined) await look(wall, 'participants-longest');
+    if (wantsPictures) await look(wall, 'participants-longest');
     const last = wall.getByText('Where is the policy?');
     const turn = wall.locator('.inject .turn');
     const isShown = async (): Promise<boolean> => ((await last.boundingBox())?.x ?? Infinity) < 200;
@@ -328,21 +330,28 @@ describe('a tabletop', () => {
   });
 
   it('adds an inject and announces it in one step, then withdraws it', async () => {
-    await pressUntil(page, 'i', dialog);
+    await pressToShow(page, 'i', dialog);
     await dialog.getByLabel(INJECT_FORM.title, { exact: true }).fill('The bank calls');
     await look(page, 'add');
     await dialog.getByRole('button', { name: ADD_INJECT.announce }).click();
     await closes();
     await page.getByRole('heading', { level: 1, name: /The bank calls/u }).waitFor();
     await wall.getByRole('heading', { name: 'The bank calls' }).waitFor();
-    await pressUntil(page, 'z', dialog);
+    await pressToShow(page, 'z', dialog);
     await typeHere(page, 'No time');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await page.getByText('withdrawn: No time').waitFor();
   });
 
-  it('stops with one key in a real emergency, and shows that in both windows', async () => {
-    await page.keyboard.press('Control+e');
+  it('stops with one key in a real emergency, even while a command is pending, and shows that in both windows', async () => {
+    const engine = enginePids(dataDir)[0] ?? expect.fail('The engine is not running.');
+    process.kill(engine, 'SIGSTOP');
+    try {
+      await page.keyboard.press('p');
+      await page.keyboard.press('Control+e');
+    } finally {
+      process.kill(engine, 'SIGCONT');
+    }
     await page.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();
     await wall.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();
     await look(page, 'emergency');

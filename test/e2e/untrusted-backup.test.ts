@@ -9,17 +9,17 @@ import { CHOOSE, CHOSEN, KEEP } from '../../renderer/src/screens/prove/texts.ts'
 import { MISSING, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { goToProve } from '../support/go-to.ts';
 import { takePictures } from '../support/look.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { ADD_SYSTEM, ANSWERS, NIGHTLY, SETTINGS } from '../../renderer/src/screens/add-system/texts.ts';
+import { pressEnter } from '../support/press-once.ts';
 
 const DUMP =
   '--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.t (id integer);\nINSERT INTO public.t VALUES (1);\n\n--\n-- PostgreSQL database dump complete\n--\n\n';
 
-it('rehearses without isolation only after a person has agreed', { retry: 0, timeout: 180_000 }, async () => {
+it('rehearses without isolation only after a person has agreed', { timeout: 180_000 }, async () => {
   const { folder, data, write, remove } = commandFolder();
   onTestFinished(remove);
   writeFileSync(join(folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
@@ -51,7 +51,7 @@ it('rehearses without isolation only after a person has agreed', { retry: 0, tim
   await page.getByText(MISSING.isolation).waitFor({ state: 'detached' });
 });
 
-it('stops the running program when the window is killed', { retry: 0, timeout: 120_000 }, async () => {
+it('stops the running program when the window is killed', { timeout: 120_000 }, async () => {
   const { folder, data, remove } = commandFolder();
   onTestFinished(remove);
   const pidFile = join(folder, 'pid');
@@ -63,7 +63,8 @@ it('stops the running program when the window is killed', { retry: 0, timeout: 1
   onTestFinished(() => void shell.kill('SIGKILL'));
   await answerStart(page, { runbook: 'wiki-restore', mode: 'rehearsal' });
   await submitStart(page);
-  await enterUntil(page, () => Promise.resolve(existsSync(pidFile)));
+  await pressEnter(page, 'Run step 1');
+  await expect.poll(() => existsSync(pidFile)).toBe(true);
   const program = (): unknown => readProcess(Number(readFileSync(pidFile, 'utf8')));
   await expect.poll(program).not.toBeNull();
   shell.kill('SIGKILL');

@@ -10,9 +10,10 @@ export default defineConfig({
     include: ['test/e2e/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
     isolate: false,
-    expect: { poll: { timeout: 30_000 } },
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
+    // These limits only end a test that hangs. A busy machine must not reach them.
+    expect: { poll: { timeout: 60_000 } },
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
     setupFiles: ['test/support/each-file.ts', 'test/support/own-screen.ts'],
     // Run two windows in parallel, because each spends half its time waiting for tools, the engine or animations.
     maxWorkers: 2,

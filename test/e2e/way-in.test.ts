@@ -17,12 +17,13 @@ import {
   WARNINGS,
 } from '../../renderer/src/screens/start/texts.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { driveRun, enterUntil, typeHere } from '../support/drive-console.ts';
+import { driveRun, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { more, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
+import { enterToHide, enterToShow } from '../support/press-once.ts';
 
 const ZONE = 'Asia/Tokyo';
 const PASSPHRASE = 'four words of a kind';
@@ -56,7 +57,7 @@ async function look(name: string): Promise<void> {
 }
 
 // Each test depends on the state left by the previous one.
-describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
+describe('starting a recovery', { timeout: 120_000 }, () => {
   it('lists the user’s own system before the examples', async () => {
     await page.locator('.sys').waitFor();
     expect(await page.locator('.sys .name').allTextContents()).toEqual(['Wiki']);
@@ -69,7 +70,7 @@ describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
     await typeHere(page, 'gone');
     await expect.poll(() => options.count()).toBeGreaterThan(1);
     await look('what');
-    await enterUntil(page, () => page.getByLabel(OUTAGE.label(null)).isVisible());
+    await enterToShow(page, page.getByLabel(OUTAGE.label(null)));
     expect(await page.locator('h1').innerText()).toBe('Recover Wiki');
   });
 
@@ -102,12 +103,12 @@ describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
     await write(page, dialog.getByLabel('Name', { exact: true }), 'Nina Vogt');
     await write(page, dialog.getByLabel(TEXTS.newPassphrase), PASSPHRASE);
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), PASSPHRASE);
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await write(page, page.getByLabel(TEXTS.passphrase), PASSPHRASE);
     await write(page, page.getByLabel(WARNINGS.whyNotReady), 'No time');
     await write(page, page.getByLabel(WARNINGS.whyUnsigned), 'I wrote it');
     await write(page, page.getByLabel('Address of the new server'), 'no such host');
-    await enterUntil(page, () => page.locator('.missing', { hasText: 'must be a host name' }).isVisible());
+    await enterToShow(page, page.locator('.missing', { hasText: 'must be a host name' }));
     await look('who');
     await write(page, page.getByLabel('Address of the new server'), 'wiki-2.example');
     await submitStart(page);
@@ -117,7 +118,7 @@ describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
     await page.keyboard.press('Control+h');
     await page.getByRole('heading', { level: 1, name: /^Wiki is down since/u }).waitFor();
     await look('down');
-    await enterUntil(page, () => page.locator('.step-head').isVisible());
+    await enterToShow(page, page.locator('.step-head'));
   });
 
   it('corrects the outage time, and the report and the start page count from it', async () => {
@@ -126,7 +127,7 @@ describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
     await button(OUTAGE.ago(3600));
     await write(page, dialog.getByLabel(CORRECT_OUTAGE.reason.label), 'The first alert');
     await look('correct');
-    await enterUntil(page, async () => !(await dialog.isVisible()));
+    await enterToHide(page, dialog);
     await driveRun(page, { passphrase: '' }, 60_000);
     await button('Open report');
     const report = page.frameLocator('iframe.sheet');

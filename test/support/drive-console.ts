@@ -2,16 +2,21 @@
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
 import { DEMO_PASSPHRASE } from '../../electron/contract/demo.ts';
+import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { CHANGE, TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { answerPrompt, enterToHide, enterToShow, pressToShow } from './press-once.ts';
 
-const WAIT = { timeout: 30_000, interval: 100 };
+const WAIT = { timeout: 60_000, interval: 100 };
 
 /** Presses Tab until the element has focus. */
 export async function tabTo(page: Page, target: Locator): Promise<void> {
-  await target.waitFor({ state: 'attached' });
+  // Resolving a locator searches the whole page, so that is only repeated if the element is replaced.
+  let element = await target.elementHandle();
   for (let presses = 0; presses < 120; presses += 1) {
-    if (await target.evaluateAll(([element]) => element === document.activeElement)) return;
-    await page.keyboard.press('Tab');
+    const isFocused = await element?.evaluate((one) => (one.isConnected ? one === document.activeElement : null));
+    if (isFocused === true) return element?.dispose();
+    if (isFocused === false) await page.keyboard.press('Tab');
+    else element = await target.elementHandle();
   }
   throw new Error('Tab never reached the element');
 }
@@ -21,28 +26,10 @@ export async function primaryLabel(page: Page): Promise<string | null> {
   return (await page.locator('[data-primary]').allTextContents()).at(-1)?.trim() ?? null;
 }
 
-/** Presses Enter until the page has advanced, allowing for the delay that the Enter guard imposes. */
-export async function enterUntil(page: Page, moved: () => Promise<boolean>): Promise<void> {
-  await vi.waitUntil(
-    async () => {
-      if (await moved()) return true;
-      await page.keyboard.press('Enter');
-      return moved();
-    },
-    { ...WAIT, interval: 300 },
-  );
-}
-
-/** Presses a shortcut key until the element is visible, because a key pressed during a screen change can be lost. */
-export async function pressUntil(page: Page, key: string, seen: Locator): Promise<void> {
-  await vi.waitUntil(async () => {
-    if (await seen.isVisible()) return true;
-    await page.keyboard.press(key);
-    return seen.waitFor({ timeout: 3_000 }).then(
-      () => true,
-      () => false,
-    );
-  }, WAIT);
+/** Waits until the window has selected its first screen, and no dialog captures the shortcuts. */
+export async function awaitScreen(page: Page): Promise<void> {
+  await page.locator('main, .bar').first().waitFor();
+  await page.locator('.scrim').or(page.getByText(HOME.loading.detail)).first().waitFor({ state: 'detached' });
 }
 
 /**
@@ -68,7 +55,8 @@ export async function typeHere(page: Page, words: string): Promise<void> {
  */
 export async function goAnywhere(page: Page, words: string, label = words): Promise<void> {
   const field = page.getByRole('searchbox', { name: 'Search' });
-  await pressUntil(page, 'Control+k', field);
+  await awaitScreen(page);
+  await pressToShow(page, 'Control+k', field);
   await typeHere(page, words);
   await vi.waitUntil(
     async () => ((await page.getByRole('menuitem').first().textContent()) ?? '').startsWith(label),
@@ -89,7 +77,7 @@ export async function signAll(
     await field.waitFor();
     await tabTo(page, field);
     await page.keyboard.type(passphrase);
-    await enterUntil(page, async () => !(await field.isVisible()));
+    await enterToHide(page, field);
   }
 }
 
@@ -103,21 +91,24 @@ export async function stepHeading(page: Page): Promise<string> {
   return (await page.locator('.step-head h1').allTextContents())[0] ?? '';
 }
 
-/** Returns a string that changes whenever the run advances, built from the step, its state and the current prompt. */
-async function moment(page: Page): Promise<string> {
-  const [line] = await page.locator('.step-head > .grow').allTextContents();
-  return `${(await primaryLabel(page)) ?? ''} ${(line ?? '').replace(/\d+:\d\d.*/u, '')}`;
+interface Prompt {
+  /** Identifies the step, its attempt and what it waits for. Empty if the displayed step is not waiting. */
+  question: string;
+  /** The label of the primary action, or empty if there is none. */
+  label: string;
 }
 
-async function movedOn(page: Page): Promise<() => Promise<boolean>> {
-  const before = await moment(page);
-  return async () => (await moment(page)) !== before;
+export function readPrompt(page: Page): Promise<Prompt> {
+  return page.evaluate(() => ({
+    question: document.querySelector<HTMLElement>('.now-step')?.dataset['asked'] ?? '',
+    label: document.querySelector('[data-primary]')?.textContent.trim() ?? '',
+  }));
 }
 
 /** Opens the details dialog, and returns the text of the run's context, including what is collapsed. */
 export async function readContext(page: Page): Promise<string> {
   const context = page.getByRole('complementary', { name: 'Context' });
-  await pressUntil(page, 'v', context);
+  await pressToShow(page, 'v', context);
   const text = await context.textContent();
   await page.keyboard.press('Escape');
   await context.waitFor({ state: 'detached' });
@@ -127,7 +118,7 @@ export async function readContext(page: Page): Promise<string> {
 /** Opens the details dialog, and returns the number of failures on its timeline. */
 export async function countFailuresOnTimeline(page: Page): Promise<number> {
   const timeline = page.locator('.tl');
-  await pressUntil(page, 'v', timeline);
+  await pressToShow(page, 'v', timeline);
   const count = await timeline.locator('.p-failed').count();
   await page.keyboard.press('Escape');
   await timeline.waitFor({ state: 'detached' });
@@ -152,43 +143,48 @@ export async function driveRun(page: Page, manners: DriveRunOptions, timeout: nu
   const seen: string[] = [];
   const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
-    const label = await primaryLabel(page);
-    if (label !== null && (/^(?:Open report|Close incident)/u.test(label) || manners.stopAt?.test(label) === true))
-      return seen;
+    const prompt = await readPrompt(page);
+    const { label } = prompt;
+    if (/^(?:Open report|Close incident)/u.test(label) || manners.stopAt?.test(label) === true) return seen;
     const heading = await stepHeading(page);
     if (heading !== '' && seen.at(-1) !== heading) {
       seen.push(heading);
       await manners.onStep?.(heading);
     }
-    await act(page, label, manners);
+    await act(page, prompt, manners);
   }
   throw new Error(
     `The run did not end in time; it stands at "${await stepHeading(page)}" with "${(await primaryLabel(page)) ?? 'no action'}"`,
   );
 }
 
-async function act(page: Page, label: string | null, manners: DriveRunOptions): Promise<void> {
-  if (label === null) {
+async function act(page: Page, { question, label }: Prompt, manners: DriveRunOptions): Promise<void> {
+  if (label === '') {
     await vi.waitUntil(async () => (await primaryLabel(page)) !== null, WAIT);
     return;
   }
-  if (label.startsWith('Approve')) return approve(page, manners.passphrase);
+  if (label.startsWith('Approve')) await type(page, page.locator('.now-step input[type=password]'), manners.passphrase);
   if (label.startsWith(TOOLS.change) && manners.mend !== undefined) return changeValue(page, manners.mend);
   if (label.startsWith('Confirm')) await tickAll(page);
   if (label.startsWith('Decide')) await choose(page, manners.decide);
   if (label.startsWith('Mark as notified'))
     await type(page, page.locator('.ask .reached').getByRole('textbox'), 'Harbour office, Mira');
-  await enterUntil(page, await movedOn(page));
+  // Filling in the form can change the label.
+  const isForm = /^(?:Approve|Confirm|Decide|Mark as notified)/u.test(label);
+  await answerPrompt(page, async () => {
+    const now = await readPrompt(page);
+    return now.question !== question || (!isForm && now.label !== label);
+  });
 }
 
 async function changeValue(page: Page, value: string): Promise<void> {
   const dialog = page.getByRole('dialog');
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   await tabTo(page, dialog.getByLabel(CHANGE.now));
   await page.keyboard.press('Control+a');
   await page.keyboard.type(value);
   await type(page, dialog.getByLabel(CHANGE.reason.label), 'The other one was wrong');
-  await enterUntil(page, async () => !(await dialog.isVisible()));
+  await enterToHide(page, dialog);
 }
 
 /** Options that complete the demo the way a user would. */
@@ -206,26 +202,14 @@ async function tickAll(page: Page): Promise<void> {
 async function choose(page: Page, words: RegExp | undefined): Promise<void> {
   const options = page.locator('.ask .radio');
   const wanted = words === undefined ? options.first() : options.filter({ hasText: words }).first();
-  if (!(await wanted.isVisible())) return; // The decision has just been submitted.
   await tabTo(page, page.locator('.ask input[type=radio]').first());
   await page.keyboard.press('Space');
-  const chosen = (): Promise<boolean> => wanted.locator('input').isChecked({ timeout: 2_000 });
+  const chosen = (): Promise<boolean> => wanted.locator('input').isChecked();
   for (let moves = 0; moves < 20 && !(await chosen()); moves += 1) await page.keyboard.press('ArrowDown');
 }
 
 async function type(page: Page, field: Locator, text: string): Promise<void> {
-  const there = await field.waitFor({ timeout: 5_000 }).then(
-    () => true,
-    () => false,
-  );
-  if (!there) return; // The prompt has just been answered.
   if ((await field.inputValue()) === text) return;
   await tabTo(page, field);
   await page.keyboard.type(text);
-}
-
-async function approve(page: Page, passphrase: string): Promise<void> {
-  const field = page.locator('.now-step input[type=password]');
-  await type(page, field, passphrase);
-  await enterUntil(page, async () => !(await field.isVisible()));
 }

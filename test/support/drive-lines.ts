@@ -9,9 +9,10 @@ import { expect, vi } from 'vitest';
 import type { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
-import { typeHere } from './drive-console.ts';
+import { readPrompt, typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
 import { personId } from '../../electron/engine/audit-log/people/person-name.ts';
+import { awaitEnterReady } from './press-once.ts';
 
 /** A point at which the run waited for user input. */
 export interface Stop {
@@ -37,17 +38,8 @@ export interface LinesDrive {
 
 type Opened = Pick<LaunchedConsole, 'app' | 'page'>;
 
-/** A new primary action ignores Enter for half a second. */
-const GUARD_MS = 650;
 const AT_END = [NEXT_ACTION.openReport, END.close];
 const SOON = { timeout: 30_000, interval: 50 };
-
-function readScreen(page: Page): Promise<{ question: string; label: string }> {
-  return page.evaluate(() => ({
-    question: document.querySelector<HTMLElement>('.now-step')?.dataset['asked'] ?? '',
-    label: document.querySelector('[data-primary]')?.textContent.trim() ?? '',
-  }));
-}
 
 export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Stop[]> {
   const { page } = opened;
@@ -55,7 +47,7 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
   for (;;) {
     const { question, label } = await vi.waitUntil(
       async () => {
-        const screen = await readScreen(page);
+        const screen = await readPrompt(page);
         return (screen.question !== '' || AT_END.includes(screen.label)) && screen;
       },
       { timeout: drive.patience ?? 120_000, interval: 100 },
@@ -63,7 +55,7 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
     if (AT_END.includes(label)) return stops;
     const [step = '', , waits = ''] = question.split(' ');
     const stop: Stop = { step, asked: /^(?:Start|Continue) stage/u.test(label) ? 'line' : waits, keys: [] };
-    const hasMoved = async (): Promise<boolean> => (await readScreen(page)).question !== question;
+    const hasMoved = async (): Promise<boolean> => (await readPrompt(page)).question !== question;
     await drive.onStop?.(stop);
     const keyboard = new CountingKeyboard(opened, drive, stop);
     await keyboard.fillIn(stops.filter((one) => one.step === step && one.asked === stop.asked).length);
@@ -102,7 +94,7 @@ class CountingKeyboard {
       .waitFor()
       .catch(() => this.fail('something is still missing'));
     // After selecting an option, press Enter immediately, as a user would.
-    if (this.#stop.asked !== 'decision') await page.waitForTimeout(GUARD_MS);
+    if (this.#stop.asked !== 'decision') await awaitEnterReady(page);
   }
 
   /** @param turn number of times the step has already shown this prompt */

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from 'playwright';
-import { build } from 'vite';
 import { vi } from 'vitest';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
@@ -13,6 +12,7 @@ import { ROOT } from '../../scripts/places.mjs';
 
 const SHELL_HOST = fileURLToPath(new URL('../fixtures/shell/host.ts', import.meta.url));
 const SHELL_PAGE = fileURLToPath(new URL('../fixtures/shell/page', import.meta.url));
+const TIMEOUT_MS = 60_000;
 /** The window sizes that the screens are designed for. */
 export const SIZES = [
   { width: 1280, height: 800 },
@@ -73,9 +73,10 @@ export async function launchConsole(options: ConsoleOptions): Promise<LaunchedCo
     args,
     env,
     chromiumSandbox: !args.includes('--no-sandbox'),
-    timeout: 30_000,
+    timeout: TIMEOUT_MS,
   });
-  const page = await app.firstWindow();
+  app.context().setDefaultTimeout(TIMEOUT_MS);
+  const page = await app.firstWindow({ timeout: TIMEOUT_MS });
   const complaints: string[] = [];
   page.on('pageerror', (error) => complaints.push(error.message));
   page.on('console', (message) => {
@@ -85,6 +86,7 @@ export async function launchConsole(options: ConsoleOptions): Promise<LaunchedCo
 }
 
 async function bundleShellHost(folder: string): Promise<void> {
+  const { build } = await import('vite'); // Few tests need it, and it is slow to load.
   await build({
     configFile: false,
     root: ROOT,
@@ -125,7 +127,7 @@ export async function makeShellApp(): Promise<{ folder: string; remove(): void }
  * Waits until an expression is true in the page. It polls from outside, because the page's CSP blocks the script that
  * Playwright's `waitForFunction` would evaluate.
  */
-export async function until(page: Page, condition: string, timeout = 15_000): Promise<void> {
+export async function until(page: Page, condition: string, timeout = TIMEOUT_MS): Promise<void> {
   await vi.waitUntil(() => page.evaluate(`Boolean(${condition})`), { timeout, interval: 50 });
 }
 

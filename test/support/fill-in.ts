@@ -1,9 +1,10 @@
 /** Fills in the app's forms using only the keyboard. */
 import type { Locator, Page } from 'playwright';
-import { expect, vi } from 'vitest';
-import { enterUntil, tabTo } from './drive-console.ts';
+import { expect } from 'vitest';
+import { tabTo } from './drive-console.ts';
 import { TEXTS } from './texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
+import { awaitEnterReady, enterToHide, enterToShow } from './press-once.ts';
 
 /** Replaces a field's content. Also works for passphrase and secret fields. */
 export async function write(page: Page, field: Locator, text: string): Promise<void> {
@@ -48,16 +49,9 @@ export async function press(page: Page, button: Locator): Promise<void> {
 /** Fills in a text area and submits it with Ctrl+Enter. */
 export async function sendWords(page: Page, box: Locator, field: Locator, words: string): Promise<void> {
   await write(page, field, words);
-  await vi.waitUntil(
-    async () => {
-      if (!(await box.isVisible())) return true;
-      await page.keyboard.press('Control+Enter');
-      // Give the dialog time to close, because a key pressed just as it closes would reach the page behind it.
-      await box.waitFor({ state: 'hidden', timeout: 3_000 }).catch(() => undefined);
-      return !(await box.isVisible());
-    },
-    { timeout: 20_000, interval: 300 },
-  );
+  await awaitEnterReady(page);
+  await page.keyboard.press('Control+Enter');
+  await box.waitFor({ state: 'hidden' });
 }
 
 /** Selects an item from the More menu at the end of the action bar. */
@@ -88,12 +82,12 @@ export interface Enrolment {
 /** Enrolls a person. The People tab must be open. */
 export async function enrol(page: Page, person: Enrolment): Promise<void> {
   const dialog = page.getByRole('dialog');
-  await enterUntil(page, () => dialog.isVisible());
+  await enterToShow(page, dialog);
   await write(page, dialog.getByLabel('Name', { exact: true }), person.name);
   await dialog.getByRole('checkbox', { name: 'operator', exact: true }).press('Space'); // Checked by default.
   await write(page, dialog.getByLabel(ENROL.otherRoles), person.roles);
   await write(page, dialog.getByLabel(TEXTS.newPassphrase), person.passphrase);
   await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), person.passphrase);
-  await enterUntil(page, async () => !(await dialog.isVisible()));
+  await enterToHide(page, dialog);
   await page.getByRole('cell', { name: person.name, exact: true }).waitFor();
 }

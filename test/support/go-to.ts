@@ -2,9 +2,10 @@
 import type { Page } from 'playwright';
 import { ENTRY_TITLES, NAVIGATION, PART_TITLES, SEARCH } from '../../renderer/src/app/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
-import { goAnywhere, pressUntil } from './drive-console.ts';
+import { awaitScreen, goAnywhere } from './drive-console.ts';
 import type { SystemTab } from '../../renderer/src/app/route.ts';
 import { SYSTEM } from '../../renderer/src/screens/system/texts.ts';
+import { pressToShow } from './press-once.ts';
 
 const ENTRY_OF_PART: Readonly<Record<string, string>> = {
   [PART_TITLES.services]: ENTRY_TITLES.recover,
@@ -23,8 +24,10 @@ async function pressIn(page: Page, bar: string, name: string): Promise<void> {
  * @param place a sidebar entry, such as "Systems" or "Settings", or one of its tabs, such as "Action items"
  */
 export async function goTo(page: Page, place: string): Promise<void> {
+  await awaitScreen(page);
+  const sidebar = page.getByRole('navigation', { name: NAVIGATION.label });
   // The run screen fills the window and has no sidebar.
-  await pressUntil(page, 'Control+h', page.getByRole('navigation', { name: NAVIGATION.label }));
+  if (await sidebar.isHidden()) await pressToShow(page, 'Control+h', sidebar);
   const entry = ENTRY_OF_PART[place];
   await pressIn(page, NAVIGATION.label, entry ?? place);
   if (entry !== undefined) await pressIn(page, NAVIGATION.parts, place);

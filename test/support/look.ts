@@ -5,6 +5,8 @@ import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { SIZES, type LaunchedConsole } from './electron.ts';
 
+export const wantsPictures = process.env['BLACKSTART_PICTURES'] !== undefined;
+
 type Theme = 'light' | 'dark';
 const THEMES: readonly Theme[] = ['light', 'dark'];
 
@@ -16,6 +18,7 @@ export async function setTheme(page: Page, theme: Theme): Promise<void> {
 type Looked = Pick<LaunchedConsole, 'app' | 'page'>;
 
 export async function resize({ app, page }: Looked, width: number, height: number): Promise<void> {
+  if (await page.evaluate(`innerWidth === ${width} && innerHeight === ${height}`)) return;
   await app.evaluate(
     ({ BrowserWindow }, size) => {
       BrowserWindow.getAllWindows()[0]?.setContentSize(size.width, size.height);
@@ -44,7 +47,7 @@ export async function resizeWindow(
 
 /** Writes `FOLDER/NAME-THEME-WIDTH.png` if BLACKSTART_PICTURES is set. Leaves the window at its smallest size. */
 export async function takePictures(looked: Looked, folder: string, name: string): Promise<void> {
-  if (process.env['BLACKSTART_PICTURES'] === undefined) return resize(looked, SIZES[0].width, SIZES[0].height);
+  if (!wantsPictures) return resize(looked, SIZES[0].width, SIZES[0].height);
   for (const { width, height } of [...SIZES].sort((a, b) => b.width - a.width)) {
     await resize(looked, width, height);
     for (const theme of THEMES) {
@@ -73,7 +76,7 @@ export async function expectAccessible(
     const rules = theme === THEMES[0] ? {} : { runOnly: COLOUR_RULES };
     const { violations } = await new AxeBuilder({ page, ...(isLoaded ? { axeSource: ';' } : {}) })
       .setLegacyMode(true)
-      .options({ resultTypes: ['violations'], iframes, ...rules })
+      .options({ reporter: 'no-passes', resultTypes: ['violations'], iframes, ...rules })
       .analyze();
     expect
       .soft(

@@ -1,12 +1,15 @@
 /** Starts a run from Home by keyboard. Every e2e test that needs a run uses this. */
 import type { Locator, Page } from 'playwright';
+import { vi } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
+import { PREFLIGHT } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
-import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
+import { goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
+import { enterToHide, isEnterReady } from './press-once.ts';
 
 export interface StartAnswers {
   /** Search text whose first match is the runbook, such as its ID. */
@@ -36,7 +39,7 @@ export async function answerStart(
   for (const ticked of (await screen.locator('.system-picker input:checked').all()).toReversed())
     await ticked.press('Space');
   await write(page, search, runbook);
-  await enterUntil(page, async () => !(await search.isVisible()));
+  await enterToHide(page, search);
   await screen.getByRole('region', { name: START.who }).waitFor();
   if (mode === 'rehearsal') await press(page, screen.getByRole('button', { name: MODES[mode].instead }));
   const start = screen.getByRole('button', { name: MODES[mode].start });
@@ -60,13 +63,17 @@ export async function submitStart(page: Page): Promise<void> {
     if (!(await box.isVisible())) return;
     await tabTo(page, box);
     await page.keyboard.press('Space');
+    await box.waitFor({ state: 'detached' });
   };
   await tick(VALUES.confirm);
-  await enterUntil(page, async () => {
-    // The pre-flight check may fail at any moment.
+  // A pre-flight check that fails disables the action until it is confirmed.
+  const isReady = async (): Promise<boolean> => {
+    if ((await screen.getByText(PREFLIGHT.checking).count()) > 0) return false;
     await tick(CONFIRM.despitePreflight);
-    return !(await screen.isVisible());
-  });
+    return isEnterReady(page);
+  };
+  await vi.waitUntil(isReady, { timeout: 60_000, interval: 100 });
+  await enterToHide(page, screen);
   await page.locator('.clocks, .outcome').waitFor();
 }
 
@@ -79,7 +86,7 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
 export async function startDemo(page: Page): Promise<void> {
   const button = page.getByRole('button', { name: /^Run the demo/u });
   await tabTo(page, button);
-  await enterUntil(page, () => button.isHidden());
+  await enterToHide(page, button);
   await page.locator('.clocks, .outcome').waitFor({ timeout: 60_000 });
 }
 

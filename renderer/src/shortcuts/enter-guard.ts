@@ -49,6 +49,11 @@ export class EnterGuard {
     return this.#early;
   }
 
+  /** Milliseconds until Enter is accepted, or null while there is no action or the key must first be released. */
+  delayAt(now: number): number | null {
+    return this.#id === null || !this.#released ? null : Math.max(0, this.#since + SETTLE_MS - now);
+  }
+
   isCurrent(id: string): boolean {
     return this.#id === id;
   }

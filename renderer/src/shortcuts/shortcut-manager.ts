@@ -71,11 +71,15 @@ export class ShortcutManager {
   readonly #layers: ShortcutLayer[] = [];
   readonly #guard = new EnterGuard();
   readonly #now: () => number;
+  readonly #onReady: (isReady: boolean) => void;
   readonly #later: Later;
   #forgetEarly: () => void = () => undefined;
+  #cancelReport: () => void = () => undefined;
 
-  constructor(now: () => number, later: Later = afterDelay) {
+  /** @param onReady Receives whether Enter would now run the primary action. */
+  constructor(now: () => number, onReady: (isReady: boolean) => void, later: Later = afterDelay) {
     this.#now = now;
+    this.#onReady = onReady;
     this.#later = later;
   }
 
@@ -98,6 +102,14 @@ export class ShortcutManager {
       primary === null || primary.disabled ? null : `${this.#layers.length} ${primary.id}`,
       this.#now(),
     );
+    this.#reportReady();
+  }
+
+  #reportReady(): void {
+    this.#cancelReport();
+    const delay = this.#guard.delayAt(this.#now());
+    this.#onReady(delay === 0);
+    if (delay !== null && delay > 0) this.#cancelReport = this.#later(() => this.#reportReady(), delay);
   }
 
   /**
@@ -128,11 +140,16 @@ export class ShortcutManager {
   }
 
   handleKeyUp(key: string): void {
-    if (key === 'Enter') this.#guard.handleEnterUp();
+    if (key === 'Enter') this.#releaseEnter();
   }
 
   handleBlur(): void {
+    this.#releaseEnter();
+  }
+
+  #releaseEnter(): void {
     this.#guard.handleEnterUp();
+    this.#reportReady();
   }
 
   #enter(press: KeyEvent, focus: FocusKind): boolean {
@@ -141,6 +158,7 @@ export class ShortcutManager {
     if (press.shiftKey || (focus === 'text' && !press.ctrlKey)) return false;
     this.#forgetEarly();
     if (this.#guard.acceptsEnter(this.#now(), press.repeat)) this.#runPrimary();
+    this.#reportReady();
     const { earlyPress: early } = this.#guard;
     if (early !== null)
       this.#forgetEarly = this.#later(() => {

@@ -48,8 +48,13 @@ function focusOf(target: EventTarget | null): FocusKind {
   return 'none';
 }
 
+/** Window tests wait for this attribute, so that they can press Enter once. */
+function markEnterReady(isReady: boolean): void {
+  document.documentElement.toggleAttribute('data-enter-ready', isReady);
+}
+
 export function ShortcutProvider({ children }: { children: ReactNode }) {
-  const [manager] = useState(() => new ShortcutManager(() => performance.now()));
+  const [manager] = useState(() => new ShortcutManager(() => performance.now(), markEnterReady));
   useLayoutEffect(() => {
     const down = (event: KeyboardEvent): void => {
       if (!manager.handleKeyDown(event, focusOf(event.target))) return;

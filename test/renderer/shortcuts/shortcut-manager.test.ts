@@ -20,6 +20,7 @@ const press = (key: string, part: Partial<KeyEvent> = {}): KeyEvent => ({
 function desk(): {
   desk: ShortcutManager;
   log: string[];
+  readiness: boolean[];
   screen: ShortcutLayer;
   pass(ms: number): void;
   bind(layer: ShortcutLayer, key: string, part?: Partial<Shortcut>): void;
@@ -27,9 +28,11 @@ function desk(): {
 } {
   let now = 0;
   const log: string[] = [];
+  const readiness: boolean[] = [];
   const due: { at: number; act(): void }[] = [];
   const made = new ShortcutManager(
     () => now,
+    (isReady) => readiness.push(isReady),
     (act, delay) => {
       const one = { at: now + delay, act };
       due.push(one);
@@ -42,6 +45,7 @@ function desk(): {
   made.addLayer(screen);
   return {
     desk: made,
+    readiness,
     log,
     screen,
     pass: (ms) => {
@@ -231,4 +235,24 @@ describe('the shortcut manager', () => {
     expect(keys.handleKeyDown(press('Enter', { isComposing: true }), 'line')).toBe(false);
     expect(log).toEqual([]);
   });
+});
+
+it('reports Enter as ready exactly while a press would run the primary action', () => {
+  const { desk: manager, log, readiness, screen, pass, primary } = desk();
+  primary(screen, 'first');
+  pass(499);
+  primary(screen, 'second');
+  pass(499);
+  expect(readiness).not.toContain(true);
+  pass(1);
+  expect(readiness.at(-1)).toBe(true);
+  manager.handleKeyDown(press('Enter'), 'none');
+  expect(log).toHaveLength(1);
+  pass(500);
+  expect(readiness.at(-1)).toBe(false);
+  manager.handleKeyUp('Enter');
+  expect(readiness.at(-1)).toBe(true);
+  primary(screen, 'second', true);
+  pass(500);
+  expect(readiness.at(-1)).toBe(false);
 });
