@@ -1,7 +1,9 @@
 // The stages of `npm test -- STAGE`: which checks and test files each one runs, and what it installs.
+import { testFiles } from './test-files.mjs';
 import { packagesFor } from './test-needs.mjs';
 import { isBasic, isInFullRun, needsOnlyCommonTools, unmetNeeds } from './test-plan.mjs';
 import { CHECKS } from './test-runners.mjs';
+import { isRotated, readCommit, selectForCommit } from './test-selection.mjs';
 
 export const ALL_CHECKS = Object.keys(CHECKS);
 const inSuite = (name) => (file) => file.suite === name && file.cost !== 'long';
@@ -9,6 +11,15 @@ const isBasicUnit = (file) => file.suite === 'unit' && isBasic(file);
 const isPortable = (file) => file.isPortable && isInFullRun(file) && needsOnlyCommonTools(file);
 /** True if plain `npm test` runs the file on this machine. */
 const runsByDefault = (file, machine) => isBasic(file) && unmetNeeds(file, machine).length === 0;
+const isInRest = (file, machine) => isInFullRun(file) && !runsByDefault(file, machine);
+
+let selectedForCommit;
+
+function runsForCommit(file, machine) {
+  if (!isRotated(file)) return isInRest(file, machine);
+  selectedForCommit ??= selectForCommit(testFiles(), readCommit());
+  return selectedForCommit.some(({ path }) => path === file.path);
+}
 
 /**
  * @typedef {object} Stage
@@ -25,7 +36,9 @@ export const STAGES = {
   basic: { checks: ALL_CHECKS, selects: isBasic, namesOthers: true, mayLeaveOut: true, isBrief: true },
   all: { checks: ALL_CHECKS, selects: isInFullRun, packages: packagesFor(), namesOthers: true },
   /** What `all` adds to `basic`. */
-  rest: { selects: (file, machine) => isInFullRun(file) && !runsByDefault(file, machine), packages: packagesFor() },
+  rest: { selects: isInRest, packages: packagesFor() },
+  /** What `.ci/run` adds to `basic`: the integration tests, the journeys, and the files that this commit selects. */
+  commit: { selects: runsForCommit, packages: packagesFor() },
   quick: { checks: ['types'], selects: isBasicUnit, namesOthers: true, mayLeaveOut: true, isBrief: true },
   portable: { checks: ['types'], selects: isPortable, mayLeaveOut: true },
   /** The `@long` files, at the normal size. */

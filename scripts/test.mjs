@@ -3,14 +3,17 @@
 import { spawnSync } from 'node:child_process';
 import { ensureBuilt } from './build.mjs';
 import { closingLines, sum, withLeftOut } from './counts.mjs';
+import { isRecordingCosts, takeReadings } from './cpu-meter.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { say, stop } from './places.mjs';
 import { ensureSystemPackages } from './system-packages.mjs';
+import { saveCosts } from './test-costs.mjs';
 import { areaNames, filesOfArea, testFiles } from './test-files.mjs';
 import { BASE_TOOLS, metNeeds, missingPrograms } from './test-needs.mjs';
 import { describeOthers, describeUnmet, filesOfShard, unmetNeeds } from './test-plan.mjs';
 import { CHECKS, runSuite, SUITES } from './test-runners.mjs';
+import { isRotated } from './test-selection.mjs';
 import { ALL_CHECKS, STAGES } from './test-stages.mjs';
 
 const FILES = testFiles();
@@ -85,11 +88,13 @@ if (packages.length > 0) ensureSystemPackages([...new Set(packages)]);
 
 const machine = await inspectMachine(stages);
 const selected = share.filter((file) => stages.some(({ selects }) => selects?.(file, machine)));
+if (words.includes('commit')) for (const { path } of selected.filter(isRotated)) say(`this commit selects ${path}`);
 const counts = await run(
   ALL_CHECKS.filter((name) => stages.some(({ checks }) => checks?.includes(name))),
   selected.filter((file) => unmetNeeds(file, machine).length === 0),
   { isBrief: stages.every(({ isBrief }) => isBrief) },
 );
+if (isRecordingCosts) saveCosts(FILES, takeReadings());
 const closed = withLeftOut(counts, {
   unmet: describeUnmet(selected, machine),
   others: stages.some(({ namesOthers }) => namesOthers)

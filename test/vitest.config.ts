@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { testFiles } from '../scripts/test-files.mjs';
 import { bundledPrograms } from './support/bundled-programs.ts';
+import { CostliestFirst } from './support/costliest-first.ts';
 
 /**
  * Enables huge pages in the workers. This halves the run time of scrypt, which these tests use for every passphrase.
@@ -16,6 +17,7 @@ export default defineConfig({
     include: testFiles().flatMap(({ suite, path }) => (suite === 'unit' || suite === 'hosts' ? [path] : [])),
     globalSetup: ['test/support/shared-servers.ts'],
     isolate: false,
+    sequence: { sequencer: CostliestFirst },
     setupFiles: ['test/support/each-file.ts'],
     // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.
     expect: { poll: { timeout: 60_000 } },

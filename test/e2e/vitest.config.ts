@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { bundledPrograms } from '../support/bundled-programs.ts';
+import { CostliestFirst } from '../support/costliest-first.ts';
 
 export default defineConfig({
   root: fileURLToPath(new URL('../..', import.meta.url)),
@@ -10,6 +11,7 @@ export default defineConfig({
     include: ['test/e2e/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
     isolate: false,
+    sequence: { sequencer: CostliestFirst },
     // These limits only end a test that hangs. A busy machine must not reach them.
     expect: { poll: { timeout: 60_000 } },
     testTimeout: 300_000,

@@ -7,7 +7,8 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { testFiles } from '../../scripts/test-files.mjs';
 import { NEEDS } from '../../scripts/test-needs.mjs';
-import { filesOfShard } from '../../scripts/test-plan.mjs';
+import { filesOfShard, isInFullRun } from '../../scripts/test-plan.mjs';
+import { isRotated, JOURNEY_PATHS } from '../../scripts/test-selection.mjs';
 import { STAGES } from '../../scripts/test-stages.mjs';
 
 const FILES = testFiles();
@@ -27,17 +28,15 @@ function filesRunBy(script: string): string[] {
 describe('.ci/run', () => {
   const paths = filesRunBy(readFileSync(join(ROOT, '.ci/run'), 'utf8'));
 
-  it.each([
-    ['a whole server', 'test/hosts/whole-server.test.ts'],
-    ['a total loss', 'test/hosts/total-loss.test.ts'],
-    ['a cluster loss', 'test/hosts/cluster-loss.test.ts'],
-    ["the operator's journey", 'test/e2e/rebuild.test.ts'],
-    ["the facilitator's journey", 'test/e2e/tabletop.test.ts'],
-    ["the custodian's journey", 'test/e2e/escrow.test.ts'],
-  ])('runs %s', (_journey, path) => expect(paths).toContain(path));
+  it.each(JOURNEY_PATHS)('runs the journey %s', (path) => expect(paths).toContain(path));
 
-  it('runs the original of every variant that it leaves out', () => {
-    expect(FILES.filter(({ variantOf }) => variantOf !== null && !paths.includes(variantOf))).toEqual([]);
+  it('leaves out only rotated files, version matrices and soak tests', () => {
+    expect(FILES.filter((file) => isInFullRun(file) && !isRotated(file) && !paths.includes(file.path))).toEqual([]);
+  });
+
+  it('has the original of every variant', () => {
+    const originals = FILES.filter(isInFullRun).map(({ path }) => path);
+    expect(FILES.filter(({ variantOf }) => variantOf !== null && !originals.includes(variantOf))).toEqual([]);
   });
 
   it('runs no file twice', () => expect(new Set(paths).size).toBe(paths.length));
