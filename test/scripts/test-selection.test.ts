@@ -60,7 +60,8 @@ it('takes the turn and the changes from the commits alone', () => {
   const commit = (name: string, time: string) => {
     writeFileSync(join(cwd, name), '');
     const env = { PATH: process.env['PATH'], GIT_COMMITTER_DATE: `2020-03-02T${time}:00Z` };
-    const script = 'git -c init.defaultBranch=main init -q; git add .; git -c user.name=Test -c user.email=test@example.com commit -qm Add';
+    const script =
+      'git -c init.defaultBranch=main init -q; git add .; git -c user.name=Test -c user.email=test@example.com commit -qm Add';
     execFileSync('sh', ['-ec', script], { cwd, env });
     return readCommit(cwd);
   };

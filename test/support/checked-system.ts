@@ -10,9 +10,9 @@ import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';
 import type { DataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { type CheckRequest, runReadinessChecks } from '../../electron/engine/data-folder/open/run-readiness-checks.ts';
+import { findRunbook } from '../../electron/engine/runbooks/format/library.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { commandFolder } from './command-folder.ts';
-import { loadRunbook } from './load-runbook.ts';
 import { SAMPLE_KEY, type SampleReading, storeSnapshot } from './snapshots.ts';
 import { runbookText, writeSystem } from './system-folder.ts';
 import { openFolder } from './till.ts';
@@ -61,7 +61,7 @@ export class CheckedSystem {
   }
 
   get runbook(): Runbook {
-    return loadRunbook(join(this.#cli.folder, 'shop', 'shop.runbook.md'));
+    return findRunbook(join(this.#cli.folder, 'shop', 'shop.runbook.md'), []).runbook;
   }
 
   snapshot(reading: SampleReading, now = Date.now()): Promise<Snapshot> {

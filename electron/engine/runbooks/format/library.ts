@@ -24,6 +24,8 @@ import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
 import { preparedRunbooks } from './prepared.ts';
 import { fromPrepared, unpackPrepared } from './prepared-form.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
+import { cacheUntilChanged } from './until-changed.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
 const MAX_DEPTH = 6;
@@ -138,9 +140,17 @@ function judgeFolder(folder: string, options: LibraryOptions): RunbookSignatures
 /** The digests of the files that one listing has read, by path. The runbooks of a system share most of their files. */
 type Digests = Map<string, string>;
 
+const BUILT_IN = findInstallation().runbooks;
+/** One command lists these hundreds of files many times. A signed folder is never cached, because each listing verifies it. */
+const readUnsignedBuiltIn = cacheUntilChanged(BUILT_IN, () => readEntries(BUILT_IN, NOT_SIGNED));
+
 function readFolder(folder: string, options: LibraryOptions): LibraryEntry[] {
-  const paths = runbookPaths(folder);
   const judged = judgeFolder(folder, options);
+  return folder === BUILT_IN && judged === NOT_SIGNED ? readUnsignedBuiltIn() : readEntries(folder, judged);
+}
+
+function readEntries(folder: string, judged: RunbookSignatures): LibraryEntry[] {
+  const paths = runbookPaths(folder);
   const digests: Digests = new Map();
   return [
     ...paths.map((relative) => entryOf(join(folder, relative), judged, relative, digests)),
