@@ -25,6 +25,8 @@ const VERDICT = {
   level: ProofLevel.nullable(),
   wanted: ProofLevel,
   rungs: z.array(LevelRecord),
+  /** The size and modification time that the restore point was listed with. */
+  revision: Text,
   /** Why the backup failed. */
   fault: BackupFault,
   /** The nested dumps and archives that failed, if the backup around them is intact. */

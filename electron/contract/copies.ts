@@ -19,6 +19,10 @@ export const OfferedRestorePoint = z.object({
   source: z.string(),
   size: z.int(),
   made_at: z.string(),
+  /** See `DatedRestorePoint`. */
+  revision: z.string().exactOptional(),
+  /** The checksum of the file that its test has read. */
+  sha256: z.string().exactOptional(),
   standing: RestorePointTestStatus,
   /** Result of its restore test, or the reason why it may be unreliable. */
   note: z.string(),
@@ -94,6 +98,8 @@ export const ChosenRestorePoint = OfferedRestorePoint.omit({
 }).extend({
   slot: z.string(),
   title: z.string(),
+  /** The run has read other content under this name, so no earlier test applies. */
+  is_replaced: z.literal(true).exactOptional(),
   newer: z.int(),
   /** How many of the newer restore points had failed their test, and how many were verified. */
   newer_failed: z.int().default(0),
@@ -123,6 +129,12 @@ export const RestoredCopy = z.object({
   sent_ms: z.int().exactOptional(),
   sent_until: z.string().exactOptional(),
 });
+
+/** The files of two backups can have the same name. The title of a selection starts with the name of its backup. */
+export const isRestoreOf = (
+  { name, source, title }: ChosenRestorePoint,
+  restored: z.infer<typeof RestoredCopy>,
+): boolean => name === restored.copy && (source === restored.source || title.split(' ')[0] === restored.backup);
 
 /** Returns the latest verified restore point, or else the latest one that has not failed. A suspect one comes last. */
 export function recommendRestorePoint({ copies }: Pick<CopySlot, 'copies'>): OfferedRestorePoint | undefined {

@@ -65,6 +65,7 @@ export const TARGET_CAPTURES = {
   snapshot_age_warning: 'string',
   certificate_warning: 'string',
   old_site_probe: 'string',
+  target_in_use: 'string',
 } as const;
 
 /** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
@@ -160,6 +161,8 @@ export const RebuildCheck = z.object({
   host_key: HostKey.optional(),
   /** The target already holds the system, so overwriting it needs a confirmation. */
   is_occupied: z.boolean(),
+  /** The warning that an occupied target is production, or runs the application. */
+  in_use: z.string().optional(),
   target_address: z.string().nullable(),
   /** The host's own name, under which it will write its backups. */
   target_name: z.string().optional(),
@@ -259,4 +262,8 @@ export const DNS_TEXTS = {
   none: 'No DNS record is known to need a change. Clients that connect by IP address need the address of the new site.',
 };
 
-export const KEPT_TEXTS = { title: 'Replaced and kept on the target', columns: ['Original', 'Kept as'] };
+export const KEPT_TEXTS = {
+  title: 'Replaced and kept on the target',
+  columns: ['Original', 'Kept as'],
+  putBack: 'To put the previous data back, stop the application, do this on the target, and start it again',
+};

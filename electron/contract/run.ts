@@ -328,6 +328,7 @@ export const RunView = RunDocument.extend({
   site: SiteChange.optional(), // only in a live run whose target is known
   what: z.string().optional(),
   aborted: z.string().optional(), // the abort reason
+  put_back: z.array(z.string()).optional(), // after an abort, how to put back the data that was replaced
   interruptions: z.int().default(0), // number of crashes
   closing: Closing.optional(), // set once the incident is closed
   /** Targets for ad-hoc commands. Only populated in a live run. */

@@ -59,6 +59,12 @@ export const HandoverNotes = z.object({ done: z.string(), running: z.string(), w
 export type HandoverNotes = z.infer<typeof HandoverNotes>;
 
 const Survivor = z.object({ pid: z.int(), what: z.string() });
+const backupCause = {
+  /** What is wrong with the backup, if the step checked or restored one. */
+  fault: ObservedFault.optional(),
+  /** The new revision of a backup that was overwritten after the run selected it. */
+  changed_backup: z.string().optional(),
+};
 const step = { step: StepPath };
 const reason = { reason: z.string() };
 
@@ -265,15 +271,16 @@ export const RunEventBody = z.discriminatedUnion('type', [
     survivors: z.array(z.int()),
     reason: z.string().nullable(), // why the step failed
     said: z.string().optional(), // last lines of masked output, if the program failed
-    /** What is wrong with the backup, if the step checked or restored one. */
-    fault: ObservedFault.optional(),
+    ...backupCause,
   }),
+  /** A restore gave up its attempt before it changed live data, because another restore needs the operator. */
+  defineEvent('step.held', { ...step, ...reason, output: Blob }),
   defineEvent('step.retrying', { ...step, attempt: z.int(), delay_ms: z.int() }), // automatic retry under `on_fail.retry`
   /**
    * The step failed before anything was executed. `survivors` is set if processes from an earlier attempt are blocking
    * it.
    */
-  defineEvent('step.halted', { ...step, ...reason, survivors: z.array(Survivor).optional() }),
+  defineEvent('step.halted', { ...step, ...reason, ...backupCause, survivors: z.array(Survivor).optional() }),
   defineEvent('step.unknown', {
     ...step,
     attempt: z.int(),

@@ -13,7 +13,7 @@ import type { StepAction } from '../../contract/step.ts';
 import type { TargetBehaviour } from '../base/shell/target-behaviour.ts';
 import type { Measuring } from './measuring.ts';
 import type { ServerEngine } from './server-engine.ts';
-import type { LoadTarget } from './core/load-target.ts';
+import type { LoadTarget, ReplacedData } from './core/load-target.ts';
 import type { ManualStaging } from './core/manual-staging.ts';
 
 export interface DatabaseEngine<T = DatabaseTarget> {
@@ -34,6 +34,8 @@ export interface DatabaseEngine<T = DatabaseTarget> {
    * the first action. An action that can leave something incomplete has an `on_failure`.
    */
   load(target: LoadTarget): StepAction[];
+  /** Tells the operator how to undo `load`. The text follows "For TARGET," and ends with any command. */
+  describePutBack(replaced: ReplacedData): string;
   loading: Loading<T>;
   /** How the printed steps stage a backup for `load` without Blackstart. */
   staging: ManualStaging;

@@ -5,12 +5,15 @@ import { SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import { checkCertificates } from '../rebuild/expired-certificates.ts';
 import { failed, orPassed, passed, warning } from '../rebuild/findings.ts';
-import type { CheckRequest } from '../rebuild/platform.ts';
+import type { CheckRequest, TargetReport } from '../rebuild/platform.ts';
 import { platformOf } from './registry.ts';
 import { changesSinceAccepted } from '../rebuild/select-snapshot.ts';
 import { checkSnapshotAge } from '../rebuild/snapshot-age.ts';
 import { findLaptopShortage, withRestoredSizes } from '../rebuild/restored-sizes.ts';
 import { freeBytes } from '../base/files/file-access.ts';
+import { listSome } from '../backups/contents/list-some.ts';
+import { ownAddresses } from '../rebuild/addresses.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 
 export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
   const request =
@@ -35,7 +38,8 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
     .map(({ text }): RebuildFinding => ({ about: 'snapshot', outcome: 'warn', text, fix: null }));
   const ofNeighbours = new Set(request.listNeighbourContent?.());
   const present = wasEmpty ? [] : (content?.present ?? []).filter((name) => !ofNeighbours.has(name));
-  const holds = `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`;
+  const inUse = request.isLive && present.length > 0 ? describeUse(request, report, oldSite === null) : '';
+  const holds = `${inUse} The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`.trim();
   const occupied = [
     ...(present.length === 0
       ? []
@@ -54,6 +58,7 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
     changes: changesSinceAccepted(store, snapshot),
     ...found,
     ...(oldSite === null ? {} : { old_site: oldSite }),
+    ...(inUse === '' ? {} : { in_use: inUse }),
     findings: [
       ...ofKey,
       ...images,
@@ -67,6 +72,22 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
     // What was not inspected must not be overwritten without a confirmation.
     is_occupied: content === null || occupied.length > 0,
   };
+}
+
+/** @param isUnprobed The old site was not probed, because the target has its address. */
+function describeUse({ snapshot, hosts }: CheckRequest, report: TargetReport, isUnprobed: boolean): string {
+  const { content, host_addresses: addresses = [], target_name: name } = report;
+  const isServer = modelOf(snapshot).site === 'server';
+  // Private addresses repeat across networks, so the name must match too.
+  const isAlias = name === snapshot.host?.name && ownAddresses(snapshot).some((one) => addresses.includes(one));
+  const isProduction = isAlias || (isUnprobed && (hosts !== null || !isServer));
+  const running = content?.running ?? [];
+  return [
+    ...(isProduction
+      ? [`The target is the current production ${isServer ? 'server' : 'namespace'} of ${snapshot.system}.`]
+      : []),
+    ...(running.length > 0 ? [`The application is running on the target: ${listSome(running)}.`] : []),
+  ].join(' ');
 }
 
 function checkLaptopSpace({ store, sizes }: CheckRequest): RebuildFinding[] {

@@ -18,6 +18,8 @@ export function describeKeptItems(kept: readonly KeptItem[]): string[] {
   );
 }
 
+export const describePutBackSteps = (steps: readonly string[]): string[] => section(`${KEPT_TEXTS.putBack}:`, steps);
+
 export const describeActionItems = (titles: readonly string[]): string[] => section('Action items:', titles);
 
 export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {

@@ -57,6 +57,7 @@ export async function inspectHost(
     ],
     content: {
       present: [...report.present, ...filled.map((path) => `files in ${path}`)],
+      running: report.running ?? [],
       remote: request.isLive ? report.remote : [],
     },
     target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,

@@ -49,7 +49,7 @@ export type SnapshotFiles = Promise<OpenedSnapshot['files'] | null>;
 
 export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied' | 'old_site'> {
   /** Null if it could not be inspected. */
-  content: Pick<PlatformReport, 'present' | 'remote'> | null;
+  content: Pick<PlatformReport, 'present' | 'running' | 'remote'> | null;
 }
 
 export interface PlatformRebuild {
@@ -84,6 +84,8 @@ export interface PlatformReport {
   findings: RebuildFinding[];
   /** What the host already holds of the system. A database that exists must be listed, or a restore drops it. */
   present: string[];
+  /** The system's services that run there. */
+  running?: string[];
   /** Remote storage that the host would mount. It cannot be inspected, and may hold the old site's data. */
   remote: string[];
   /** Ports that are in use, but by something that the rebuild stops or takes over. */

@@ -128,6 +128,18 @@ describe('the target check', () => {
     expect(await check(holding, { wasEmpty: true })).toMatchObject({ is_occupied: false, failed: [] });
   });
 
+  it('names production and its running application, but not an empty server at its address', async () => {
+    const old = { destination: 'root@127.0.0.1', host: '127.0.0.1', port: '' };
+    const hosts = { old, now: old };
+    const stopped = `container shop-proxy-1\n${EMPTY_HOST}`;
+    const production = 'The target is the current production server of shop.';
+    const running = 'The application is running on the target: shop-proxy-1.';
+    expect((await check(`running shop-proxy-1\n${stopped}`, { hosts })).in_use).toBe(`${production} ${running}`);
+    expect((await check(`running shop-proxy-1\n${stopped}`)).in_use).toBe(running);
+    expect((await check(stopped, { hosts })).in_use).toBe(production);
+    expect((await check(EMPTY_HOST, { hosts })).in_use).toBeUndefined();
+  });
+
   it('asks before it overwrites a bound volume or a file outside the project', async () => {
     const disk = join(dataDir, "old disk's");
     const file = join(dataDir, 'proxy $HOME.conf');

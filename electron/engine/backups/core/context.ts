@@ -21,6 +21,8 @@ import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { StreamIn } from './backup-stream.ts';
 import type { DumpSummary } from './dump-summary.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
+import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { Verdict } from './outcome.ts';
 
 type BackupInput = string | StreamIn<BackupContext>;
 
@@ -105,6 +107,8 @@ export interface BackupContext {
   fetchesOnTarget?: boolean | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
+  /** Returns why a step must not read the restore point that it has found, or null. */
+  refuseCopy?: ((copy: DatedRestorePoint) => Verdict | null) | undefined;
   /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
   /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */

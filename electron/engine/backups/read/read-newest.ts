@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { toSentence } from '../../../contract/wording.ts';
 import { isBeingWritten } from '../../base/files/unfinished.ts';
-import type { FoundRestorePoints, FoundRestorePoint } from '../restore-points/find-restore-points.ts';
+import { type FoundRestorePoints, type FoundRestorePoint, revisionOf } from '../restore-points/find-restore-points.ts';
 import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
 import { warnOfUnreadable } from '../restore-points/passed-over.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -62,7 +62,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
     const taken = await source.take(first);
     if ('outcome' in taken) return taken;
     const others = found.copies.filter(({ at }) => at !== first.at).map(({ madeMs }) => madeMs);
-    Object.assign(reading, { levels: {}, facts: { ...placeFacts } });
+    Object.assign(reading, { levels: {}, facts: { ...placeFacts, revision: revisionOf(first) } });
     const { madeAt, isOlderThanNext } = await readFile(
       task,
       { ...first, taken, name, others, location: { ...source, copy: first, isPart: false } },

@@ -17,6 +17,7 @@ import {
   findRestorePoints,
   type FoundRestorePoints,
   type FoundRestorePoint,
+  revisionOf,
 } from '../restore-points/find-restore-points.ts';
 import { type RestorePointSeries, groupSeries } from '../restore-points/group-series.ts';
 import {
@@ -42,6 +43,7 @@ import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
 import { followHosts } from './follow-hosts.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MAX_OPENED = 500;
@@ -272,11 +274,13 @@ async function recogniseSeries(
   const stated = own.madeMs === undefined ? undefined : { at: own.madeMs, by: 'the dump', local: true };
   const newestMs =
     stated === undefined ? newest.madeMs : dateBackup({ name: newest.name, fileMs: newest.mtimeMs, stated }).at;
-  const copies = series.copies.map(({ name, at, size, madeMs }, index) => ({
-    name,
-    at,
-    size,
-    made_at: new Date(index === 0 ? newestMs : madeMs).toISOString(),
+  const isContinuous = kind.engine === 'litestream' || hasWalArchive(kind.engine, source.wal);
+  const copies = series.copies.map((copy, index) => ({
+    name: copy.name,
+    at: copy.at,
+    size: copy.size,
+    made_at: new Date(index === 0 ? newestMs : copy.madeMs).toISOString(),
+    ...(isContinuous && copy.folder !== undefined ? {} : { revision: revisionOf(copy) }),
   }));
   const { engine, version, layers, cipher, needs = null, fault } = kind;
   const line = describeBackup(own.title, copies, context.clock.now());

@@ -139,3 +139,7 @@ export function timestampCopy(
   const madeAt = dateBackup({ name: nameWithDate(item.at, listedAs ?? name), fileMs: mtimeMs, stated });
   return { ...item, name, mtimeMs, madeAt, madeMs: madeAt.at };
 }
+
+/** Stores differ in the precision of a time, and the time of a folder depends on how it was listed. */
+export const revisionOf = ({ size, mtimeMs, folder }: FoundRestorePoint): string =>
+  folder === undefined ? `${size}@${Math.floor(mtimeMs / 1000)}` : String(size);

@@ -51,8 +51,8 @@ export async function stagePlain({ work, folder, keep }: DumpLevel, level: Level
   }
 }
 
-/** The dump is only verified, so the caller must reject the result. */
-const withoutLoad = (delivery: DumpDelivery): DumpDelivery => ({
+/** The dump is only verified, so the caller must not treat it as loaded. */
+export const withoutLoad = (delivery: DumpDelivery): DumpDelivery => ({
   ...delivery,
   undo: 'impossible',
   accepts: () => false,

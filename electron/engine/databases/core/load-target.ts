@@ -94,3 +94,12 @@ export const script = (lines: readonly string[], ...values: string[]): string[] 
   'sh',
   ...values,
 ];
+
+/** `kept` is what the restore has printed after "Kept:". Unlike elsewhere in this file, these are no templates. */
+export interface ReplacedData {
+  name: string;
+  kept: string;
+}
+
+/** Returns an unused name for the restored data, so that putting the previous data back deletes nothing. */
+export const undoneName = (kept: string): string => kept.replace(/^(.*)before_/su, '$1undone_');

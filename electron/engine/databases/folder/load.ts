@@ -1,9 +1,18 @@
 /** Restores a folder using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { keptName, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
+import {
+  keptName,
+  type LoadTarget,
+  type ReplacedData,
+  undoneName,
+  onFailure,
+  script,
+  stagedFile,
+} from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
 import { ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 
 export const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const CARRY_OVER = scriptFile(new URL('./carry-over.sh', import.meta.url));
@@ -156,4 +165,14 @@ function giveFiles(target: LoadTarget, fresh: string): StepAction[] {
       run: onMachine(['find', fresh, '-user', fact('main_owner'), ...chown]),
     },
   ];
+}
+
+/** The name of a volume is no path, so the folder is derived from the kept one, which is next to it or inside it. */
+export function describeFolderPutBack({ kept }: ReplacedData, isWhole: boolean): string {
+  const paths = [kept.replace(/\/?\.blackstart-[^/.]*$/u, ''), kept, undoneName(kept)].map(shellWord).join(' ');
+  const entries = ENTRIES.join(' ');
+  const aside = isWhole
+    ? `find . ${entries} ! -name lost+found ! -name '.blackstart-*' -exec mv -t "$3" {} +`
+    : `(cd "$2"; find . ${entries} -print0) | xargs -0 mv -t "$3"`;
+  return `run: (set -e -- ${paths}; cd "$1"; test -d "$2"; mkdir -m 700 "$3"; ${aside}; find "$2" ${entries} -exec mv -t . {} +)`;
 }

@@ -5,7 +5,7 @@ import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { factsIn } from '../core/database-reading.ts';
 import { summarizeRestore, SYSTEM_DATABASES } from './clients.ts';
-import { intoMongoDb } from './load.ts';
+import { describePutBack, intoMongoDb } from './load.ts';
 import { connectMongoDb, READ_SESSION, mongoScript } from './connect.ts';
 import { MONGODB_MEASURING } from './measuring.ts';
 import { MONGODB_STAGING } from './staging.ts';
@@ -61,6 +61,7 @@ export const mongodb = {
   words: /^mongo/u,
   connect: connectMongoDb,
   load: intoMongoDb,
+  describePutBack,
   measuring: MONGODB_MEASURING,
   staging: MONGODB_STAGING,
   loading: {

@@ -3,10 +3,18 @@
  * the MongoDB shell.
  */
 import type { StepAction } from '../../../contract/step.ts';
-import { incompleteServer, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
+import {
+  incompleteServer,
+  type LoadTarget,
+  type ReplacedData,
+  onFailure,
+  script,
+  stagedFile,
+} from '../core/load-target.ts';
 import { NOTHING_REPLACED } from '../core/require-empty.ts';
 import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
 import { replaceInMongoDb } from './replace.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 
 const ALL_CHECKED = 'All collections are checked.';
 
@@ -42,4 +50,13 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
       load('folder', 'a folder', target.onMachine(restoreCommand(target, 'folder'), true)),
     ]),
   ];
+}
+
+export function describePutBack({ name, kept }: ReplacedData): string {
+  const isAll = kept.endsWith('*');
+  const from = shellWord(isAll ? kept : `${kept}.*`);
+  const to = shellWord(isAll ? '*' : `${name}.*`);
+  const dump = `mongodump --archive${isAll ? '' : ` --db=${shellWord(kept)}`}`;
+  const copy = `${dump} | mongorestore --archive --drop --nsInclude=${from} --nsFrom=${from} --nsTo=${to}`;
+  return `drop the restored collections that ${kept} lacks, and run with your login: ${copy}`;
 }

@@ -10,7 +10,7 @@ import { parseMysql } from './parse.ts';
 import { PACKAGED_MYSQL } from './packaged.ts';
 import { mysqlStateQuery } from './prepare.ts';
 import { configureMysql, NEEDS_RESTART } from './configure.ts';
-import { intoMysql } from './load.ts';
+import { describePutBack, intoMysql } from './load.ts';
 import { MYSQL_QUOTES, connectMysql, READ_SESSION } from './connect.ts';
 import { MYSQL_MEASURING } from './measuring.ts';
 import { MYSQL_STAGING } from './staging.ts';
@@ -85,6 +85,7 @@ export const mysql = {
   words: /^(?:mysql|mariadb|mydumper)/u,
   connect: connectMysql,
   load: intoMysql,
+  describePutBack,
   measuring: MYSQL_MEASURING,
   staging: MYSQL_STAGING,
   loading: {

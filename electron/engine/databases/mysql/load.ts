@@ -3,7 +3,7 @@
  * database as a test, and then loaded again from the same bytes.
  * A copy of the staging database would round FLOAT values.
  */
-import { quoteTemplate } from '../../../contract/quoting.ts';
+import { quoteTemplate, shellWord } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import {
   createdRoles,
@@ -13,6 +13,7 @@ import {
   incompleteServer,
   keptName,
   type LoadTarget,
+  type ReplacedData,
   onFailure,
   stagedFile,
 } from '../core/load-target.ts';
@@ -213,4 +214,9 @@ function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => stri
       capture: createdRoles(target),
     },
   ];
+}
+
+export function describePutBack({ name: live, kept }: ReplacedData): string {
+  const copy = `mysqldump --routines --hex-blob ${shellWord(kept)} | mysql ${shellWord(live)}`;
+  return `drop the tables that ${kept} lacks from ${live}, and run with your login (for MariaDB, use mariadb-dump and mariadb): ${copy}`;
 }

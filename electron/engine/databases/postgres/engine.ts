@@ -12,7 +12,7 @@ import { MAINTENANCE_CLIENT } from './clients.ts';
 import { POSTGRES_CONFIGURATION } from './configure.ts';
 import { PACKAGED_POSTGRES } from './packaged.ts';
 import { postgresStateQuery, preparePostgres } from './prepare.ts';
-import { intoPostgres } from './load.ts';
+import { describePutBack, intoPostgres } from './load.ts';
 import { connectPostgres, READ_SESSION } from './connect.ts';
 import { POSTGRES_MEASURING } from './measuring.ts';
 import { POSTGRES_STAGING } from './staging.ts';
@@ -75,6 +75,7 @@ export const postgres = {
   words: /^(?:postgres|pg)/u,
   connect: connectPostgres,
   load: intoPostgres,
+  describePutBack,
   measuring: POSTGRES_MEASURING,
   staging: POSTGRES_STAGING,
   loading: {

@@ -3,7 +3,7 @@
  * single transaction. pg_cron can only be installed under the final name, so for its dump the swap comes before the load,
  * and is undone if that fails.
  */
-import { quoteTemplate } from '../../../contract/quoting.ts';
+import { quoteTemplate, sqlName } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import {
   createdRoles,
@@ -13,6 +13,8 @@ import {
   incompleteServer,
   keptName,
   type LoadTarget,
+  type ReplacedData,
+  undoneName,
   onFailure,
   stagedFile,
 } from '../core/load-target.ts';
@@ -255,4 +257,9 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
     },
     timescale.startWorkers(name),
   ];
+}
+
+export function describePutBack({ name, kept }: ReplacedData): string {
+  const rename = (from: string, to: string): string => `ALTER DATABASE ${sqlName(from)} RENAME TO ${sqlName(to)};`;
+  return `connect to template1 and run: BEGIN; ${rename(name, undoneName(kept))} ${rename(kept, name)} COMMIT;`;
 }

@@ -7,7 +7,7 @@ import { parseRedis } from './parse.ts';
 import { statedFacts } from './stated-facts.ts';
 import { REDIS_MEASURING } from './measuring.ts';
 import { REDIS_STAGING } from './staging.ts';
-import { intoRedis } from './load.ts';
+import { describePutBack, intoRedis } from './load.ts';
 import { REDIS_LOGIN, connectRedis } from './connect.ts';
 
 const server: ServerEngine<DatabaseTarget<'redis'>> = {
@@ -61,6 +61,7 @@ export const redis = {
   words: /^(?:redis|valkey)/u,
   connect: connectRedis,
   load: intoRedis,
+  describePutBack,
   measuring: REDIS_MEASURING,
   staging: REDIS_STAGING,
   loading: { isAtomic: false, describeInput: () => ({ data: 'the snapshot', others: [] }) },

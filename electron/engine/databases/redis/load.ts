@@ -1,7 +1,7 @@
 /** Loads a snapshot into a running Redis or Valkey server. It takes twice the memory of the data. */
 import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { type LoadTarget, stagedFile, keptName, script } from '../core/load-target.ts';
+import { type LoadTarget, type ReplacedData, stagedFile, keptName, script } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
 
 const LOAD = scriptFile(new URL('./load.sh', import.meta.url));
@@ -21,3 +21,6 @@ export function intoRedis(target: LoadTarget): StepAction[] {
   if (mode === 'replace') return [load];
   return [requireEmpty('The server has no keys', target.client(script([COUNT_DATABASES]))), load];
 }
+
+export const describePutBack = ({ kept }: ReplacedData): string =>
+  `stop the server, copy ${kept} over its snapshot (usually dump.rdb), and start it with appendonly off. If that was on, then run: CONFIG SET appendonly yes`;

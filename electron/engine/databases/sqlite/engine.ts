@@ -2,7 +2,7 @@
 import type { DatabaseTarget } from '../../../contract/databases.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
-import { intoSqlite } from './load.ts';
+import { describePutBack, intoSqlite } from './load.ts';
 import { connectSqlite } from './connect.ts';
 import { SQLITE_MEASURING } from './measuring.ts';
 import { SQLITE_STAGING } from './staging.ts';
@@ -14,6 +14,7 @@ export const sqlite = {
   words: /^sqlite/u,
   connect: connectSqlite,
   load: intoSqlite,
+  describePutBack,
   measuring: SQLITE_MEASURING,
   staging: SQLITE_STAGING,
   loading: {

@@ -1,8 +1,18 @@
 /** Restores a SQLite file using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
 import { IF_ROOT } from '../folder/load.ts';
-import { ifOccupied, type LoadTarget, stagedFile, keptName, onFailure, script } from '../core/load-target.ts';
+import {
+  ifOccupied,
+  type LoadTarget,
+  type ReplacedData,
+  undoneName,
+  stagedFile,
+  keptName,
+  onFailure,
+  script,
+} from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 
 const COUNT_FILE = [
   'set -e',
@@ -93,4 +103,11 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
       capture: keptName(target),
     },
   ];
+}
+
+export function describePutBack({ name, kept }: ReplacedData): string {
+  const move = (from: string, to: string): string =>
+    `for e in '' -wal -shm -journal; do [ ! -e ${from}"$e" ] || mv -- ${from}"$e" ${to}"$e"; done`;
+  const paths = [name, kept, undoneName(kept)].map(shellWord).join(' ');
+  return `run: (set -e -- ${paths}; test -e "$2"; ${move('"$1"', '"$3"')}; ${move('"$2"', '"$1"')})`;
 }

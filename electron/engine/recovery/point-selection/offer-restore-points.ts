@@ -335,6 +335,7 @@ function judge(
       source: copy.at ?? listing.at,
       size: copy.size,
       made_at: madeAt,
+      ...identifyContent(copy, mark),
       standing,
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
@@ -358,6 +359,11 @@ function judge(
     isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),
   };
 }
+
+const identifyContent = ({ revision }: DatedRestorePoint, mark: RestoreTestMark | null) => ({
+  ...(revision === undefined ? {} : { revision }),
+  ...(mark?.sha256 == null ? {} : { sha256: mark.sha256 }),
+});
 
 function warnOfTampering(
   { name }: DatedRestorePoint,

@@ -21,6 +21,8 @@ import { RestoreSize } from '../../../contract/restore-size.ts';
 const Looked = z.object({
   path: z.string().nullish(),
   size: z.number().nullish(),
+  revision: z.string().nullish(),
+  sha256: z.string().nullish(),
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
   restore_sizes: z.array(RestoreSize).optional().catch(undefined),
@@ -246,6 +248,7 @@ export function matchesRestorePoint(
     return isSamePlace && (name === copy.name || (/^[\da-f]{64}$/u.test(name) && name.startsWith(copy.name)));
   }
   if (withoutSlash(mark.path) !== withoutSlash(copy.at)) return false;
+  if (mark.revision != null && copy.revision !== undefined && mark.revision !== copy.revision) return false;
   const file = isAbsolute(copy.at) ? statSync(copy.at, { throwIfNoEntry: false }) : undefined;
   if (file === undefined) return mark.size === copy.size && Date.parse(copy.made_at) <= Date.parse(mark.at);
   return Math.floor(file.ctimeMs) <= Date.parse(mark.at);

@@ -16,6 +16,7 @@ import {
   type RestoreTestMark,
   SAME_TIME_MS,
 } from '../../recovery/point-selection/proof-marks.ts';
+import { isRestoreOf } from '../../../contract/copies.ts';
 
 type Backup = Report['data']['backups'][number];
 
@@ -88,10 +89,11 @@ export function backupRows(
     const { step, copy, source, made_at, size, sha256 } = one;
     const isSame = (row: Backup): boolean =>
       sha256 !== null && row.sha256 !== null ? row.sha256 === sha256 : row.location === source && row.id === copy;
-    const chosen = copies.find(({ name }) => name === copy);
-    const same = checked.find(isSame);
+    const chosen = copies.find((selected) => isRestoreOf(selected, one));
+    const isUntested = sha256 === null && chosen?.is_replaced === true;
+    const same = isUntested ? undefined : checked.find(isSame);
     const provenAt = chosen?.proven_at ?? null;
-    const earlier = isRestoredLevel(same?.level) ? undefined : findPassedTest(tested, one);
+    const earlier = isUntested || isRestoredLevel(same?.level) ? undefined : findPassedTest(tested, one);
     return {
       check: same?.check ?? step,
       id: copy,

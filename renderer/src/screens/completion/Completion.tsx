@@ -16,6 +16,7 @@ import { Figures } from './Figures.tsx';
 import { NormalList } from './NormalList.tsx';
 import { OpenActionItems } from './OpenActionItems.tsx';
 import { END, FIGURES } from './texts.ts';
+import { KEPT_TEXTS } from '../../../../electron/contract/rebuild.ts';
 import './completion.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
@@ -78,6 +79,9 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
       {runs.map((view) => (
         <Fragment key={view.id}>
           <KeptItems title={END.kept(view.system)} kept={view.rebuild?.handover?.kept} />
+          {view.put_back !== undefined && (
+            <Lines tone="amber" label={KEPT_TEXTS.putBack} lines={[`${KEPT_TEXTS.putBack}:`, ...view.put_back]} />
+          )}
           <ServicesLeftRunning view={view} />
         </Fragment>
       ))}

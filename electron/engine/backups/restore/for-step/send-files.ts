@@ -13,6 +13,7 @@ import { FrozenFolder } from './frozen-folder.ts';
 import { ContentGuess } from './guess-content.ts';
 import { type ContentRules, planContent } from './plan-content.ts';
 import { TargetFolder } from './target-folder.ts';
+import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
 
 /** @param source Identifies the restore point. */
 export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
@@ -81,8 +82,9 @@ function startTransfer<Result>(
   context: BackupContext,
 ): StartedTransfer<Result> {
   if (context.receiver === undefined) throw new Error('a step restores files without a receiver');
-  if (context.receiver.run === undefined) return startWithoutShell(pass, rules, context.receiver, context);
-  const folder = new TargetFolder(context.receiver, source, context.clock.now());
+  const isSent = context.receiver !== NO_TARGET;
+  if (isSent && context.receiver.run === undefined) return startWithoutShell(pass, rules, context.receiver, context);
+  const folder = isSent ? new TargetFolder(context.receiver, source, context.clock.now()) : new DiscardingFolder();
   const guess = new ContentGuess(rules, pass);
   const transfer = new FileTransfer(pass, folder, (path, file, soFar) => guess.ownerOf(path, file, soFar));
   return {

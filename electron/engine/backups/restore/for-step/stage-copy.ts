@@ -41,6 +41,8 @@ import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeImageUse } from '../../servers/production-image.ts';
+import { withoutLoad } from '../stage-dump.ts';
+import { NO_TARGET } from './discarding-target.ts';
 
 interface Choice {
   order: StageRequest;
@@ -73,12 +75,13 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   const wanted = new WantedPaths(holds);
   const step = { newest: order.newest, wanted };
   const source = `${copy.name}\n${copy.made_at}`;
+  const delivery = deliveryOf(choice, context.scratchDir);
   const asked: BackupRestoreRequest = {
     target,
     only: only === '.' ? null : only,
     database,
     takesOwners: () => true,
-    delivery: deliveryOf(choice, context.scratchDir),
+    delivery: context.receiver === NO_TARGET ? withoutLoad(delivery) : delivery,
     step,
     destination: destinationOfStep(order, source),
   };

@@ -12,6 +12,7 @@ inspect_engine() {
   echo "engine ${info%% *}"
   disk engine "${info#* }"
   "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}'
+  "$engine" ps --filter "$2" --format 'running {{.Names}}'
   return 0
 }
 

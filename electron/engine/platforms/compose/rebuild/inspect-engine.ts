@@ -178,6 +178,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
       ...facts.all('bound').map(([index]) => `files in ${bound[Number(index)]}`),
       ...facts.all('configured').map(([index]) => files[Number(index)] ?? ''),
     ],
+    running: facts.all('running').flat(),
     remote: listRemoteVolumes(inspected),
     ownPorts: published.flatMap(([, first, last = first]) =>
       Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),

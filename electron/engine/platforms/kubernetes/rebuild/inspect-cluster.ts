@@ -24,6 +24,7 @@ import { findProviders } from '../../../snapshots/links/cluster-providers.ts';
 import { findPresence, idsIn } from './cluster-wide.ts';
 import { judgeApis, judgeHoldBack, judgeMissingObject, judgePresence, judgeUnread } from './judge-cluster-wide.ts';
 import { hasApi } from './held-back.ts';
+import { listActive } from './old-cluster.ts';
 
 /** Other kinds, such as the service account `default`, also exist in an empty namespace. */
 const SIGNS_OF_SYSTEM =
@@ -42,6 +43,8 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
     hasClaims(system) ? findClaimImage(request.store, snapshot) : undefined,
   ]);
   const contents = [cluster, ...servers].map((one) => one?.present ?? null);
+  const pods = isLive && (cluster?.present ?? []).length > 0 ? await new Cluster(request).tryGet(['pods']) : null;
+  const running = listActive(request, pods ?? []);
   const host_key = servers.find((one) => one.host_key !== undefined)?.host_key;
   const database_hosts = snapshot.database_servers.flatMap(({ id, placement }) => (placement === 'outside' ? id : []));
   return {
@@ -70,7 +73,7 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
         old === now ? [] : passed('address', `${old} will be replaced with ${now}.`),
       ),
     ],
-    content: contents.includes(null) ? null : { present: contents.flatMap((one) => one ?? []), remote: [] },
+    content: contents.includes(null) ? null : { present: contents.flatMap((one) => one ?? []), running, remote: [] },
     ...(host_key === undefined ? {} : { host_key }),
     target_address: null,
     addresses: map ?? {},

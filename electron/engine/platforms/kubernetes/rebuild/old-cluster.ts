@@ -24,7 +24,7 @@ function openOldCluster({ system, settings, defaults, env, signal }: ProbeReques
 }
 
 /** A database does nothing without its clients, and its data may be needed later. */
-function listActive({ snapshot }: ProbeRequest, found: readonly Fields[]): string[] {
+export function listActive({ snapshot }: Pick<ProbeRequest, 'snapshot'>, found: readonly Fields[]): string[] {
   const isScheduled = (id: string): boolean =>
     found.some((one) => one['kind'] === 'CronJob' && idOf(one) === id && textAt(one, 'spec', 'suspend') !== 'true');
   return snapshot.workloads

@@ -163,6 +163,7 @@ export function judgeServices(inspected: Inspected): PlatformReport {
         ),
       ...facts.all('site').map((words) => `site ${words.join(' ')}`),
     ],
+    running: found.filter((unit) => unit.isActive).map(({ name }) => name),
     remote: [],
     ownPorts: [
       ...facts.all('held').map(([port = '']) => Number.parseInt(port, 16)),

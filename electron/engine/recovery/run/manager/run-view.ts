@@ -32,6 +32,7 @@ import { listOpenWarnings } from '../rules/open-warnings.ts';
 import { siteOf } from '../../../runbooks/system-file/site-of.ts';
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { listEffectiveCopies } from '../rules/stale-copies.ts';
+import { listPutBackSteps } from '../rules/put-back.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -62,8 +63,10 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
     forecast: forecastLongestPath(run.runState, sources.now, sources.ruledOut),
   });
   const warnings = listOpenWarnings(run.runState);
+  const putBack = listPutBackSteps(run.runState);
   return {
     ...view,
+    ...(putBack.length === 0 ? {} : { put_back: putBack }),
     copies: listEffectiveCopies(run.runState),
     ...(warnings.length === 0 ? {} : { open_warnings: warnings }),
     ...viewSite(run.runState),

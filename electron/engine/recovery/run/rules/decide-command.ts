@@ -7,7 +7,7 @@ import { type RunState, type StepState, approvalRequirement, approvers, siblingP
 import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
 import { hasLines } from '../state/line-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
-import { isTeardownStep } from './next-actions.ts';
+import { areNeedsMet, isTeardownStep } from './next-actions.ts';
 import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';
 import { handoverRefusal } from './handover-refusal.ts';
 import { modeRule } from './mode-rules.ts';
@@ -22,6 +22,7 @@ import {
 import { type CommandDecision, accept, reject } from '../state/command-decision.ts';
 import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 
 /** The user who issues a command. `role` is the role in which an approval is given. */
 export interface Actor {
@@ -422,6 +423,8 @@ function goTo(runState: RunState, step: StepState, to: string, reason: string, b
     return reject(
       `Continuing at another step is only possible after a failure, but ${path} is ${describeState(step)}.`,
     );
+  if (stageRequestOf(step.plan.block) !== undefined && !areNeedsMet(runState, step))
+    return reject(`The steps before ${path} have not finished.`, 'Retry, defer or skip the step, or abort the run.');
   const target = runState.steps.has(to) ? to : siblingPath(step.plan, to);
   const problem = jumpProblem(runState, step, target);
   return problem === null

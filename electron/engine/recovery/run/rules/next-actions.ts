@@ -8,7 +8,7 @@ import { type RunState, type StepState, approvalRequirement, approvers, requireS
 import { attestationOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { WHY_NOT_NEEDED } from '../../../../contract/rebuild.ts';
-import { isPartOfRebuild, isRebuild } from '../../../../contract/step.ts';
+import { isPartOfRebuild, isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { isExerciseRunning } from '../state/tabletop/state.ts';
 import {
   downWithAlternate,
@@ -25,6 +25,7 @@ import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';
 import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
 import { injectAfterStep, injectBeforeStep } from '../../tabletop/step-injects.ts';
+import { findBlockingRestore } from './joint-restores.ts';
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
@@ -47,6 +48,17 @@ const NOTHING: NextActions = { events: [], launch: [] };
 /** Returns true if the step has ended in a state that lets its dependents start. */
 export function unblocksDependents(step: StepState): boolean {
   return step.state === 'succeeded' || step.state === 'skipped' || step.state === 'overridden' || step.bypassed;
+}
+
+/** A restore can fail before its turn. If the operator then skips it, later steps still wait for the earlier ones. */
+export function areNeedsMet(runState: RunState, { plan, jumpedTo }: StepState): boolean {
+  if (jumpedTo) return true;
+  return plan.needs.every((path) => {
+    const need = requireStep(runState, path);
+    const isByOperator = need.isSkippedByPerson || need.state === 'overridden' || need.byHand !== null;
+    const mayBeEarly = isByOperator && stageRequestOf(need.plan.block) !== undefined;
+    return unblocksDependents(need) && (!mayBeEarly || areNeedsMet(runState, need));
+  });
 }
 
 export function findNextActions(runState: RunState, rules: StepEvaluator): NextActions {
@@ -207,10 +219,10 @@ function isReady(runState: RunState, step: StepState): boolean {
   // During teardown, a call that started must be cleaned up regardless of how it ended.
   if (call !== null && (runState.teardown ? call.called === null : call.state !== 'running')) return false;
   if (jumpedTo) return true;
-  const needs = plan.needs.map((need) => requireStep(runState, need));
-  if (!runState.teardown) return needs.every(unblocksDependents) && !awaitsRepeatedStep(runState, step);
+  if (!runState.teardown) return areNeedsMet(runState, step) && !awaitsRepeatedStep(runState, step);
   // During teardown, earlier steps that did not complete must not block the remaining cleanup.
-  return needs
+  return plan.needs
+    .map((need) => requireStep(runState, need))
     .filter((need) => isTeardownStep(runState, need))
     .every((need) => isStepOver(need) || (runState.aborted !== null && need.state === 'failed'));
 }
@@ -243,6 +255,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
   if (modeRule(runState, step).do === 'simulate') return simulate(runState, step);
   const refused = rules.refusal(step);
   if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });
+  if (findBlockingRestore(runState, step) !== undefined) return NOTHING;
   return gate(runState, step) ?? begin(runState, step);
 }
 

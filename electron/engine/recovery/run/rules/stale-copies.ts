@@ -1,5 +1,5 @@
-/** Finds restore points that are still on the server although the operator has chosen another one. Pure. */
-import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
+/** Finds restore points that are on the server although the operator has chosen another one. Pure. */
+import { type ChosenRestorePoint, isRestoreOf } from '../../../../contract/copies.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { listRunValues } from './run-values.ts';
@@ -37,7 +37,31 @@ function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepSt
  */
 export function listEffectiveCopies(runState: RunState): ChosenRestorePoint[] {
   const kept = listStaleCopies(runState).filter(({ step }) => !['pending', 'waiting', 'running'].includes(step.state));
-  return [...runState.chosenCopies.values()].map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy);
+  return [...runState.chosenCopies.values()]
+    .map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy)
+    .map((copy) => asRestored(runState, copy));
+}
+
+/** Describes other content under the name of a selected restore point. */
+export function withoutTest(
+  { sha256: _sha256, ...chosen }: ChosenRestorePoint,
+  { size, made_at }: Pick<ChosenRestorePoint, 'size' | 'made_at'>,
+): ChosenRestorePoint {
+  const note = 'This backup differs from the one that the run had selected.';
+  return { ...chosen, size, made_at, note, is_replaced: true, standing: 'none', proven_at: null, newest_at: null };
+}
+
+/** A second location, a runbook's own commands and an earlier release can each have restored another file of that name. */
+function asRestored({ restoredCopies }: RunState, chosen: ChosenRestorePoint): ChosenRestorePoint {
+  const { proven_at: provenAt } = chosen;
+  if (provenAt === null) return chosen;
+  const latest = Math.max(Date.parse(provenAt), Date.parse(chosen.made_at));
+  const other = [...restoredCopies.values()]
+    .filter((restored) => isRestoreOf(chosen, restored))
+    .find(({ sha256, made_at }) =>
+      sha256 === null || chosen.sha256 === undefined ? Date.parse(made_at) > latest : sha256 !== chosen.sha256,
+    );
+  return other === undefined ? chosen : withoutTest(chosen, other);
 }
 
 export function describeStaleCopy({ held, chosen, step }: StaleCopy): string {

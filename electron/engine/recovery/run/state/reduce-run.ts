@@ -15,7 +15,15 @@ import {
 import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './line-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from './tabletop/state.ts';
-import { type RunState, type StepState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
+import {
+  type RunState,
+  type StepState,
+  toClockReading,
+  addPresentPerson,
+  newStepState,
+  requireStep,
+  valuesInScope,
+} from './state.ts';
 import { type ClockReading, clockSetBackMs } from '../../../../contract/run/clock-reading.ts';
 import {
   applyExerciseEvent,
@@ -246,9 +254,7 @@ function applyRun(
     case 'rpo.measured':
       return measured(run, event.data);
     case 'backup.restored':
-      run.restoredCopies.set(event.data.step, event.data);
-      if (event.data.kept !== null) run.keptData.push({ step: event.data.step, copy: event.data.kept });
-      return;
+      return noteRestored(run, event.data);
     case 'run.sent':
       run.sentImages.push(event.data);
       return;
@@ -275,6 +281,14 @@ function applyRun(
     case 'scratch.gone':
       return scratchGone(run, event.data);
   }
+}
+
+function noteRestored(run: RunState, restored: RunEventOf<'backup.restored'>['data']): void {
+  const { step, kept } = restored;
+  run.restoredCopies.set(step, restored);
+  // A later change of a parameter can point the step at another target.
+  if (kept !== null)
+    run.keptData.push({ step, copy: kept, values: valuesInScope(run, run.steps.get(step)?.plan.scope ?? '') });
 }
 
 function correctOutage(run: RunState, correction: OutageCorrection): void {

@@ -17,6 +17,8 @@ import {
   requireStep,
 } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { describeManualCompletion, downServicesOf, stepLabel } from './describe-step.ts';
+import { mayRetryByItself, revisionForRetry } from './retry-terms.ts';
 
 export type StepEvent = Extract<RunEvent, { type: `step.${string}` | 'comms.sent' }>;
 
@@ -61,10 +63,10 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.automatic += 1;
       step.retrying = { since: at, delayMs: event.data.delay_ms };
       return;
+    case 'step.held':
+      return held(run, step, event.data, at);
     case 'step.halted':
-      step.survivors = event.data.survivors ?? [];
-      step.undoing = null;
-      return halts(run, step, 'failed', event.data.reason, at);
+      return haltedBeforeStart(run, step, event.data, at);
     case 'step.unknown':
       return interrupted(run, step, event.data, at);
     case 'step.survivors':
@@ -145,6 +147,26 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       recordSentMessage(run, event.data, at);
       return completeManualPart(run, step, at);
   }
+}
+
+function held(run: RunState, step: StepState, data: RunEventOf<'step.held'>['data'], at: ClockReading): void {
+  rest(run, step, 'pending', at);
+  step.reason = data.reason;
+  step.output = data.output;
+  step.rowsDone = [];
+}
+
+function haltedBeforeStart(
+  run: RunState,
+  step: StepState,
+  data: RunEventOf<'step.halted'>['data'],
+  at: ClockReading,
+): void {
+  step.fault = data.fault ?? step.fault;
+  step.acceptedRevision = revisionForRetry(data);
+  step.survivors = data.survivors ?? [];
+  step.undoing = null;
+  halts(run, step, 'failed', data.reason, at);
 }
 
 function toLook({ step: _, ...found }: RunEventOf<'step.looked'>['data']): StepState['looked'] {
@@ -334,6 +356,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
     step.output = data.output;
   }
   step.fault = data.fault ?? null;
+  step.acceptedRevision = revisionForRetry(data);
   step.said = data.said ?? null;
   if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'could not be killed' }));
@@ -341,37 +364,12 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
     return halts(run, step, 'failed', `${step.byHand}; verification failed: ${data.reason ?? 'no reason given'}`, at);
   if (!data.ok) {
     halts(run, step, 'failed', step.stopped ? `Stopped: ${step.reason ?? ''}` : (data.reason ?? 'The step failed'), at);
-    step.retryable =
-      data.purpose === 'work' &&
-      !step.stopped &&
-      data.how !== 'refused' &&
-      data.how !== 'killed' &&
-      data.survivors.length === 0;
+    step.retryable = !step.stopped && mayRetryByItself(data);
     return;
   }
   step.isLinkLost = false;
   if (step.byHand !== null) run.lookout.push(describeManualCompletion(step));
   finish(run, step, 'succeeded', step.byHand, at);
-}
-
-/** Describes a manually completed step and how much of it was verified. */
-function describeManualCompletion(step: StepState): string {
-  const open =
-    step.unjudged.length === 0 ? '' : `; not verified because the command did not run: ${step.unjudged.join('; ')}`;
-  if (step.pasted !== null) return `${stepLabel(step)}: run on another machine and verified from the pasted output`;
-  const { assertions } = step;
-  if (assertions === null || ('inline' in assertions && assertions.inline.length === 0))
-    return `${stepLabel(step)}: done manually, not verified by Blackstart${open}`;
-  return `${stepLabel(step)}: done manually, then ${open === '' ? '' : 'partially '}verified by Blackstart${open}`;
-}
-
-function stepLabel({ plan: { number, title } }: StepState): string {
-  return `Step ${number} (${title})`;
-}
-
-function downServicesOf(run: RunState, { plan: { block } }: StepState): string {
-  const names = (block.alternate?.when_dead ?? []).filter((name) => run.dead.includes(name));
-  return `${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} down`;
 }
 
 function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> | null {

@@ -58,6 +58,9 @@ export interface ApprovalRule {
 /** Event data that is stored either inline or in a blob. */
 export type InlineOrBlob<T> = { inline: T } | { blob: BlobReference };
 
+/** After a backup has failed, the operator is expected to replace it. */
+export const ANY_REVISION = '*';
+
 export interface StepState {
   plan: PlannedStep;
   state: StepStatus;
@@ -97,6 +100,7 @@ export interface StepState {
   exitCodes: readonly number[];
   said: string | null; // last lines of output, if the program failed
   fault: ObservedFault | null; // backup fault found by the last attempt
+  acceptedRevision?: string | undefined; // the overwritten backup that a retry may restore
   assertions: InlineOrBlob<AssertionResult[]> | null;
   output: BlobReference | null;
   commands: InlineOrBlob<string[][]> | null;
@@ -170,7 +174,7 @@ export interface RunState {
   /** The last comparison with production. */
   compared?: RunEventOf<'run.compared'>['data'];
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */
-  keptData: { step: string; copy: string }[];
+  keptData: { step: string; copy: string; values: Record<string, string> }[];
   /** Keyed by the parameter that selects the restore point. */
   chosenCopies: Map<string, ChosenRestorePoint>;
   /**

@@ -491,11 +491,13 @@ function sourceName(source: 'prompt' | Record<string, unknown>): string {
     : (Object.entries(source).map(([kind, where]) => `${kind} ${String(where)}`)[0] ?? '');
 }
 
-/** The fence is confirmed with the result of the probe in view. There is none if `check-target` was skipped. */
+/** The fence and the overwrite are confirmed with the findings of `check-target` in view, unless it was skipped. */
 function listProbeResults({ order }: RunState, { plan }: StepState): string[] {
-  if (plan.block.id !== 'fence') return [];
-  const results = order
-    .filter((one) => one.plan.scope === plan.scope)
-    .map((one) => one.captures['old_site_probe'] ?? '');
-  return results.filter((text) => text !== '').map((text) => `Last probe: ${text}`);
+  const { id } = plan.block;
+  if (id !== 'fence' && id !== 'overwrite') return [];
+  const found = (name: string, label: string): string[] =>
+    order
+      .filter((one) => one.plan.scope === plan.scope)
+      .flatMap(({ captures }) => (captures[name] ? `${label}: ${captures[name]}` : []));
+  return [...found('target_in_use', 'Last check'), ...(id === 'fence' ? found('old_site_probe', 'Last probe') : [])];
 }

@@ -10,8 +10,7 @@ import { STAGED } from '../../../databases/core/load-target.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { describeResumable, isTransferring, MAX_TRANSFER_REPEATS, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep, type StepState } from '../state/state.ts';
-import { faultOf } from './check-step.ts';
-import { readBackup } from './restore-step.ts';
+import { causeOf, readBackup } from './restore-step.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import { ConnectionLost } from './ssh-problems.ts';
@@ -63,6 +62,7 @@ async function runActions(restore: Restore, first: RowStep): Promise<ResultData>
 }
 
 async function runWithProgress({ runner, request, receiver, folder }: Restore, row: RowStep): Promise<ResultData> {
+  await receiver.gate.admit(row);
   const path = receiver.savedDump ?? join(folder, STAGED.data);
   if (!readsData(row.action, request) || !existsSync(path)) return runner.run(row);
   const meter = { clock: runner.context.clock, print: (line: string) => runner.print(`${line}\n`) };
@@ -95,7 +95,7 @@ async function stage(restore: Restore): Promise<ResultData> {
     if (!signal.aborted && awaitsStore(restore, found)) throw new ConnectionLost(found.summary);
     const reason = `${found.summary} ${await abandon(restore, found)}`;
     print(`${reason}\n`);
-    return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
+    return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...causeOf(found) };
   }
   // The reader has fallen back to a backup that cannot be streamed.
   if (existsSync(join(folder, STAGED.data))) await receiver.reset();

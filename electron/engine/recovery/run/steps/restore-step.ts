@@ -17,7 +17,7 @@ import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts'
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import type { DumpToLoad, OpenedContent } from '../../../backups/core/context.ts';
+import type { BackupContext, DumpToLoad, OpenedContent } from '../../../backups/core/context.ts';
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
 import { fail, InconclusiveError, type Verdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
@@ -27,7 +27,7 @@ import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../snapshots/checks/data/verify-restored.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
-import { probeContextOf } from './check-step.ts';
+import { faultOf, probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
@@ -35,6 +35,9 @@ import { printProgress } from './print-progress.ts';
 import { findNamespaces } from './production-namespaces.ts';
 import type { PreparedInput } from '../../../backups/restore/prepared-input.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
+import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.ts';
+import type { ResultData } from '../rules/common-events.ts';
+import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -74,7 +77,6 @@ export async function readBackup(
 ): Promise<PreparedInput | Verdict> {
   const order = fillOrder(context, step, written);
   const progress = printProgress(context.clock, print);
-  const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
   const mismatches: string[] = [];
   const forRebuild = snapshotOfRebuild(context, step) && (await import('./restore-reference.ts'));
@@ -88,21 +90,18 @@ export async function readBackup(
     mismatches.push(...(await findMismatches(context, step, dump, probing)));
     if (mismatches.length > 0) throw new InconclusiveError('mismatch', mismatches.join(' '));
   };
-  const productionImages = imagesOfStep(context, step);
   const ofStep = {
     writer: production?.writer ?? '',
     file_access: production?.fileAccess ?? '',
     ...namesOfAttempt(context, step, order),
     staged: folder,
   };
-  const staged = await stageForStep(order, isFirstDown, {
+  const staged = await stagePinned(context, step, order, {
     ...probing,
     receiver: receiverFor(ofStep),
     onOpened,
     beforeLoading,
-    productionImages,
     productionOwners: () => production?.owners() ?? null,
-    namespaces: findNamespaces(context, step),
     digestsFile: observer?.digestsFile,
     fetchesOnTarget: context.runState.created.fetch_on_target,
   });
@@ -118,6 +117,46 @@ export async function readBackup(
   print(`${[...lines, ...staged.notes].join('\n')}\n`);
   return { ...staged, facts };
 }
+
+/** Reads a step's backup as the step would, but sends nothing. Returns why it cannot be restored, or null. */
+export async function verifyBackup(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  { folder, print }: Pick<Staging, 'folder' | 'print'>,
+): Promise<Verdict | null> {
+  const written = stageRequestOf(step.plan.block);
+  if (written === undefined) throw new Error(`${step.plan.path} restores no backup`);
+  const read = await stagePinned(context, step, fillOrder(context, step, { ...written, new_ids: undefined }), {
+    ...probeContextOf(context, step, step.attempts, signal),
+    // The step may start meanwhile, and must not take these processes for an earlier attempt.
+    marker: `${context.id}/_verify/${step.plan.path}`,
+    scratchDir: folder,
+    progress: printProgress(context.clock, print),
+    receiver: NO_TARGET,
+  });
+  return 'outcome' in read ? read : null;
+}
+
+async function stagePinned(
+  context: RunContext,
+  step: StepState,
+  order: StageRequest,
+  reading: BackupContext,
+): Promise<PreparedInput | Verdict> {
+  const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
+  const pinned = new PinnedBackup(context, step);
+  const staged = await stageForStep(order, isFirstDown, {
+    ...reading,
+    productionImages: imagesOfStep(context, step),
+    namespaces: findNamespaces(context, step),
+    refuseCopy: pinned.checkListing,
+  });
+  return 'outcome' in staged ? staged : ((await pinned.checkContent(staged.facts)) ?? staged);
+}
+
+/** Returns what a step's failure records about its backup. */
+export const causeOf = (verdict: Verdict): Pick<ResultData, 'fault' | 'changed_backup'> =>
+  verdict.evidence.reason === BACKUP_REPLACED ? { changed_backup: verdict.evidence.revision } : faultOf(verdict);
 
 /** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */
 function imagesOfStep(context: RunContext, step: StepState): ProbeContext['productionImages'] {
@@ -170,7 +209,7 @@ export async function findRestorePointOfRun(
   throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
 }
 
-function fillOrder(
+export function fillOrder(
   context: RunContext,
   { plan }: StepState,
   { shell: _shell, ...written }: StageRequest,

@@ -20,6 +20,7 @@ import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
 import { saveStream } from './save-stream.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
+import { SwapGate } from './swap-gate.ts';
 
 type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
 
@@ -36,6 +37,7 @@ export class StepReceiver {
   opened: { row: RowStep; facts: StageFacts } | null = null;
   /** The file with the bytes that were sent, if a later action reads them from this laptop again. */
   savedDump: string | null = null;
+  readonly gate: SwapGate;
   readonly #folder: string;
   readonly #runner: RowRunner;
   readonly #request: StageRequest;
@@ -44,6 +46,7 @@ export class StepReceiver {
 
   /** @param rows The actions that follow the one with the request. */
   constructor(runner: RowRunner, request: StageRequest, rows: readonly RowStep[], folder: string) {
+    this.gate = new SwapGate(runner);
     this.#folder = folder;
     this.#runner = runner;
     this.#request = request;
@@ -103,6 +106,7 @@ export class StepReceiver {
     await runner.recordCaptures(OPENED_ROW, captureFacts(runner.context, this.#request, facts));
     for (const row of this.#rows) {
       if (runner.isLeftOut(row)) continue;
+      await this.gate.admit(row);
       if (readsData(row.action, this.#request)) {
         this.opened = { row, facts };
         return this.#captured();

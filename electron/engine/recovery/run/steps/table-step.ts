@@ -16,6 +16,7 @@ import { storeAssertions } from './step-result.ts';
 import { ConnectionLost } from './ssh-problems.ts';
 import { isTransferring } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
+import { isJointSecretMissing, RestoreHeld } from './swap-gate.ts';
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { retrying, survivors, plan } = execution.step;
@@ -24,6 +25,7 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
     await killSurvivors(() => findSurvivors({ processes: [], marker: `${context.id}/${plan.path}/` }));
   const copy = findRunningAttempt(context, plan.path);
   if (copy !== null) return context.record(() => [copy]);
+  if (retrying === null && (await isJointSecretMissing(context, execution.step))) return;
   return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
 }
 
@@ -33,7 +35,7 @@ async function removeClaimPod(runner: RowRunner, rows: readonly RowStep[]): Prom
   const isMounted = rows.some(({ key, action }) => action?.task?.name === 'claim-pod' && step.rowsDone.includes(key));
   const removal = rows.at(-1);
   // If this fails too, the pod ends at its deadline, or with the next attempt.
-  if (isMounted && removal !== undefined && isTransferring(step)) await runner.run(removal).catch(() => null);
+  if (isMounted && removal !== undefined) await runner.run(removal).catch(() => null);
 }
 
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
@@ -66,12 +68,17 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
   const request = stageRequestOf(step.plan.block);
   const work = request === undefined ? runner.runAll(open) : executeRestoreRows(runner, request, open, folder);
   const data = await work.catch(async (thrown: unknown) => {
+    if (thrown instanceof RestoreHeld) return thrown;
     const stored = await runner.output.finish();
     if (thrown instanceof ConnectionLost) thrown.output = stored;
     throw thrown;
   });
-  if (!data.ok) await removeClaimPod(runner, open);
+  const isUnchanged =
+    data instanceof RestoreHeld || (!data.ok && isTransferring(requireStep(context.runState, step.plan.path)));
+  if (isUnchanged) await removeClaimPod(runner, open);
   const output = await runner.output.finish();
+  if (data instanceof RestoreHeld)
+    return context.record(() => [{ type: 'step.held', data: { step: step.plan.path, reason: data.message, output } }]);
   const duration_ms = Math.max(0, Math.round(context.clock.uptime() - begun));
   await context.record(() => [
     { type: 'step.result', data: { ...data, output, duration_ms, ...storeAssertions(context, runner.results) } },
