@@ -12,6 +12,7 @@ const RECORDED = JSON.parse(readFileSync(FILE, 'utf8'));
 /**
  * A file without a record counts as a typical one of its kind.
  * @param {TestFile} file
+ * @returns {number}
  */
 export function costOf({ path, needs, cost }) {
   if (Object.hasOwn(RECORDED, path)) return RECORDED[path];

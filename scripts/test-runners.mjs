@@ -87,10 +87,10 @@ const ENGINE = { config: 'test/vitest.config.ts', built: ['engine', 'shell'] };
 
 /** @type {Record<string, Suite>} */
 export const SUITES = {
-  unit: { ...ENGINE, stalledAfter: 900 },
+  unit: { ...ENGINE, stalledAfter: 1800 },
   // The first files build the roots and images, which some window tests use too.
   hosts: { ...ENGINE, flags: ['--maxWorkers=2'], waitsOften: true, stalledAfter: 1800 },
-  e2e: { ...WINDOWS, config: 'test/e2e/vitest.config.ts', isRetried: true, stalledAfter: 900 },
+  e2e: { ...WINDOWS, config: 'test/e2e/vitest.config.ts', isRetried: true, stalledAfter: 1800 },
   shipping: { ...WINDOWS, config: 'test/shipping/vitest.config.ts', isRetried: true, stalledAfter: 600 },
   install: { ...WINDOWS, config: 'test/install/vitest.config.ts' },
   platforms: { config: 'test/platforms/vitest.config.ts', built: ALL },

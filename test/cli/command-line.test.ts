@@ -140,14 +140,14 @@ describe('an unattended run', () => {
       ),
     );
     const answers = write('answers.yaml', 'confirmations: { tell: { note: everybody } }\n');
-    const sent = await start('run', book, '--mode', 'rehearsal', '--answers', answers);
+    const sent = await run('run', book, '--mode', 'rehearsal', '--answers', answers);
     expect(sent.status, sent.stderr).toBe(0);
     expect(sent.stderr).toMatch(/◆ tell +waiting +due by \d\d:\d\d:\d\d UTC\n/u);
     expect(sent.stderr).toMatch(/✓ tell +succeeded/u);
   });
 
   it('halts at a failure, and resumes as the answers file specifies', async () => {
-    const failed = await start('run', write('failing.runbook.md', FAILING), '--mode', 'rehearsal', '--json');
+    const failed = await run('run', write('failing.runbook.md', FAILING), '--mode', 'rehearsal', '--json');
     expect(failed.status).toBe(1);
     expect(runOf(failed)).toMatchObject({
       state: 'failed',
@@ -157,7 +157,7 @@ describe('an unattended run', () => {
       'answers.yaml',
       'failures: { fails: [{ do: retry, reason: once more, by: Jo }, { do: skip, reason: not needed, by: Jo }] }\n',
     );
-    const done = await start('resume', 'last', '--answers', answers, '--json');
+    const done = await run('resume', 'last', '--answers', answers, '--json');
     expect(done.status, done.stderr).toBe(0);
     expect(runOf(done).steps).toMatchObject([
       { id: 'fails', state: 'skipped', attempts: 2 },
@@ -166,7 +166,7 @@ describe('an unattended run', () => {
   });
 
   it('refuses answers for steps that the runbook does not have', async () => {
-    const result = await start(
+    const result = await run(
       'run',
       write('good.runbook.md', GOOD),
       '--mode',
@@ -202,12 +202,12 @@ describe('an unattended run', () => {
 
   it('creates no live run while a reason is missing, and records the reasons that are given', async () => {
     const file = write('good.runbook.md', GOOD);
-    await start('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+    await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
     const live = ['run', file, '--mode', 'live', '--operator', 'Priya Raman', '--json'];
-    expect((await start(...live)).status).toBe(5);
-    expect((await start(...live, '--acknowledge-unsigned', 'a drill of the drill')).status).toBe(5);
-    expect((await start('runs', '--json')).json()).toEqual({ runs: [] });
-    const begun = await start(
+    expect((await run(...live)).status).toBe(5);
+    expect((await run(...live, '--acknowledge-unsigned', 'a drill of the drill')).status).toBe(5);
+    expect((await run('runs', '--json')).json()).toEqual({ runs: [] });
+    const begun = await run(
       ...live,
       '--acknowledge-unsigned',
       'a drill of the drill',
@@ -221,13 +221,13 @@ describe('an unattended run', () => {
   });
 
   it('lists all missing requirements of a live run at once', async () => {
-    const { status, stderr } = await start('run', write('good.runbook.md', GOOD), '--mode', 'live');
+    const { status, stderr } = await run('run', write('good.runbook.md', GOOD), '--mode', 'live');
     expect(status).toBe(2);
     expect(stderr).toMatch(/--operator NAME.*--acknowledge-unsigned REASON/su);
   });
 
   it('needs an enrolled operator when it is live', async () => {
-    const result = await start(
+    const result = await run(
       'run',
       write('good.runbook.md', GOOD),
       '--mode',
