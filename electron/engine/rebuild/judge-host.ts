@@ -37,17 +37,21 @@ export function judgePrograms({ facts }: Inspected, { works }: Pick<SystemFile, 
     );
 }
 
-/** `free` is NaN if it could not be read. */
+/** The needs whose disk could not be read are summed up in a last entry, whose `free` is NaN. */
 export function measureDisks({ snapshot, settings, facts }: Inspected, { diskNeeds }: PlatformReport): DiskUse[] {
   const ofFolders = dataFolders(snapshot).map(
     ({ id, size }, index) => [`folder-${index}`, settings.exclude?.[id] === undefined ? (size ?? 0) : 0] as const,
   );
   const needs = new Map([...ofFolders, ...Object.entries(diskNeeds)]);
-  return [...Map.groupBy(facts.all('disk'), ([, device]) => device).values()].map((lines) => {
+  const measured = facts.all('disk').filter((words) => /^\S+ \d+ -?\d+ /u.test(words.join(' ')));
+  const disks = [...Map.groupBy(measured, ([, device]) => device).values()].map((lines) => {
     const [, , kilobytes, mount = ''] = lines[0] ?? [];
     const needed = lines.reduce((sum, [label = '']) => sum + (needs.get(label) ?? 0), 0);
     return { mount, needed, free: Number(kilobytes) * 1024 };
   });
+  const unmeasured = [...needs].filter(([label]) => !measured.some(([own]) => own === label));
+  const needed = unmeasured.reduce((sum, [, bytes]) => sum + bytes, 0);
+  return unmeasured.length === 0 ? disks : [...disks, { mount: '', needed, free: Number.NaN }];
 }
 
 /** @param isResumed Part of the data is already on the disk, so the estimate is too high. */
@@ -56,8 +60,10 @@ export function judgeDisks(disks: readonly DiskUse[], isResumed: boolean): Rebui
   const [main] = disks.toSorted((a, b) => b.needed - a.needed);
   return disks.flatMap((disk): RebuildFinding[] => {
     const { mount, needed, free } = disk;
-    if (Number.isNaN(free))
-      return [{ about: 'disk', outcome: 'unknown', text: 'The free disk space could not be read.', fix: null }];
+    if (Number.isNaN(free)) {
+      const text = `The free disk space for about ${formatBytes(needed)} could not be read.`;
+      return [{ about: 'disk', outcome: 'unknown', text, fix: 'Check it on the target with df.' }];
+    }
     const text = `${mount} has ${formatBytes(free)} free, and the rebuild needs about ${formatBytes(needed)}.`;
     const brief = disk === main ? `${formatBytes(free)} free, ${formatBytes(needed)} needed` : undefined;
     const fix = 'Free up space, or use a larger disk.';

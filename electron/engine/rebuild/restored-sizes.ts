@@ -66,6 +66,7 @@ const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 
 export interface ImageBytes {
   /** Shared layers count once. */
   stored: number;
+  unpacked: number;
   sent: number;
 }
 
@@ -75,7 +76,7 @@ export function estimateSizes(facts: SizeFacts, images: ImageBytes): RecoverySiz
   const remote = steps.filter(({ place }) => snapshot !== null || isRemote(runbook.system?.definition, place));
   const config = sum(snapshot?.files.map(({ size }) => size) ?? []);
   const data = sum(steps.map(({ restored }) => restored));
-  const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images.stored));
+  const target = data + config + (snapshot === null ? 0 : spaceForImages(snapshot, images));
   const laptop = steps.length === 0 ? 0 : RESERVE + mostStaged(runbook, steps) + Math.min(WORKING_BYTES, data);
   return {
     steps,
@@ -101,10 +102,10 @@ function mostStaged({ steps }: Runbook, sizes: readonly StepSize[]): number {
   return sum([...lanes.values()]);
 }
 
-/** A container engine unpacks the archive next to its store before it imports the layers. */
-export function spaceForImages({ images }: Snapshot, layerBytes: number): number {
+/** An engine holds the layers both as sent and unpacked: during the import, or for good in the containerd store. */
+export function spaceForImages({ images }: Snapshot, { stored, unpacked }: ImageBytes): number {
   const sizes = images.map(({ size }) => size);
-  return images.some(({ kind }) => kind === 'image') ? layerBytes + Math.max(layerBytes, ...sizes) : sum(sizes);
+  return images.some(({ kind }) => kind === 'image') ? stored + Math.max(unpacked, ...sizes) : sum(sizes);
 }
 
 export function findLaptopShortage({ laptop }: Pick<RecoverySizes, 'laptop'>, free: number): string | null {

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { planAddresses, withNewAddresses } from '../../../electron/engine/rebuild/addresses.ts';
 import { checkRebuild } from '../../../electron/engine/platforms/check-rebuild.ts';
@@ -20,6 +21,8 @@ import { SAMPLE_KEY, sampleFile, sampleImage, sampleWorkload, storeSnapshot } fr
 import { sampleShop, SHOP_SETTINGS } from '../rebuild/sample-shop.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { NO_LINKS } from '../../../electron/contract/links.ts';
+import { MEDIA_TYPES } from '../../../electron/engine/snapshots/store/oci.ts';
+import { readUnpackedSize } from '../../../electron/engine/snapshots/store/unpacked-size.ts';
 
 useCheapScryptStandIn();
 
@@ -189,6 +192,50 @@ describe('the target check', () => {
     const full = `container shop-web-1\n${EMPTY_HOST}`.replace(/^(disk \S+ \d+) \d+/gmu, '$1 100');
     expect((await check(full)).failed).toEqual(['disk']);
     expect((await check(full, { wasEmpty: true })).failed).toEqual([]);
+  });
+
+  it('counts the same needs without Docker, and finds the disk of the containerd store', async () => {
+    const bin = mkdtempSync(join(dataDir, 'bin'));
+    const disksWith = async (dockerStandIn: string) => {
+      writeFileSync(join(bin, 'docker'), `#!/bin/sh\n${dockerStandIn}\n`, { mode: 0o755 });
+      const input = inspectionScript(snapshot, inspectEngine(snapshot));
+      const stdout = execFileSync('sh', { input, env: { PATH: `${bin}:/usr/bin:/bin`, HOME: bin }, encoding: 'utf8' });
+      const { disks = [] } = await check(stdout);
+      const total = disks.reduce((sum, { needed }) => sum + needed, 0);
+      return { total, inDockerFolder: disks.find(({ mount }) => mount === '/dev')?.needed ?? 0 };
+    };
+    const running = (driver: string): string =>
+      `case $3 in *RootDir*) echo 29.1.0 /dev ;; *Status*) echo ${driver} ;; esac`;
+    const classic = await disksWith(running('extfs'));
+    const containerd = await disksWith(running('io.containerd.snapshotter.v1'));
+    expect(containerd.inDockerFolder).toBeLessThan(classic.inDockerFolder);
+    expect(containerd.total).toBe(classic.total);
+    expect((await disksWith('exit 127')).total).toBe(classic.total);
+  });
+
+  it.each([
+    ['unknown', ''],
+    ['unknown', 'disk images 65024'],
+    ['unknown', 'disk images  58732764 /'],
+    ['fail', 'disk images 7 0 /var'],
+    ['warn', '$&\npossible-disk images 7 0 /var'],
+  ])('gives the outcome %s if the disk for images is reported as %j', async (expected, line) => {
+    const { findings } = await check(EMPTY_HOST.replace(/^disk images .*/mu, line));
+    const open = findings.filter(({ about, outcome }) => about === 'disk' && outcome !== 'pass');
+    expect(open).toMatchObject([{ outcome: expected }]);
+  });
+
+  it('counts a compressed layer with its unpacked size', () => {
+    const sizeOf = (type: string, bytes: Buffer): number => {
+      const path = join(dataDir, 'layer');
+      writeFileSync(path, bytes);
+      return readUnpackedSize({ mediaType: `${MEDIA_TYPES.layer}${type}`, digest: '', size: bytes.length }, path);
+    };
+    const content = Buffer.alloc(500_000, 'text');
+    expect(sizeOf('', content)).toBe(500_000);
+    expect(sizeOf('+gzip', gzipSync(content))).toBe(500_000);
+    const inMembers = Buffer.concat([gzipSync(content), gzipSync('')]);
+    expect(sizeOf('+gzip', inMembers)).toBe(3 * inMembers.length);
   });
 
   it('says that a job stays paused although the system file does not list it', async () => {

@@ -35,7 +35,7 @@ function diskTest({ procedure, snapshot, settings }: Rebuild, platform: HostPlat
   const needs = [...ofFolders, ...Object.entries(diskNeeds)].map(
     ([label, bytes]) => `need["${label}"] = ${Math.ceil(bytes / 1024)};`,
   );
-  const program = `BEGIN { ${needs.join(' ')} } $1 == "disk" && $4 != "" { sum[$3] += need[$2]; free[$3] = $4; at[$3] = $5 } END { for (d in sum) if (sum[d] > free[d]) printf "%s has %d MiB free, and needs %d MiB. ", at[d], free[d] / 1024, sum[d] / 1024 }`;
+  const program = `BEGIN { ${needs.join(' ')} } $1 == "disk" && $5 != "" { sum[$3] += need[$2]; delete need[$2]; free[$3] = $4; at[$3] = $5 } END { for (n in need) rest += need[n]; if (rest) printf "The free space for %d MiB could not be read. ", rest / 1024; for (d in sum) if (sum[d] > free[d]) printf "%s has %d MiB free, and needs %d MiB. ", at[d], free[d] / 1024, sum[d] / 1024 }`;
   return `full=$(printf '%s\\n' "$facts" | awk ${quote(program)}); [ -z "$full" ] || problem "$full"`;
 }
 

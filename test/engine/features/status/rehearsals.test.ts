@@ -114,7 +114,10 @@ describe('a rehearsal', () => {
     const evidence = { restore_sizes: [{ into: request.into, only: '', sent: 30, restored: 90, staged: 1000 }] };
     const runbook = { ...original, steps: [restore('a'), restore('b', 'a'), restore('c')] };
     const checks = original.checks.map(({ id }) => ({ id, evidence }));
-    const { sent, data, laptop } = estimateSizes({ runbook, checks, snapshot: null }, { stored: 0, sent: 0 });
+    const { sent, data, laptop } = estimateSizes(
+      { runbook, checks, snapshot: null },
+      { stored: 0, unpacked: 0, sent: 0 },
+    );
     expect([sent, data, laptop - RESERVE]).toEqual([0, 100, 2110]);
   });
 

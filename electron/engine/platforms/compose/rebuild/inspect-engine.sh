@@ -2,18 +2,55 @@
 # Functions that print KEY VALUE lines about a target's container engine. They follow rebuild/host-facts.sh.
 # shellcheck disable=SC2154 # The caller sets $engine.
 
-# Fails if the engine does not answer. Arguments: INFO_FORMAT CONTAINER_FILTER
+# Sets $storage to its folder, or fails if the engine does not answer. Arguments: INFO_FORMAT CONTAINER_FILTER
 inspect_engine() {
+  storage=
   command -v "$engine" >/dev/null && echo installed
   grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid
   zone=$(readlink /etc/localtime || cat /etc/timezone) && echo "zone ${zone##*/zoneinfo/}"
   info=$("$engine" info --format "$1") || return
   [ -n "${info%% *}" ] || return
   echo "engine ${info%% *}"
-  disk engine "${info#* }"
+  storage=${info#* }
   "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}'
   "$engine" ps --filter "$2" --format 'running {{.Names}}'
   return 0
+}
+
+# Prints a folder from a JSON or TOML file. Arguments: FILE KEY_PATTERN DEFAULT
+configured_folder() {
+  sed -n "s|^$2 *[:=] *[\"']\(/[^\"']*\).*|\1|p" "$1" | head -n 1 | grep . || echo "$3"
+}
+
+# Prints the folder that an engine will use once it is installed and running.
+future_storage() {
+  case $engine:${BLACKSTART_LOGIN_UID:-$(id -u)} in
+    docker:0) configured_folder /etc/docker/daemon.json '.*"data-root"' /var/lib/docker ;;
+    docker:*) configured_folder ~/.config/docker/daemon.json '.*"data-root"' ~/.local/share/docker ;;
+    *:0) configured_folder /etc/containers/storage.conf ' *graphroot' /var/lib/containers/storage ;;
+    *) configured_folder ~/.config/containers/storage.conf ' *graphroot' ~/.local/share/containers/storage ;;
+  esac
+}
+
+# A containerd that Docker has started itself stores the images in Docker's folder.
+uses_system_containerd() {
+  docker info --format '{{.DriverStatus}}' | grep -q io.containerd.snapshotter || return
+  [ ! -d "$storage/containerd/daemon" ] || docker info --format '{{.Containerd.Address}}' | grep -q /run/containerd/
+}
+
+# Reports the disks for volumes and images. It follows inspect_engine.
+inspect_storage() {
+  images=${storage:-$(future_storage)}
+  disk engine "$images"
+  if [ "$engine" = docker ]; then
+    containerd=$(configured_folder /etc/containerd/config.toml root /var/lib/containerd)
+    if [ -z "$storage" ]; then
+      echo "possible-$(disk images "$containerd")"
+    elif uses_system_containerd; then
+      images=$containerd
+    fi
+  fi
+  disk images "$images"
 }
 
 # The arguments are the Compose command. podman-compose 1.0.3, which Debian 12 has, does not know --short.

@@ -14,7 +14,8 @@ import { volumesOf } from './resources.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { judgeTimeZone } from '../../../rebuild/time-zone.ts';
 import { spaceForImages } from '../../../rebuild/restored-sizes.ts';
-import { readLayerBytes } from '../../../rebuild/read-sizes.ts';
+import { readImageBytes } from '../../../rebuild/read-sizes.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -49,6 +50,7 @@ export function inspectEngine(snapshot: Snapshot): string[] {
     `if ${shellCommand(['inspect_engine', INFO[engine], filter])}; then :`,
     ...volumesOf(snapshot).map(({ name }, index) => `  inspect_volume ${index} ${shellWord(name)}`),
     'fi',
+    'inspect_storage',
     shellCommand(['inspect_compose', ...composeProgram({ engine })]),
     shellCommand(['inspect_rootless', ...writtenFolders(snapshot)]),
     `disk project ${shellWord(folder)}`,
@@ -131,6 +133,21 @@ function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
   ];
 }
 
+/** Until Docker runs, it is unknown whether it keeps its images on the disk of its own folder. */
+function judgeContainerdDisk({ facts }: Inspected, imageBytes: number): RebuildFinding[] {
+  const [, device, kilobytes, mount = ''] = facts.all('possible-disk')[0] ?? [];
+  const isCounted = facts.all('disk').some(([label, own]) => label === 'images' && own === device);
+  const free = Number(kilobytes) * 1024;
+  if (isCounted || Number.isNaN(free) || free >= imageBytes) return [];
+  return [
+    warning(
+      'disk',
+      `${mount} has ${formatBytes(free)} free, and Docker 29 or later needs about ${formatBytes(imageBytes)} there for the images.`,
+      'Set root in /etc/containerd/config.toml to a folder on a larger disk.',
+    ),
+  ];
+}
+
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
   return pausedServices(snapshot, settings)
     .filter((name) => settings.paused?.includes(name) !== true)
@@ -163,11 +180,13 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
   const dataBytes = snapshot.data
     .filter(({ id, kind, files_of }) => kind !== 'folder' && files_of === null && settings.exclude?.[id] === undefined)
     .reduce((sum, { size }) => sum + (size ?? 0), 0);
+  const imageBytes = spaceForImages(snapshot, readImageBytes(inspected.store, snapshot));
   const published = containers.flatMap((words) => [...words.join(' ').matchAll(/:(\d+)(?:-(\d+))?->/gu)]);
   return {
     findings: [
       ...judgeSoftware(inspected),
       ...judgeRootless(inspected),
+      ...judgeContainerdDisk(inspected, imageBytes),
       ...judgeArguments(inspected),
       ...judgeTimeZone(inspected, 'services'),
       ...judgeJobs(inspected),
@@ -184,7 +203,8 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
       Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
     ),
     diskNeeds: {
-      engine: spaceForImages(snapshot, readLayerBytes(inspected.store, snapshot)) + dataBytes,
+      engine: dataBytes,
+      images: imageBytes,
       project: snapshot.files.reduce((sum, { size }) => sum + size, 0),
     },
   };
