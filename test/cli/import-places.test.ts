@@ -35,7 +35,7 @@ it('assigns commands after a login to a target, with the remote folder and no lo
     places: { web1: { ssh: 'kim@web1.example', port: 2222, via: 'gate.example' } },
   });
   const there = JSON.stringify(steps[0]?.block);
-  expect(there).toMatch(/env -C site .*psql blog < all\.sql/u);
+  expect(there).toMatch(/cd -P .* site .*psql blog < all\.sql/u);
   expect(there).not.toMatch(/LOCAL|\/here|stdin/u);
   expect(steps[2]?.block).toMatchObject({ cwd: '/here', env: { LOCAL: '{{local}}' } });
 });

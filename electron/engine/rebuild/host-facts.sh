@@ -11,6 +11,11 @@ disk() {
   echo "disk $1 $(stat -L -c %d -- "$existing") $(df -Pk -- "$existing" | awk 'END { print $(NF - 2), $NF }')"
 }
 
+# BusyBox has no findmnt.
+is_mounted() {
+  findmnt --mountpoint "$1" >/dev/null || grep -qF " $1 " /proc/mounts
+}
+
 require() {
   for program; do
     command -v "$program" >/dev/null || echo "missing $program"

@@ -20,7 +20,7 @@ export function inspectionScript(snapshot: Snapshot, ofPlatform: readonly string
     ifFilled(name, `filled ${index}`),
   ]);
   const mounts = (snapshot.links?.mounts ?? []).map(
-    ({ path }, index) => `findmnt --mountpoint ${shellWord(path)} >/dev/null || echo lacks-mount ${index}`,
+    ({ path }, index) => `is_mounted ${shellWord(path)} || echo lacks-mount ${index}`,
   );
   return ['{', COMMON, ...folders, ...mounts, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
 }

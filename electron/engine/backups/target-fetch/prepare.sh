@@ -7,9 +7,19 @@ certificates=$(cat)
 for program in "$@" gzip flock xargs; do
   command -v "$program" > /dev/null || unable "$program is not installed"
 done
-for program in tar find stat; do
-  "$program" --version 2> /dev/null | grep -q GNU || unable "GNU $program is not installed"
-done
+# Arguments: a feature that BusyBox may lack, and a command that uses it.
+need() {
+  feature=$1
+  shift
+  "$@" < /dev/null > /dev/null 2>&1 || unable "its $1 does not support $feature"
+}
+need --xattrs tar --xattrs --acls --warning=no-timestamp --version
+need -printf find / -maxdepth 0 -printf ''
+need -f stat -f -c '%a %S' /
+need iflag dd iflag=skip_bytes,count_bytes,nofollow status=none
+need --filter split -b 1 --filter=:
+need -b du -sb /dev/null
+need -w flock -s -w 5 0
 [ -r "$path" ] || unable "it cannot read $path"
 [ -z "$(ls -A "$streamed" 2> /dev/null)" ] || unable 'an earlier attempt has already sent some of the files'
 

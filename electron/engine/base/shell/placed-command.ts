@@ -34,18 +34,22 @@ export function withOptions(
   return [...argv.slice(0, 1), ...added, ...argv.slice(1)];
 }
 
-/**
- * Moves the working directory and non-secret variables into an `env` prefix. Secrets must still be passed separately.
- */
+/** BusyBox has no `env -C`. The exit status is that of `env`, so that a step does not take it for its program's. */
+const IN_FOLDER = ['sh', '-c', 'cd -P -- "$0" && [ "$0" ] || exit 125; exec "$@"'];
+
+/** Returns the index after the prefix that sets the working directory, or null if none starts at `index`. */
+export function skipFolderPrefix(argv: readonly string[], index: number): number | null {
+  return IN_FOLDER.every((word, offset) => argv[index + offset] === word) ? index + IN_FOLDER.length + 1 : null;
+}
+
+/** Moves the working directory and non-secret variables into a prefix. Secrets must still be passed separately. */
 export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): PlacedCommand {
   const entries = Object.entries(env);
-  const words = [
-    ...(cwd === undefined ? [] : ['-C', cwd]),
-    ...entries.flatMap(([name, value]) => (typeof value === 'string' ? [`${name}=${value}`] : [])),
-  ];
+  const variables = entries.flatMap(([name, value]) => (typeof value === 'string' ? [`${name}=${value}`] : []));
+  const withVariables = variables.length === 0 ? argv : ['env', ...variables, ...argv];
   return {
     ...rest,
-    argv: words.length === 0 ? argv : ['env', ...words, ...argv],
+    argv: cwd === undefined ? withVariables : [...IN_FOLDER, cwd, ...withVariables],
     env: Object.fromEntries(entries.filter(([, value]) => typeof value !== 'string')),
   };
 }

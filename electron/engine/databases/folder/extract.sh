@@ -4,7 +4,7 @@
 # of the transfer if it has several archives. The file "lost" then carries the outcome from one to the next.
 set -e
 outcome=restored transfer=$3
-if tar --version 2>/dev/null | grep -q 'GNU tar'; then
+if tar "--$2" --warning=no-timestamp --version >/dev/null 2>&1; then
   set -- "$1" "--$2" --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*' --warning=no-timestamp
 else
   set -- "$1"

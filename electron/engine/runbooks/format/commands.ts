@@ -3,7 +3,7 @@
  * -c`.
  */
 import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
-import { programBaseName } from '../../base/shell/placed-command.ts';
+import { programBaseName, skipFolderPrefix } from '../../base/shell/placed-command.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
 import { guessCommands, readShell, type ShellCommand } from '../../base/shell/read-shell.ts';
@@ -109,6 +109,9 @@ function commandsOf(script: string): readonly ShellCommand[] {
 function collect(argv: readonly string[], index: number, inside: readonly string[], input?: string): StartedProgram[] {
   const word = argv[index];
   if (word === undefined || inside.length > 8) return [];
+  // The compiler adds this shell, which interprets none of the author's words.
+  const inFolder = skipFolderPrefix(argv, index);
+  if (inFolder !== null) return collect(argv, inFolder, [...inside, 'exec'], input);
   const program = programBaseName(word);
   const args = argv.slice(index + 1);
   const here: StartedProgram = { program, args, index, inside, ...(input === undefined ? {} : { input }) };

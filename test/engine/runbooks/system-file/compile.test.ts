@@ -42,13 +42,15 @@ const filled = (block: StepBlock | undefined, values: Record<string, string> = {
 const lines = (step: object, values?: Record<string, string>): string[] =>
   filled(sound([step]).steps[0]?.block, values).map((argv) => argv.join(' '));
 
+const CD = 'cd -P -- "$0" && [ "$0" ] || exit 125; exec "$@"';
+
 describe('a command on a target', () => {
   it("runs in its step's working folder, also on a local folder target", () => {
     const step = { kind: 'run', on: 'files', cwd: '/srv/other', run: ['ls'], verify: [{ run: ['pwd'] }] };
     const { steps } = sound([step], { places: { files: { folder: '/srv/files' } } });
     expect(filled(steps[0]?.block).map((argv) => argv.join(' '))).toEqual([
-      'env -C /srv/other ls',
-      'env -C /srv/other pwd',
+      `sh -c ${CD} /srv/other ls`,
+      `sh -c ${CD} /srv/other pwd`,
     ]);
   });
 
@@ -86,7 +88,7 @@ describe('a command on a target', () => {
       'jump.example.com',
       '--',
       'root@shop.example.com',
-      "env -C /srv/shop docker compose exec -T web ls 'a b'",
+      `sh -c '${CD}' /srv/shop docker compose exec -T web ls 'a b'`,
     ]);
   });
 

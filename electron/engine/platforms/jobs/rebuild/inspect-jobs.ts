@@ -30,9 +30,7 @@ function inspectJob({ kind, file, programs, mounts }: HostJob, job: number): str
       const test = name.startsWith('/') ? 'test -e' : 'command -v --';
       return `${test} ${shellWord(name)} >/dev/null || echo uninstalled ${job} ${index}`;
     }),
-    ...mounts.map(
-      ({ path }, index) => `findmnt --mountpoint ${shellWord(path)} >/dev/null || echo unmounted ${job} ${index}`,
-    ),
+    ...mounts.map(({ path }, index) => `is_mounted ${shellWord(path)} || echo unmounted ${job} ${index}`),
   ];
 }
 

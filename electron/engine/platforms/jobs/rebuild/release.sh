@@ -79,7 +79,8 @@ for need in $programs; do
   esac || lacks "$program is not installed. ${need#*	}"
 done
 for path in $mounts; do
-  { findmnt --mountpoint "$path" || findmnt --fstab --mountpoint "$path"; } >/dev/null ||
+  { findmnt --mountpoint "$path" || findmnt --fstab --mountpoint "$path"; } >/dev/null 2>&1 ||
+    grep -qF " $path " /proc/mounts ||
     lacks "Nothing is mounted at $path. Mount the network storage there."
 done
 zone=$(readlink /etc/localtime || cat /etc/timezone 2>/dev/null) || zone=$time_zone
