@@ -1,7 +1,7 @@
 // @needs mariadb, root, sshd
 /** Tests live runs and checks on SSH targets, against real OpenSSH servers. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
@@ -15,9 +15,10 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { CAN_RUN_SSHD, type SshHost, SshLab } from '../support/ssh-host.ts';
+import { CAN_RUN_SSHD, freePort, type SshHost, SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { WAITING_FOR_HOST } from '../../electron/contract/transfer-progress.ts';
 
 useCheapScryptStandIn();
 
@@ -197,6 +198,42 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     expect(run.state, stderr).toBe('succeeded');
     expect(stderr).toMatch(/: \[\d+%\] .* of 25.2 MB.*\/s\).*live\s+data\s+is\s+unchanged.*does not answer/su);
     expect(sh('diff -r old live')).toBe('');
+  });
+
+  it('waits for a host that has answered before, whatever the kind of step, but not for any other', async () => {
+    const host = await lab.onLoopback();
+    const away = join(host.home, 'away');
+    lab.configure(`IdentityFile ${lab.identity}`, `Match exec "rm ${away}"`, 'ProxyCommand false');
+    // Each cut drops the connection, and makes the next login fail.
+    const request = join(host.home, 'cut');
+    const cutter = setInterval(() => {
+      if (!existsSync(request)) return;
+      host.dropConnections();
+      renameSync(request, away);
+    }, 20);
+    onTestFinished(() => clearInterval(cutter));
+    const cut = { on: 'laptop', run: ['sh', '-c', 'touch "$0"; while [ -e "$0" ]; do sleep 0.05; done', request] };
+    const gone = { ssh: 'root@127.0.0.1', port: await freePort() };
+    const steps = [
+      { id: 'first', run: ['true'] },
+      { id: 'assertion', ...cut, verify: [{ run: ['true'], on: 'server' }] },
+      { id: 'cut-1', ...cut },
+      { id: 'command', run: ['mkdir', join(host.home, 'once')] },
+      { id: 'cut-2', ...cut },
+      { id: 'check', kind: 'check', on: undefined, check: 'place-server' },
+      { id: 'cut-3', ...cut },
+      { id: 'service', run: ['sleep', '600'], background: { stop: ['true'], ends_with_run: true } },
+      { id: 'stranger', on: 'gone', run: ['true'] },
+    ];
+    write({}, steps, { places: { server: direct(host), gone } });
+    await enrolKim();
+    const { run, stderr } = await start(keysOf(host));
+    expect(
+      run.steps.filter(({ state }) => state !== 'succeeded'),
+      stderr,
+    ).toMatchObject([{ id: 'stranger', state: 'failed' }]);
+    expect(host.logins()).toBe(5);
+    expect(stderr).toContain(WAITING_FOR_HOST);
   });
 
   it('asks the operator about a row whose connection was lost, and resumes at that row', async () => {

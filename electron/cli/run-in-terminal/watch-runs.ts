@@ -75,6 +75,8 @@ export function watchRuns(
     // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.
     const withCommands = isVerbose || !(namesSystems || isRebuild(run.plan));
     if (isBrief || isVerbose || namesSystems || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);
+    else if (news.event.type === 'step.looked' && changed.state === 'running' && changed.looked !== undefined)
+      questions.say(`      ${toOneLine(`${changed.title}: ${changed.looked.words}`)}`);
     else
       for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
         questions.say(toOneLine(line));

@@ -342,7 +342,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
    * step whose approval covered it.
    */
   defineEvent('step.reconsidered', { ...step, approval_of: StepPath.nullable() }),
-  // Records the inspection of an interrupted step.
+  // Records the inspection of an interrupted step, or what a running step is waiting for.
   defineEvent('step.looked', {
     ...step,
     holds: z.boolean().nullable(),

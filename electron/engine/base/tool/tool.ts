@@ -33,6 +33,18 @@ export type ToolInput =
       isSelfChecking?: boolean;
     };
 
+/**
+ * Waits for a host that has answered on this occasion, before anything is started. Any other host is probably down or
+ * has another address, which the operator should learn at once. The wait does not count towards `timeoutMs`.
+ */
+export interface HostWait {
+  withinMs: number;
+  /** The caller knows that the host has answered, perhaps before this process started. */
+  hasAnswered: boolean;
+  onAway(): void;
+  onBack(): void;
+}
+
 export interface ToolRequest {
   /** One argv per pipeline stage, in order. */
   stages: readonly (readonly string[])[];
@@ -47,8 +59,10 @@ export interface ToolRequest {
    * dropped before anything was started. By default it fails at once.
    */
   startWithinMs?: number;
-  /** If set, `startWithinMs` also covers a host that does not answer. It is called when that wait begins. */
-  onHostAway?: (() => void) | undefined;
+  /** Names the run or incident, for which the transport remembers the hosts that have answered. */
+  occasion?: string;
+  /** By default, an SSH stage fails at once if its host does not answer. */
+  hostWait?: HostWait | undefined;
   /**
    * A host may never notice that a link was cut, and a transfer there would wait for its input forever. So the next
    * command with the same `exclusive` name and the same owner stops it.

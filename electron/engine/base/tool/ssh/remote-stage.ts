@@ -10,6 +10,7 @@ import type { SshStage } from './ssh-stage.ts';
 export interface StageProblem {
   problem: SshProblem;
   reason: string;
+  isAway?: boolean;
 }
 
 type Preparation = Pick<ToolRequest, 'exclusive' | 'owner'> & { input: HostCommand['input']; signal: AbortSignal };
@@ -118,6 +119,7 @@ function stillRuns({ destination }: SshStage, pids: string): StageProblem {
 function notStarted({ destination }: SshStage, why: string | null): StageProblem {
   return {
     problem: { kind: 'unreachable' },
+    isAway: why === null,
     reason: `Nothing was started on ${destination}. ${why?.trim().slice(0, 300) ?? 'The host stopped responding.'}`,
   };
 }

@@ -11,6 +11,7 @@ import { Connections } from './connections.ts';
 import type { HostCommand } from './host-scripts.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
 import { hasSshTarget, readSshStage, type SshStage } from './ssh-stage.ts';
+import { answerTimeoutSignal } from '../../platform/answer-timeout.ts';
 
 export interface SshDeps {
   runTool: RunTool;
@@ -28,11 +29,13 @@ interface Held {
   connections: Connection[];
   stages: Map<number, RemoteStage>;
 }
-type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean; isAway?: boolean };
+type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean };
 
 export class SshTransport {
   readonly #deps: SshDeps;
   readonly #connections = new Connections();
+  /** The hosts that have answered, by `hostOnOccasion`. */
+  readonly #answered = new Set<string>();
   readonly #login: Record<string, string>;
 
   constructor(deps: SshDeps) {
@@ -65,24 +68,47 @@ export class SshTransport {
 
   /** Connects to all hosts before any stage of the pipeline starts. */
   async #prepare(request: ToolRequest, held: Held): Promise<Refusal | null> {
+    for (const index of request.stages.keys()) {
+      const refusal = await this.#prepareWhenReachable(request, index, held);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  }
+
+  async #prepareWhenReachable(request: ToolRequest, index: number, held: Held): Promise<Refusal | null> {
+    const { hostWait, signal } = request;
+    const host = hostOnOccasion(request, index);
+    const begun = performance.now();
+    let refusal = await this.#prepareWhenFree(request, index, held);
+    if (refusal?.isAway !== true || hostWait === undefined || signal?.aborted === true) return refusal;
+    if (!hostWait.hasAnswered && !this.#answered.has(host)) return refusal;
+    hostWait.onAway();
+    for (let waits = 1; refusal?.isAway === true; waits += 1) {
+      const leftMs = begun + hostWait.withinMs - performance.now();
+      if (leftMs <= 0) {
+        // The commands that follow must not each wait again.
+        this.#answered.delete(host);
+        return refusal;
+      }
+      // A firewall may block a client that connects too often.
+      const pause = Math.min(waits * RETRY_MS, LONGEST_RETRY_MS, leftMs);
+      if (await delay(pause, false, { signal }).catch(() => true)) return refusal;
+      refusal = await this.#prepareWhenFree(request, index, held);
+    }
+    hostWait.onBack();
+    return refusal;
+  }
+
+  async #prepareWhenFree(request: ToolRequest, index: number, held: Held): Promise<Refusal | null> {
     const { signal: stop, timeoutMs } = request;
-    const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
+    const limit = timeoutMs === undefined ? [] : [answerTimeoutSignal(timeoutMs)];
     const signal = AbortSignal.any([...(stop === undefined ? [] : [stop]), ...limit]);
     const end = performance.now() + (request.startWithinMs ?? 0);
-    let waits = 0;
-    for (const index of request.stages.keys())
-      for (;;) {
-        const refusal = await this.#prepareStage(request, index, held, signal);
-        if (refusal === null) break;
-        const isAwaited = refusal.isAway === true && request.onHostAway !== undefined && !signal.aborted;
-        if (!(refusal.isTransient === true || isAwaited) || performance.now() >= end) return refusal;
-        if (isAwaited && waits === 0) request.onHostAway?.();
-        if (isAwaited) waits += 1;
-        // A firewall may block a client that connects too often.
-        const pause = isAwaited ? Math.min(waits * RETRY_MS, LONGEST_RETRY_MS) : RETRY_MS;
-        if (await delay(pause, false, { signal }).catch(() => true)) return refusal;
-      }
-    return null;
+    for (;;) {
+      const refusal = await this.#prepareStage(request, index, held, signal);
+      if (refusal?.isTransient !== true || performance.now() >= end) return refusal;
+      if (await delay(RETRY_MS, false, { signal }).catch(() => true)) return refusal;
+    }
   }
 
   async #prepareStage(request: ToolRequest, index: number, held: Held, signal: AbortSignal): Promise<Refusal | null> {
@@ -93,6 +119,7 @@ export class SshTransport {
     const connection = await this.#reach(stage, request, signal);
     if (!(connection instanceof Connection)) return connection;
     held.connections.push(connection);
+    this.#answered.add(hostOnOccasion(request, index));
     if (stage.line === '') return null;
     const input = inputOf(request, index);
     const prepared = await RemoteStage.prepare(stage, connection, { ...request, input, signal });
@@ -142,6 +169,11 @@ export class SshTransport {
     const reason = outcome.how === 'exited' ? worst.reason : `${outcome.reason ?? ''} ${worst.reason}`;
     return { ...outcome, stages: ran, ok: false, ssh: worst.problem, reason: request.redactor.text(reason) };
   }
+}
+
+/** Leaves out the target's name and the command, because several targets can be on one host. */
+function hostOnOccasion({ occasion, stages }: ToolRequest, index: number): string {
+  return JSON.stringify([occasion, stages[index]?.slice(2, -1)]);
 }
 
 function inputOf({ tty, stdin }: ToolRequest, index: number): HostCommand['input'] {

@@ -133,7 +133,8 @@ export class LiveRun implements StepExecutorContext {
     });
     this.#clockChanges = new ClockChanges(deps.journal, runState);
     this.clock = deps.clock;
-    this.runTool = (request) => deps.runTool(guardClients(this, deps.scratch.servers(), request));
+    const occasion = runState.created.incident?.id ?? this.id;
+    this.runTool = (request) => deps.runTool({ ...guardClients(this, deps.scratch.servers(), request), occasion });
     this.journal = deps.journal;
     this.folderJournal = deps.folderJournal ?? deps.journal;
     this.dataDir = deps.dataDir;

@@ -25,7 +25,7 @@ import { verifyWithoutOutput } from './verify-without-output.ts';
 import { resolveIn, findAssertionSecrets } from './programs.ts';
 import { recordIntent } from './program-step.ts';
 import { describeFailures, createFinalEvents, createJudgedResult } from './step-result.ts';
-import { HostKeyNeeded } from './ssh-problems.ts';
+import { HostKeyNeeded, hostWaitOf } from './ssh-problems.ts';
 import { HostKey } from '../../../../contract/host-key.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
 import { blameClock } from '../../../checks/readiness/blame-clock.ts';
@@ -164,7 +164,7 @@ export function probeContextOf(
   return {
     clock: context.clock,
     ...(outage_at === null ? {} : { outageMs: Date.parse(outage_at) }),
-    runTool: context.runTool,
+    runTool: (request) => context.runTool({ ...request, hostWait: hostWaitOf(context, step.plan.path) }),
     secrets: context.secrets,
     redactor: context.redactor(),
     dataDir: context.dataDir,

@@ -20,7 +20,7 @@ import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.t
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { runHelper } from './run-helper.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import { ConnectionLost, HostKeyNeeded } from './ssh-problems.ts';
+import { ConnectionLost, HostKeyNeeded, hostWaitOf } from './ssh-problems.ts';
 import { summarizeErrors } from '../../../base/tool/last-words.ts';
 
 /** The environment for the commands that assertions and polls run. */
@@ -99,8 +99,9 @@ function contextOf(
   step: StepState,
   given: ExecutionEnvironment & { stdout: CapturedText | null; stderr: CapturedText | null },
   onOutcome: (outcome: ToolOutcome) => void,
-  timeoutMs = HELPER_MS,
+  pollMs?: number,
 ): AssertionContext {
+  const timeoutMs = pollMs ?? HELPER_MS;
   const { timeout } = step.plan.block;
   return {
     stdout: given.stdout ?? SILENCE,
@@ -115,6 +116,8 @@ function contextOf(
         env: given.env,
         marker: processMarker(context.id, step.plan.path, given.attempt),
         signal: given.signal,
+        // A poll is repeated anyway, and has its own deadline.
+        hostWait: pollMs === undefined ? hostWaitOf(context, step.plan.path) : undefined,
         timeoutMs: timeout === undefined ? timeoutMs : Math.min(timeoutMs, durationSeconds(timeout) * 1000),
       });
       if (outcome.ssh?.kind === 'host-key' && isReadOnlyEffect(step)) throw new HostKeyNeeded(outcome.ssh.key);

@@ -21,7 +21,7 @@ import { findRunningAttempt, executeProgramStep, recordIntent } from './program-
 import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
 import { verifyPinnedTargets } from './pin-places.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
-import { exclusiveName, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
+import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 import { valuesForCall } from '../rules/passed-values.ts';
 import type { StepLaunch } from '../rules/next-actions.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
@@ -191,6 +191,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
       env,
       marker,
       exclusive: exclusiveName(context, step),
+      hostWait: hostWaitOf(context, path),
       okExitCodes: [0],
       redactor: context.redactor(),
       output: storeOutput(context, path),

@@ -11,8 +11,8 @@ import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { fillWithVariables, findPin, showArgv } from '../rules/template-variables.ts';
 import { fillArgv } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
-import { runHelper } from './run-helper.ts';
-import { HostKeyNeeded } from './ssh-problems.ts';
+import { type HelperRequest, runHelper } from './run-helper.ts';
+import { HostKeyNeeded, hostWaitOf } from './ssh-problems.ts';
 
 const ASK_MS = 60_000;
 
@@ -34,10 +34,15 @@ export async function verifyPinnedTargets(
   const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
   const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
   for (const place of places.filter(({ name }) => text.includes(`{{place.${name}.`)))
-    await pinTarget(context, place, plan.scope, signal);
+    await pinTarget(context, place, plan.scope, { signal, hostWait: hostWaitOf(context, plan.path) });
 }
 
-async function pinTarget(context: RunContext, place: PinnedTarget, scope: string, signal?: AbortSignal): Promise<void> {
+async function pinTarget(
+  context: RunContext,
+  place: PinnedTarget,
+  scope: string,
+  ofStep: Pick<HelperRequest, 'signal' | 'hostWait'> = {},
+): Promise<void> {
   const { name } = place;
   const { runState } = context;
   const names = context.templateVariables(scope);
@@ -49,7 +54,7 @@ async function pinTarget(context: RunContext, place: PinnedTarget, scope: string
     env,
     marker: `${context.id}/place-${name}`,
     timeoutMs: ASK_MS,
-    ...(signal === undefined ? {} : { signal }),
+    ...ofStep,
   });
   if (outcome.ssh?.kind === 'host-key') throw new HostKeyNeeded(outcome.ssh.key);
   const [current = '', address = ''] = outcome.stdout.text.trim().split('\n');

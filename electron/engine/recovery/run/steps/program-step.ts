@@ -27,7 +27,7 @@ import {
   createFinalEvents,
 } from './step-result.ts';
 import type { ResultData } from '../rules/common-events.ts';
-import { exclusiveName, patienceOf, throwSshProblem } from './ssh-problems.ts';
+import { exclusiveName, hostWaitOf, patienceOf, throwSshProblem } from './ssh-problems.ts';
 
 /**
  * Everything needed to spawn a command. It is built before the intent is journaled, so that an error here does not
@@ -198,6 +198,7 @@ export interface ProgramOptions {
   /** Adds a notice to the step's output. */
   print?: (text: string) => void;
   takeStdout?: ToolRequest['takeStdout'];
+  onSpawn?: () => void;
 }
 
 export async function runPreparedProgram(
@@ -227,7 +228,8 @@ export async function runPreparedProgram(
       marker: `${processMarker(context.id, path, attempt)}${choices.isBesideReader === true ? '.target' : ''}`,
       takeStdout: choices.takeStdout,
       exclusive: `${exclusiveName(context, step)}${lane === 0 ? '' : `/${lane}`}`,
-      ...patienceOf(context, path, { isTransfer, print: choices.print }),
+      ...patienceOf(context, path, isTransfer),
+      hostWait: hostWaitOf(context, path, choices.print),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
       redactor: choices.redactor ?? context.redactor(),
       output: sink,
@@ -242,6 +244,7 @@ export async function runPreparedProgram(
           refuse,
         );
         if (type !== undefined) context.setTerminalInput(path, type);
+        choices.onSpawn?.();
       },
       onOutput: (bytes) => {
         silence.noteOutput();

@@ -22,6 +22,8 @@ import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
 import { readSizes } from '../../../rebuild/read-sizes.ts';
 import { recordSent } from './record-sent.ts';
+import { waitForRebuiltHost } from './rebuilt-host.ts';
+import { requireStep } from '../state/state.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -114,6 +116,8 @@ export async function executeTaskAction(
   const { runTask } = await import('../../../platforms/tasks.ts');
   const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
   const { step, signal } = execution;
+  if (requireStep(context.runState, step.plan.path).plan.block.at?.verb === 'compare')
+    await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
   const task = await createTaskContext(context, execution, args, action);
   const outcome = await withRebuiltServices(task, (watched) => runTask(name, watched)).catch((thrown: unknown) =>
     asProblem(thrown, signal),

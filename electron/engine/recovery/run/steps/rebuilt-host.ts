@@ -6,10 +6,12 @@ import { startSshSession } from '../../../base/tool/ssh/ssh-session.ts';
 import { hasSshTarget, readSshStage } from '../../../base/tool/ssh/ssh-stage.ts';
 import { type Session, startSession } from '../../../base/tool/start-session.ts';
 import { fillArgv } from './programs.ts';
-import type { RunContext } from './run-context.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
 import { actionsOf } from '../../../../contract/step.ts';
 import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import type { StepState } from '../state/state.ts';
+import { runHelper } from './run-helper.ts';
+import { hostWaitOf } from './ssh-problems.ts';
 
 /** Returns null if the step has no command, as in a cluster. */
 export function rebuiltHostOf(context: RunContext, step: StepState): HostAccess | null {
@@ -19,6 +21,19 @@ export function rebuiltHostOf(context: RunContext, step: StepState): HostAccess 
   if (command === undefined) return null;
   const shell = { address: 'the rebuilt host', start: () => startShell(context, scope, command) };
   return { folder: { dataDir, journal, options: { env } }, place: 'laptop', shell };
+}
+
+/** The readers' own login does not wait for the host. It reports the failure if the host stays away. */
+export async function waitForRebuiltHost(
+  context: RunContext,
+  { step: { plan }, signal }: StepExecution,
+  [command = []]: readonly (readonly string[])[],
+): Promise<void> {
+  const hostWait = hostWaitOf(context, plan.path);
+  if (hostWait === undefined || !hasSshTarget(command)) return;
+  const env = context.toolEnvironment(plan.scope);
+  const marker = `${context.id}/${plan.path}`;
+  await runHelper(context, { argv: command.with(-1, ''), cwd: context.runDir, env, marker, signal, hostWait });
 }
 
 /** @throws EngineError if the address is invalid or the program is missing */

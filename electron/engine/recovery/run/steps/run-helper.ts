@@ -1,6 +1,6 @@
 /** Runs an auxiliary command, such as a poll, an assertion or a stop command. Its output is not stored. */
 import { toDiskError } from '../../../base/files/durable-file.ts';
-import type { OutputSink, StoredOutput, ToolOutcome } from '../../../base/tool/tool.ts';
+import type { HostWait, OutputSink, StoredOutput, ToolOutcome } from '../../../base/tool/tool.ts';
 import type { RunContext } from './run-context.ts';
 import { errorMessage } from '../../../../contract/error-message.ts';
 
@@ -11,6 +11,7 @@ export interface HelperRequest {
   marker: string;
   timeoutMs?: number;
   signal?: AbortSignal;
+  hostWait?: HostWait | undefined;
 }
 
 export function runHelper(context: RunContext, { argv, ...request }: HelperRequest): Promise<ToolOutcome> {

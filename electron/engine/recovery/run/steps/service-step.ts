@@ -1,6 +1,7 @@
 /**
  * Executes a `run` step with `background`. The process keeps running, and the step completes when its assertions pass.
  */
+import { addAbortListener } from 'node:events';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { StepExecution, RunContext } from './run-context.ts';
@@ -17,7 +18,7 @@ export async function executeServiceStep(context: RunContext, execution: StepExe
   if (attempt === null) return;
   const stop = new AbortController();
   const release = new AbortController();
-  const ended = startService(context, execution, attempt, { stop: stop.signal, letGo: release.signal });
+  const ended = await startService(context, execution, attempt, { stop: stop.signal, letGo: release.signal });
   const reason = await waitUntilUp(context, execution, attempt, ended.early);
   if (reason.text !== null) {
     stop.abort();
@@ -66,19 +67,23 @@ interface StartedService {
   early(): string | null;
 }
 
-function startService(
+/** Resolves once the process has started or failed to, which includes the wait for its host, or the step is stopped. */
+async function startService(
   context: RunContext,
   execution: StepExecution,
   attempt: Attempt,
   { stop, letGo }: { stop: AbortSignal; letGo: AbortSignal },
-): StartedService {
+): Promise<StartedService> {
+  const settled = Promise.withResolvers<void>();
+  const stopping = addAbortListener(execution.signal, () => settled.resolve());
   let early: string | null = null;
-  const outcome = runPreparedProgram(context, execution, attempt, { signal: stop, letGo })
+  const outcome = runPreparedProgram(context, execution, attempt, { signal: stop, letGo, onSpawn: settled.resolve })
     .then((ended) => {
       if (!ended.ok) early = ended.reason ?? 'The process exited immediately.';
       return ended;
     })
     .finally(() => attempt.prepared.files.remove());
+  await Promise.race([settled.promise, outcome]).finally(() => stopping[Symbol.dispose]());
   return { outcome, early: () => early };
 }
 

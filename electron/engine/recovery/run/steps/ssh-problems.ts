@@ -1,6 +1,7 @@
 /** Handles unknown SSH host keys and lost connections during a step. */
+import { durationSeconds } from '../../../../contract/scalars.ts';
 import { EngineError } from '../../../../contract/errors.ts';
-import { describeHostKey, type HostKey } from '../../../../contract/host-key.ts';
+import { describeHostKey, type HostKey, hostKeyAdvice } from '../../../../contract/host-key.ts';
 import type { BlobReference, RunEventBody } from '../../../../contract/run/events.ts';
 import { isPartOfRebuild } from '../../../../contract/step.ts';
 import { WAITING_FOR_HOST } from '../../../../contract/transfer-progress.ts';
@@ -8,7 +9,7 @@ import { loadsBeside } from '../rules/interrupted-transfer.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep } from '../state/state.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
-import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
+import type { HostWait, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { fillArgv, selectPrograms } from './programs.ts';
@@ -22,7 +23,7 @@ const PATIENCE_MS = 10 * 60_000;
 export class HostKeyNeeded extends EngineError {
   readonly key: HostKey;
   constructor(key: HostKey) {
-    super('waiting', describeHostKey(key));
+    super('waiting', describeHostKey(key), { hint: hostKeyAdvice(key) });
     this.key = key;
   }
 }
@@ -75,20 +76,40 @@ export function exclusiveName({ runState }: RunContext, { plan }: StepExecution[
   return `${system}/${id}/${plan.block.id}`;
 }
 
-/** Returns how the commands of a step that is safe to repeat get past a cut link. */
+/** Returns how the commands of a step that is safe to repeat get past what a cut link has left on the host. */
 export function patienceOf(
   { id, runState }: RunContext,
   path: string,
-  { isTransfer, print }: { isTransfer: boolean; print: ((text: string) => void) | undefined },
-): Pick<ToolRequest, 'startWithinMs' | 'owner' | 'onHostAway'> {
-  const { plan, isLinkLost, effect } = requireStep(runState, path);
+  isTransfer: boolean,
+): Pick<ToolRequest, 'startWithinMs' | 'owner'> {
+  const { plan } = requireStep(runState, path);
   if (!isPartOfRebuild(plan.block) && !loadsBeside(plan.block)) return {};
-  // A host that has never answered probably has another address, which the operator should learn at once.
-  const isAwaited = runState.mode === 'live' && (isLinkLost || (effect?.processes.length ?? 0) > 0);
+  return { startWithinMs: PATIENCE_MS, owner: { name: id, isTransfer } };
+}
+
+/**
+ * Returns how any command of a step waits for its host. That is always safe, because the command has not started.
+ * @param print Adds a notice to the step's output. Without it, the notice is shown as the step's status.
+ */
+export function hostWaitOf(context: RunContext, path: string, print?: (text: string) => void): HostWait | undefined {
+  const { runState } = context;
+  const { plan, state, isLinkLost } = requireStep(runState, path);
+  // The operator is waiting for the inspection of an interrupted step.
+  if (runState.mode !== 'live' || state === 'unknown') return undefined;
+  const { block, scope } = plan;
+  const isTargetChecked = runState.order.some(
+    (one) => one.plan.scope === scope && one.plan.block.at?.verb === 'check-target' && one.state === 'succeeded',
+  );
+  const tell = (words: string): void => {
+    if (print !== undefined) return print(`${words}\n`);
+    const event: RunEventBody = { type: 'step.looked', data: { step: path, holds: false, words } };
+    context.enqueueEvent(event, (thrown) => context.fault(thrown));
+  };
   return {
-    startWithinMs: PATIENCE_MS,
-    owner: { name: id, isTransfer },
-    onHostAway: isAwaited ? () => print?.(`${WAITING_FOR_HOST}\n`) : undefined,
+    withinMs: Math.min(PATIENCE_MS, block.timeout === undefined ? Infinity : durationSeconds(block.timeout) * 1000),
+    hasAnswered: isLinkLost || (isTargetChecked && isPartOfRebuild(block)),
+    onAway: () => tell(WAITING_FOR_HOST),
+    onBack: () => tell('The host answers again.'),
   };
 }
 
