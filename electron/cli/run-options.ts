@@ -46,8 +46,11 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
       )
       .option('--sudo', 'accepted, but not needed: a rebuild detects whether the new login needs sudo')
       .option('--restore-point <time>', 'one restore point for all backups and snapshots: a time, or "last-clean"')
-      .repeatableOption('--backups <folder>', 'search this folder for backups that are not at their usual location')
-      .option('--attack', 'list the secrets to rotate, even if no backup shows signs of ransomware')
+      .repeatableOption(
+        '--backups <folder>',
+        'restore from the backups in this folder or kit, instead of their usual location',
+      )
+      .option('--attack', 'find the last good restore point before the incident start, and list the secrets to rotate')
       .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")
       .option('--serve-images', "serve a cluster's images from this laptop instead, until you stop it")
       .option(

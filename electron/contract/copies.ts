@@ -17,6 +17,8 @@ export const OfferedRestorePoint = z.object({
   value: z.string(),
   /** Path or URL of the backup. For a snapshot, this is the repository. */
   source: z.string(),
+  /** The address of the location that has this copy, unless that is the usual one. */
+  location: z.string().optional(),
   size: z.int(),
   made_at: z.string(),
   /** See `DatedRestorePoint`. */
@@ -85,13 +87,14 @@ export function describeSearch({ found, ambiguous }: BackupSearch, folder: strin
   if (ambiguous.length > 0)
     return `${count} Several folders match, so select one of them: ${ambiguous.slice(0, 6).join(', ')}.`;
   return found.length > 0
-    ? `${count} A backup at its usual location takes precedence.`
+    ? `${count} This folder takes precedence, unless a backup in it fails its test.`
     : `No backup in ${folder} could be assigned to a system. Keep the original file and folder names, or set the path as a parameter.`;
 }
 
 /** A selected restore point as stored in the audit log. `newer` is the number of newer restore points. */
 export const ChosenRestorePoint = OfferedRestorePoint.omit({
   value: true,
+  location: true,
   files_bytes: true,
   database_bytes: true,
   restore_sizes: true,
@@ -136,17 +139,29 @@ export const isRestoreOf = (
   restored: z.infer<typeof RestoredCopy>,
 ): boolean => name === restored.copy && (source === restored.source || title.split(' ')[0] === restored.backup);
 
-/** Returns the latest verified restore point, or else the latest one that has not failed. A suspect one comes last. */
-export function recommendRestorePoint({ copies }: Pick<CopySlot, 'copies'>): OfferedRestorePoint | undefined {
+/**
+ * Returns the latest verified restore point, or else the latest one that has not failed. Those from after the incident
+ * start come next, and a suspect one comes last.
+ */
+export function recommendRestorePoint(
+  { copies }: Pick<CopySlot, 'copies'>,
+  outage = Infinity,
+): OfferedRestorePoint | undefined {
   const own = copies.filter(({ is_other_series }) => is_other_series !== true);
   const bestOf = (some: readonly OfferedRestorePoint[]): OfferedRestorePoint | undefined =>
     some.find(({ standing }) => standing === 'proven') ?? some.find(({ standing }) => standing !== 'failed');
-  return bestOf(own.filter(({ suspect }) => suspect === undefined)) ?? bestOf(own) ?? own[0];
+  const clean = own.filter(({ suspect }) => suspect === undefined);
+  const early = clean.filter((copy) => copy.is_from_future === true || !isLateBackup(copy, outage));
+  return bestOf(early) ?? bestOf(clean) ?? bestOf(own) ?? own[0];
 }
+
+/** A shortened list still shows these, so that it never hides the copy in a kit. */
+export const isLatestOfLocation = (copy: OfferedRestorePoint, { copies }: Pick<CopySlot, 'copies'>): boolean =>
+  copies.find(({ location }) => location === copy.location) === copy;
 
 /** Returns the warning that the run may restore an attacker's changes. An unlisted backup is restored at its latest. */
 export function warnOfSuspectSlot({ title, copies, chosen, before, suspicions = [] }: CopySlot): string | undefined {
-  if (copies.length > 0) return chosen?.suspect;
+  if (chosen !== null || copies.some(({ location }) => location === undefined)) return chosen?.suspect;
   const suspicion = findSuspicion(suspicions, before === undefined ? Infinity : Date.parse(before));
   return (
     suspicion &&

@@ -27,6 +27,8 @@ export const IncidentRequest = z.strictObject({
   is_attack: z.boolean().optional(),
   /** A time, `LAST_CLEAN` or `LATEST`. Defaults to the proposed restore point. */
   restore_point: z.string().optional(),
+  /** The backup locations that the operator has selected, from `BackupSearch.found`. They take precedence. */
+  locations: z.array(z.string()).optional(),
   /**
    * The new address of each old site: [ssh://][USER@]HOST[:PORT] or kubernetes://CONTEXT[/NAMESPACE]. A site that is
    * absent is restored in place. The keys are `SiteOutlook.site`.

@@ -14,6 +14,7 @@ import { Health } from './run/health.ts';
 import { ChangedValue, AdHocCommand } from './run/unplanned.ts';
 import { SecretRotation } from './secret-rotation.ts';
 import { RunStatus } from './vocabulary.ts';
+import { FailedTests } from './failed-backup.ts';
 
 const Seconds = z.number().nullable();
 
@@ -129,6 +130,7 @@ const IncidentFacts = z.object({
   tampering: z
     .object({ first_sign_at: z.string(), signs: z.array(z.string()), last_clean: z.string().nullable() })
     .nullable(),
+  failed_tests: FailedTests.optional(),
   /** In recovery order. `after` names systems. */
   members: z.array(z.object({ system: z.string(), after: z.array(z.string()), rto_s: z.number().nullable() })),
   critical: z.array(

@@ -5,6 +5,7 @@ import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
 import { OutageCorrection } from './outage-correction.ts';
 import { joinWithAnd, systemName } from './wording.ts';
+import { FailedTests } from './failed-backup.ts';
 
 /** Tabletop is not included, because it runs nothing and has no recovery time to measure. */
 export const IncidentMode = z.enum(['live', 'rehearsal']);
@@ -110,6 +111,7 @@ export const IncidentView = z.object({
   what: z.string().optional(),
   is_attack: z.boolean().optional(),
   tampering: Tampering.optional(),
+  failed_tests: FailedTests.optional(),
   /** The time to which all systems are restored. Omitted if each run took its own default. */
   restore_point: z.string().optional(),
   /** Several systems were started together, so they are also resumed together. */

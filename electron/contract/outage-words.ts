@@ -303,12 +303,17 @@ function whatHappened(outage: IncidentSummary): string[] {
   ].filter((text) => text !== '');
 }
 
-function describeSigns({ is_attack, tampering }: IncidentFacts, since: string): string[] {
+function describeSigns({ is_attack, tampering, failed_tests: failed }: IncidentFacts, since: string): string[] {
   const attack = is_attack ? ['It was handled as an attack.'] : [];
+  const failures =
+    failed === undefined ? [] : [`${pluralize(failed.count, 'backup', 'backups')} had failed a restore test.`];
+  if (tampering === null && failed !== undefined)
+    return [...attack, ...failures, ...failed.latest.slice(0, MAX_COUNT.signs)];
   if (tampering === null)
     return is_attack ? [...attack, 'No restore test had found tampering in the latest backups of these systems.'] : [];
   return [
     ...attack,
+    ...failures,
     `The first backup with signs of ransomware is from ${timeInOutage(tampering.first_sign_at, since)}.`,
     ...withRest(tampering.signs.map(toSentence), MAX_COUNT.signs, 'sign', 'signs'),
   ];

@@ -4,7 +4,7 @@
  */
 import { findSuspicion } from './suspicion.ts';
 import { groupTimes, type TimeGroup } from './timeline/group-times.ts';
-import { pickBackups, type PickedBackup } from './timeline/pick-backups.ts';
+import { endOfArchive, pickBackups, type PickedBackup } from './timeline/pick-backups.ts';
 import {
   PointStatus,
   type RestorePoint,
@@ -23,6 +23,7 @@ const LOOK_BACK_MS = 7 * DAY_MS;
 const MINUTE_MS = 60_000;
 
 type Systems = Pick<RestoreTimeline, 'systems'>;
+type Evidence = Pick<RestoreTimeline, 'systems' | 'signs'>;
 
 /** Derives the signs and the last clean restore point. Use it again after leaving out some of the systems. */
 export function createTimeline(systems: readonly TimelineSystem[]): RestoreTimeline {
@@ -57,21 +58,72 @@ export function listRestorePoints({ systems }: Systems): RestorePoint[] {
   });
 }
 
+/** What the operator has said about a live incident. */
+export interface KnownIncident {
+  outage_at: string;
+  is_attack: boolean;
+}
+
 /**
- * Returns the restore point to preselect, or null if no backup could be listed. After an attack, that is the last clean
- * one that has not failed its test. Otherwise it is the latest verified one. If none is clean, it is the least affected
- * one, and its selection has warnings.
+ * Returns the restore point to preselect, or null if no backup could be listed. It is the latest verified one from
+ * before the incident. After an attack, it is the last clean one that has not failed its test. If none qualifies, it is
+ * the least affected one, and its selection has warnings.
  */
-export function proposeRestorePoint({ systems, signs }: Pick<RestoreTimeline, 'systems' | 'signs'>): string | null {
-  const untampered = withFewest(listCandidates(systems), ({ status }) => status === 'tampered');
-  const cleanest = withFewest(untampered, ({ isSuspect }) => isSuspect);
-  const since = (cleanest.at(-1)?.at ?? 0) - LOOK_BACK_MS;
-  const recent = cleanest.filter(({ at }) => at >= since);
-  const sound = withFewest(recent, ({ status, isTooLate }) => status === 'failed' || isTooLate);
+export function proposeRestorePoint(timeline: Evidence, incident?: KnownIncident): string | null {
+  const sound = listSoundCandidates(timeline, incident);
   // A track that is never tested must not keep the others from their verified backups.
   const tested = new Set(sound.flatMap(({ backups }) => backups.filter(isVerified).map(({ track }) => track)));
   const verified = sound.findLast(({ backups }) => backups.every((one) => isVerified(one) || !tested.has(one.track)));
-  return iso(((signs.length === 0 ? verified : undefined) ?? sound.at(-1))?.at ?? null);
+  return iso(((isAttack(timeline, incident) ? undefined : verified) ?? sound.at(-1))?.at ?? null);
+}
+
+/** Returns the restore point that is proposed once it has passed its test. */
+export const findLatestCandidate = (timeline: Evidence, incident?: KnownIncident): string | null =>
+  iso(listSoundCandidates(timeline, incident).at(-1)?.at ?? null);
+
+const isAttack = ({ signs }: Evidence, incident?: KnownIncident): boolean =>
+  signs.length > 0 || incident?.is_attack === true;
+
+const isUnusable = ({ status, isTooLate }: PickedBackup): boolean => status === 'failed' || isTooLate;
+
+/** Oldest first. */
+function listSoundCandidates(timeline: Evidence, incident?: KnownIncident): Candidate[] {
+  const { systems } = timeline;
+  const start = incident === undefined ? Infinity : Date.parse(incident.outage_at);
+  const wasAttacked = isAttack(timeline, incident);
+  const all = listCandidates(systems, wasAttacked ? start : Infinity);
+  const untampered = withFewest(all, ({ status }) => status === 'tampered');
+  const cleanest = withFewest(untampered, ({ isSuspect }) => isSuspect);
+  // A backup from after an attack can pass every test, and still hold the attacker's changes.
+  if (wasAttacked)
+    return withinLookBack(
+      withFewest(
+        withFewest(cleanest, ({ dataAt }) => dataAt > start),
+        isUnusable,
+      ),
+    );
+  // The start is an estimate, so it does not cut a WAL archive short. A date in the future only shows a wrong clock.
+  const now = Math.min(...systems.map(({ listed_at }) => (listed_at === undefined ? Infinity : Date.parse(listed_at))));
+  const isLate = ({ track, dataAt }: PickedBackup): boolean => track.wal === null && dataAt > start && dataAt <= now;
+  const early = withFewestUnusable(systems, withFewest(cleanest, isLate));
+  const isUsable = early.some(({ backups }) => !backups.some(isUnusable));
+  return withinLookBack(isUsable ? early : withFewest(withFewestUnusable(systems, cleanest), isLate));
+}
+
+/** One system whose backups keep failing must not take the others back by more than the look-back. */
+function withFewestUnusable(systems: readonly TimelineSystem[], candidates: readonly Candidate[]): Candidate[] {
+  const recent = withFewest(withinLookBack(candidates), isUnusable);
+  const backups = recent.at(-1)?.backups ?? [];
+  const isRecoverable = ({ tracks }: TimelineSystem): boolean => {
+    const own = backups.filter(({ track }) => tracks.includes(track));
+    return own.length > 0 && own.every(isVerified);
+  };
+  return systems.some(isRecoverable) ? recent : withFewest(candidates, isUnusable);
+}
+
+function withinLookBack(candidates: readonly Candidate[]): Candidate[] {
+  const since = (candidates.at(-1)?.at ?? 0) - LOOK_BACK_MS;
+  return candidates.filter(({ at }) => at >= since);
 }
 
 /**
@@ -112,8 +164,15 @@ interface Candidate extends TimeGroup {
   backups: PickedBackup[];
 }
 
-function listCandidates(systems: readonly TimelineSystem[]): Candidate[] {
-  return groupTimes(systems).map((group) => ({
+/** @param stop A further candidate, if a WAL archive reaches beyond it. */
+function listCandidates(systems: readonly TimelineSystem[], stop = Infinity): Candidate[] {
+  const isReplayed = systems.some(({ tracks }) =>
+    tracks.some((track) => track.wal !== null && endOfArchive(track) > stop),
+  );
+  const groups = [...groupTimes(systems), ...(isReplayed ? [{ from: stop, at: stop }] : [])].sort(
+    (a, b) => a.at - b.at,
+  );
+  return groups.map((group) => ({
     ...group,
     backups: systems.flatMap((system) => pickBackups(system, group.at).backups),
   }));

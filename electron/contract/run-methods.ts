@@ -19,7 +19,7 @@ import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
 import { SnapshotChoice } from './rebuild.ts';
-import { RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
+import { CopyToTest, RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
 
 /** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
@@ -99,11 +99,11 @@ export const RUN_METHODS = {
     params: z.strictObject({}),
     result: z.object({ public_key: z.string(), created: z.string().nullable() }),
   },
-  /** Searches the folder for the backups of all systems, and remembers them as fallback locations. */
+  /** Searches the folder for the backups of all systems, and remembers them as further locations. */
   'run.locate-backups': { params: z.strictObject({ folder: z.string().min(1) }), result: BackupSearch },
   /** Tests one restore point with the checks of its runbook. */
   'run.prove-copy': {
-    params: z.strictObject({ id: z.string(), check: z.string().nullable(), copy: z.string(), by: z.string() }),
+    params: CopyToTest.extend({ by: z.string() }),
     result: z.object({ summary: z.string() }),
   },
   'run.copies': { params: z.strictObject({ run: z.string() }), result: z.object({ copies: z.array(CopySlot) }) },

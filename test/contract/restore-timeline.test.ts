@@ -225,6 +225,39 @@ describe('with a WAL archive', () => {
   });
 });
 
+describe('with an incident start', () => {
+  const propose = (is_attack: boolean, ...tracks: TimelineTrack[]) =>
+    proposeRestorePoint(createTimeline(tracks.map((one) => system(one.title, [one], { listed_at: at('07:00') }))), {
+      outage_at: OUTAGE,
+      is_attack,
+    });
+
+  it.each<[string, Points, afterAttack: string, otherwise: string]>([
+    ['a later backup that passed', { '02:00': 'untested', '06:00': 'verified' }, '02:00', '02:00'],
+    ['only failures before it', { '02:00': 'failed', '06:00': 'verified' }, '02:00', '06:00'],
+    ['a backup from the future', { '02:00': 'untested', '08:00': 'untested' }, '02:00', '08:00'],
+    ['a week of failures', { '01 02:00': 'untested', '05 02:00': 'failed', '02:00': 'failed' }, '01 02:00', '01 02:00'],
+  ])('handles %s', (_, points, afterAttack, otherwise) => {
+    expect([true, false].map((isAttack) => propose(isAttack, track('db', points)))).toEqual([
+      at(afterAttack),
+      at(otherwise),
+    ]);
+  });
+
+  it('does not take a verified system back by more than a week for another', () => {
+    const failing = track('wiki', { '01 02:00': 'verified', '02:00': 'failed' });
+    expect(propose(false, failing, track('shop', { '01 02:00': 'verified', '02:00': 'verified' }))).toBe(at('02:00'));
+  });
+
+  it('stops a WAL archive there only after an attack', () => {
+    const coverage = [
+      { copy: '01:00', timeline: 1, from: at('01:05'), to: at('06:30'), end_lsn: null, ends_at_gap: false },
+    ];
+    const db = track('db', { '01:00': 'verified' }, { wal: { coverage } });
+    expect([propose(true, db), propose(false, db)]).toEqual([OUTAGE, at('06:30')]);
+  });
+});
+
 describe('without an attack', () => {
   const of = (...tracks: TimelineTrack[]) => createTimeline([system('shop', tracks)]);
 

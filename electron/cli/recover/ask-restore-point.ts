@@ -7,11 +7,9 @@ import {
   warnOfNewerMatch,
   whyLossUnknown,
 } from '../../contract/copies.ts';
-import { describeError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
-import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
 import {
   listRestorePoints,
   proposeRestorePoint,
@@ -21,8 +19,9 @@ import {
   snapToRestorePoint,
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
-import { iso } from '../../contract/wording.ts';
-import { proveOfferedRestorePoint } from '../../engine/features/tasks/prove-offered-restore-point.ts';
+import { formatUtcDateTime, iso } from '../../contract/wording.ts';
+import { describeFailedTests, testUntilSettled } from '../../contract/timeline/test-points.ts';
+import { listOverrides, testCopy } from './find-default-point.ts';
 import { chooseRestorePoint } from '../run-in-terminal/choose-restore-point.ts';
 import { describePoint, describeSelection, describeSigns } from './restore-point-text.ts';
 import type { StartDraft } from './start-draft.ts';
@@ -34,7 +33,10 @@ export async function askRestorePoint(draft: StartDraft): Promise<void> {
   const timeline = await draft.timeline();
   const isGiven = await hasRestorePoint(draft);
   // The restore points of a single series are its backups, which are listed by name.
-  const hasChoice = timeline.systems.flatMap(({ tracks }) => tracks).length > 1 || timeline.signs.length > 0;
+  const hasChoice =
+    draft.request.restore_point === undefined ||
+    timeline.systems.flatMap(({ tracks }) => tracks).length > 1 ||
+    timeline.signs.length > 0;
   const isOverridden = listOverrides(draft, timeline).length > 0;
   if (!isGiven && (draft.isSeveral || (hasChoice && !isOverridden))) await chooseTime(draft, timeline);
   await printRestorePoint(draft, { withSigns: isGiven });
@@ -48,15 +50,6 @@ async function hasRestorePoint(draft: StartDraft): Promise<boolean> {
   if (given !== undefined) return given !== LATEST;
   const { outage } = await draft.outlook();
   return outage !== null && draft.folder.incidents.show(outage.id).restore_point !== undefined;
-}
-
-/** Lists the parameters that select a backup or a point in time by themselves. */
-function listOverrides(draft: StartDraft, { systems }: RestoreTimeline): { system: string; name: string }[] {
-  return systems.flatMap(({ system, tracks }) =>
-    [RECOVERY_TIME, ...tracks.flatMap(({ param }) => param ?? [])]
-      .filter((name) => name in draft.paramsOf(system))
-      .map((name) => ({ system, name })),
-  );
 }
 
 /** The data loss and the warnings only describe what the restore point selects. */
@@ -74,17 +67,25 @@ export async function printRestorePoint(draft: StartDraft, { withSigns }: { with
   const { restore_point: at } = await draft.outlook();
   const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
   const lines =
-    selection === null ? [] : [...describeSelection(selection), ...warnOfOverrides(draft, timeline, selection)];
+    selection === null
+      ? []
+      : [
+          ...describeFailedTests(timeline, at).slice(0, LATEST_SHOWN),
+          ...describeSelection(selection),
+          ...warnOfOverrides(draft, timeline, selection),
+        ];
   for (const line of [...(withSigns ? describeSigns(timeline) : []), ...lines]) draft.questions.say(joinLines(line));
 }
 
 /** Does not prompt if the latest restore point is beyond doubt. */
 async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise<void> {
   const { questions, request } = draft;
-  const proposed = proposeRestorePoint(timeline);
+  const proposed = proposeRestorePoint(timeline, await draft.plan());
   if (proposed === null) return;
   const points = listRestorePoints(timeline).toReversed();
+  // A WAL archive can stop between two restore points.
   const best = points.findIndex(({ at }) => at === proposed);
+  const enter = best < 0 ? formatUtcDateTime(proposed) : best + 1;
   request.restore_point = proposed;
   const { warnings } = selectRestorePoint(timeline, proposed, draft.incidentStart());
   if (points.length === 1 || (best === 0 && warnings.length === 0)) return;
@@ -93,12 +94,13 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise
     if (index < LATEST_SHOWN || Math.abs(index - best) <= AROUND_PROPOSED)
       questions.say(`  ${String(index + 1).padStart(3)}  ${describePoint(point, lastCleanAfterSigns(timeline))}`);
   for (;;) {
-    const said = (await questions.line(`Number or time (Enter for ${best + 1}; p and a number to test one): `)).trim();
-    const [, isTest, number] = /^(p)? *(\d{1,4})$/iu.exec(said === '' ? String(best + 1) : said) ?? [];
+    const said = (await questions.line(`Number or time (Enter for ${enter}; p and a number to test one): `)).trim();
+    if (said === '') return;
+    const [, isTest, number] = /^(p)? *(\d{1,4})$/iu.exec(said) ?? [];
     const at = number === undefined ? readTime(timeline, said) : points[Number(number) - 1]?.at;
     if (at === undefined) questions.say(`  "${said}" is neither a time nor a number from 1 to ${points.length}.`);
     else if (isTest === undefined) return void (request.restore_point = at);
-    else return chooseTime(draft, await testPoint(draft, timeline, at));
+    else return chooseTime(draft, await testPoint(draft, at));
   }
 }
 
@@ -111,19 +113,9 @@ function readTime(timeline: RestoreTimeline, text: string): string | undefined {
 }
 
 /** Tests the backups of a restore point that have no result yet, and returns the new timeline. */
-async function testPoint(draft: StartDraft, timeline: RestoreTimeline, at: string): Promise<RestoreTimeline> {
-  const selected = selectRestorePoint(timeline, at, draft.incidentStart()).systems.flatMap(({ backups }) => backups);
-  for (const { runbook, check, points } of timeline.systems.flatMap(({ tracks }) => tracks))
-    for (const { point } of selected)
-      if (points.includes(point) && point.proven_at === null) await testBackup(draft, runbook, check, point.name);
+async function testPoint(draft: StartDraft, at: string): Promise<RestoreTimeline> {
+  await testUntilSettled({ read: () => draft.timeline(), pointOf: () => at, test: (copy) => testCopy(draft, copy) });
   return draft.timeline();
-}
-
-async function testBackup(draft: StartDraft, id: string, check: string | null, copy: string): Promise<void> {
-  const { questions, folder, request } = draft;
-  questions.say(`Testing ${copy}…`);
-  const tested = proveOfferedRestorePoint(folder, { id, check, copy, by: request.operator ?? '' });
-  questions.say(await tested.then(({ summary }) => summary, describeError));
 }
 
 /** Prompts for a backup that the restore point does not settle, or that a newer file of another series may replace. */
@@ -144,7 +136,12 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
     (isSound && warning === null) || slot.copies.length === 1
       ? slot.chosen
       : await chooseRestorePoint(questions, slot, outage, (one) =>
-          testBackup(draft, slot.called ?? outlook.runbook, slot.check, one.name),
+          testCopy(draft, {
+            id: slot.called ?? outlook.runbook,
+            check: slot.check,
+            copy: one.name,
+            location: one.location,
+          }),
         );
   if (copy === null) return askBackup(draft, await draft.outlookOf(system), name);
   draft.setParams(system, { [name]: copy.value });

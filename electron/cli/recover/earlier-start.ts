@@ -59,7 +59,7 @@ export function findEarlierStart(
 export function withEarlierStart(
   request: IncidentStart,
   { incident, system, plan, params }: EarlierStart,
-  { to = [], restorePoint, time }: RunOptions,
+  { to = [], restorePoint, time, backups = [] }: RunOptions,
   selected: readonly SelectedSystem[],
 ): IncidentStart {
   const ofTarget = selected.flatMap((one) => Object.keys(paramsOfTarget(one)));
@@ -69,7 +69,8 @@ export function withEarlierStart(
   if (to.length > 0) return kept;
   const corrections = Object.entries(params).filter(([name, value]) => plan.params[name] !== value);
   const hasMovedAgain = corrections.some(([name]) => ofTarget.includes(name));
-  const own = Object.entries(params).filter(([name]) => keepsPoint || [...ofTarget, ...ofCluster].includes(name));
+  const keepsCopies = keepsPoint && backups.length === 0;
+  const own = Object.entries(params).filter(([name]) => keepsCopies || [...ofTarget, ...ofCluster].includes(name));
   return {
     ...kept,
     // The attempt keeps the incident start, even if another time is given.

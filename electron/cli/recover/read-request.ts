@@ -62,7 +62,7 @@ export async function readRequest(
     ...inPlace,
     targets,
     params: Object.fromEntries(params),
-    // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
+    // `findDefaultPoint` replaces the default of one system where its latest backups are not safe.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
   };
   if (earlier === undefined) return request;

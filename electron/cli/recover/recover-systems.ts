@@ -35,6 +35,7 @@ import { consentToPackages } from './ask-packages.ts';
 import { askImageSources } from './ask-image-source.ts';
 import { describeSearch } from '../../contract/copies.ts';
 import { locateBackups } from '../../engine/features/tasks/locate-backups.ts';
+import { findDefaultPoint } from './find-default-point.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -42,10 +43,16 @@ export async function recoverSystems(
   options: RecoverOptions,
 ): Promise<ExitStatus> {
   const folder = await session.signing();
-  for (const path of (options.backups ?? []).map((named) => session.path(named)))
-    session.terminal.progress(describeSearch(locateBackups(folder, path), path));
+  const locations = (options.backups ?? [])
+    .map((named) => session.path(named))
+    .flatMap((path) => {
+      const search = locateBackups(folder, path);
+      session.terminal.progress(describeSearch(search, path));
+      return search.found;
+    });
   const isSeveral = isForSeveral(names, options);
-  const draft = new StartDraft(session, folder, await readRequest(session, folder, names, options), isSeveral);
+  const request = await readRequest(session, folder, names, options);
+  const draft = new StartDraft(session, folder, { ...request, locations }, isSeveral);
   const systems = selectSystems(folder, draft.request).map(({ system }) => system);
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);
@@ -56,7 +63,9 @@ export async function recoverSystems(
   const servers = options.all === true ? readServerStatus(folder, ownRunbooksIn(folder.library.list())) : [];
   for (const line of describeUnprotected(servers)) draft.questions.say(`${line} This recovery leaves that out.`);
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
-  if (isInteractiveSession(session)) await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
+  if (isInteractiveSession(session))
+    await failIfCancelled(() => askBeforeRecovery(session, draft, options, { isAttended }));
+  else await findDefaultPoint(draft, options, { isAttended });
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
@@ -77,6 +86,7 @@ function listJointSystems({ incidents }: DataFolder, systems: readonly string[])
 async function askBeforeRecovery(
   session: Session,
   draft: StartDraft,
+  options: RecoverOptions,
   { isAttended }: { isAttended: boolean },
 ): Promise<void> {
   const { questions, folder, request, isSeveral } = draft;
@@ -85,11 +95,12 @@ async function askBeforeRecovery(
   if (isAttended) await askImageSources(draft);
   Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   await askIncidentStart(draft, { isScripted: !isAttended });
+  if (isAttended && isSeveral) await askWhetherAttack(draft);
+  await findDefaultPoint(draft, options, { isAttended });
   if (!isAttended) {
     await askWhyUnsigned(draft);
     return askReasons(draft);
   }
-  if (isSeveral) await askWhetherAttack(draft);
   await askRestorePoint(draft);
   await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);

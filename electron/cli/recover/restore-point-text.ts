@@ -33,8 +33,17 @@ export function describePoint({ at, status, systems }: RestorePoint, lastClean: 
   return `${formatUtcDateTime(at)}  ${result}${at === lastClean ? ' (last clean)' : ''}`;
 }
 
-export function describeSelection({ at, lost_s, meets_rpo, warnings }: RestoreSelection): string[] {
+export function describeSelection({ at, lost_s, meets_rpo, systems, warnings }: RestoreSelection): string[] {
   const rpo = meets_rpo === null ? '' : meets_rpo ? ', within the RPO' : ', more than the RPO allows';
   const loss = lost_s === null ? 'The data loss is unknown.' : `Estimated data loss: ${roundedDuration(lost_s)}${rpo}.`;
-  return [`Restore point: ${formatUtcDateTime(at)}. ${loss}`, ...warnings.map(({ text }) => `Warning: ${text}`)];
+  const elsewhere = systems.flatMap(({ system, backups }) =>
+    backups.flatMap(({ title, point: { location } }) =>
+      location === undefined ? [] : `Backup “${title}” of ${systemName(system)} is restored from ${location}.`,
+    ),
+  );
+  return [
+    `Restore point: ${formatUtcDateTime(at)}. ${loss}`,
+    ...elsewhere,
+    ...warnings.map(({ text }) => `Warning: ${text}`),
+  ];
 }

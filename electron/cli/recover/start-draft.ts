@@ -12,6 +12,7 @@ import type { RestorePointListings } from '../../engine/recovery/point-selection
 import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
+import { type IncidentPlan, planIncident } from '../../engine/features/start-incident/plan-incident.ts';
 
 export class StartDraft {
   readonly questions: Questions;
@@ -25,6 +26,10 @@ export class StartDraft {
     this.folder = folder;
     this.request = { ...request };
     this.isSeveral = isSeveral;
+  }
+
+  plan(): Promise<IncidentPlan> {
+    return this.folder.library.withOneListing(() => planIncident(this.folder, this.request, this.#listings));
   }
 
   outlook(): Promise<IncidentOutlook> {
@@ -43,7 +48,11 @@ export class StartDraft {
     const selected = selectSystems(this.folder, this.request);
     const runbooks = selected.map(({ locator }) => locator);
     const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, this.paramsOf(system)]));
-    return readRestoreTimeline(this.folder, { runbooks, mode: 'live', params }, this.#listings);
+    return readRestoreTimeline(
+      this.folder,
+      { runbooks, mode: 'live', params, locations: this.request.locations },
+      this.#listings,
+    );
   }
 
   /** Now, if the incident start is not known yet. */

@@ -1,6 +1,7 @@
 /** Lists the restore points of a backup and prompts the user to select one. */
 import {
   type CopySlot,
+  isLatestOfLocation,
   type OfferedRestorePoint,
   recommendRestorePoint,
   secondsLostWith,
@@ -25,19 +26,20 @@ export async function chooseRestorePoint(
   outage: number,
   prove?: (copy: OfferedRestorePoint) => Promise<void>,
 ): Promise<OfferedRestorePoint | null> {
-  const best = recommendRestorePoint(slot);
+  const best = recommendRestorePoint(slot, outage);
   if (best === undefined) return null;
   const only =
     slot.before === undefined ? '' : ` Only restore points before ${formatUtcDateTime(slot.before)} are listed.`;
   questions.say(`\nSelect a restore point for ${slot.title}.${only}`);
   for (const [index, copy] of slot.copies.entries()) {
-    if (index >= SHOWN && copy !== best) continue;
+    if (index >= SHOWN && copy !== best && !isLatestOfLocation(copy, slot)) continue;
     const doubt = copy.standing === 'proven' || copy.note === '' ? '' : `. ${copy.note}`;
     const lost = secondsLostWith(copy, outage);
     const facts = [
       formatUtcDateTime(copy.made_at),
       describeBackupSize(copy),
       lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
+      ...(copy.location === undefined ? [] : [`at ${copy.location}`]),
     ];
     questions.say(
       `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${describeRestorePointStatus(copy)}${doubt}`)}`,

@@ -23,10 +23,21 @@ export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
   verified: 'Verified',
 };
 
-/** One backup. To test it, pass its `name` with the track's `runbook` and `check` to `run.prove-copy`. */
+/** One copy of a backup, with the runbook and the check that test it. */
+export const CopyToTest = z.strictObject({
+  id: z.string(),
+  check: z.string().nullable(),
+  /** The name of the restore point. */
+  copy: z.string(),
+  location: z.string().optional(),
+});
+export type CopyToTest = z.infer<typeof CopyToTest>;
+
+/** One backup. If several locations have it, this is the best copy. */
 export const TimelinePoint = OfferedRestorePoint.pick({
   name: true,
   value: true,
+  location: true,
   size: true,
   made_at: true,
   newest_at: true,
@@ -47,6 +58,9 @@ export const TimelineTrack = z.object({
   check: z.string().nullable(),
   /** Oldest first. */
   points: z.array(TimelinePoint),
+  /** The copies that failed their test, latest first. It includes those that another copy replaces in `points`. */
+  failed: z.array(TimelinePoint).optional(),
+  has_several_locations: z.boolean().optional(),
   /** Set if the run can replay a WAL archive to a chosen time. `coverage` is null if it could not be read. */
   wal: z.object({ coverage: z.array(CoveredRange).nullable() }).nullable(),
   /** The time of this track's data selects the snapshot. */
@@ -62,6 +76,7 @@ export const TimelineSystem = z.object({
   runbook: z.string(),
   rpo_s: z.number().nullable(),
   tracks: z.array(TimelineTrack),
+  listed_at: Timestamp.optional(),
   /** It restores nothing, and its latest snapshot lists no data that is not excluded. */
   has_no_data: z.boolean().optional(),
   /** Oldest first. Empty unless the runbook rebuilds the system. */
@@ -87,6 +102,8 @@ export const TimelineRequest = z.strictObject({
   mode: Mode,
   /** The parameters of each runbook, for backup locations that depend on them. */
   params: z.record(z.string(), z.record(z.string(), z.string())),
+  /** The locations in the folder that the operator has selected, from `BackupSearch.found`. */
+  locations: z.array(z.string()).optional(),
 });
 export type TimelineRequest = z.infer<typeof TimelineRequest>;
 

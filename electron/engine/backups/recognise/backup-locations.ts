@@ -18,6 +18,8 @@ const LocatedCopy = z.object({
   at: z.string(),
   wal: z.string().nullable(),
   is_in_kit: z.boolean(),
+  /** The kit was packed on this laptop, so a check must not take its copy for the backup. */
+  is_packed_here: z.boolean().optional(),
 });
 export type LocatedCopy = z.infer<typeof LocatedCopy>;
 
@@ -36,10 +38,30 @@ export function saveLocatedCopies(dataDir: string, copies: readonly LocatedCopy[
 export const fullAddress = (at: string, laptop: Pick<Laptop, 'resolve'>): string =>
   (at.includes('://') ? at : posix.normalize(toSlashes(laptop.resolve(at)))).replace(/\/$/u, '');
 
-/** A located copy comes last, because no backup job keeps it current. */
+/** Lists the locations that are tried in turn. A located copy comes last, because no backup job keeps it current. */
 export function locationsOf(backup: NamedBackup, laptop: Laptop): NamedBackup[] {
+  const copies = readLocatedCopies(laptop.dataDir).filter(({ is_packed_here }) => is_packed_here !== true);
+  return withCopies(backup, copies, laptop);
+}
+
+/** Returns every location from which a restore point can be selected, keyed by its full address. */
+export function selectableLocationsOf(backup: NamedBackup, laptop: Laptop): Map<string, NamedBackup> {
+  const all = withCopies(backup, readLocatedCopies(laptop.dataDir), laptop);
+  return new Map(all.map((source) => [fullAddress(source.at, laptop), source]));
+}
+
+/** A name alone selects a restore point at the first location that has backups. */
+export const formatLocatedName = (name: string, location: string): string => `${name}@${location}`;
+
+/** Returns null unless the value names a restore point at this location. */
+export function nameAtLocation(value: string, location: string): string | null {
+  const suffix = formatLocatedName('', location);
+  return value.endsWith(suffix) ? value.slice(0, -suffix.length) : null;
+}
+
+function withCopies(backup: NamedBackup, copies: readonly LocatedCopy[], laptop: Laptop): NamedBackup[] {
   const sources = sourcesOf(backup);
-  const located = readLocatedCopies(laptop.dataDir).flatMap(({ of, stanza, at, wal }) =>
+  const located = copies.flatMap(({ of, stanza, at, wal }) =>
     sources
       .filter((source) => fullAddress(source.at, laptop) === of && (source.stanza ?? null) === stanza)
       .map((source) => {

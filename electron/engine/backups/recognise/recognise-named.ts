@@ -12,6 +12,7 @@ import { backupFailed } from '../core/fault.ts';
 import { sealedFolderOf } from '../sources/kit/copy-index.ts';
 import { recogniseBackup } from './recognise.ts';
 import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
 
 export type NamedBackup = ProbeOf<'backup'>;
 
@@ -46,7 +47,7 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
 export const NO_SOURCE = unknown('refused', 'The backup address is empty. Specify an address.');
 
 /** Returns true if this location provided no backup to evaluate, so the fallback is worth trying. */
-export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
+export function gaveNoCopy({ outcome, evidence }: Verdict | ProbeResult): boolean {
   if (outcome === 'fail') return evidence.fault === 'missing';
   const { reason } = evidence;
   return outcome === 'unknown' && typeof reason === 'string' && NOT_REACHED.test(reason);

@@ -57,6 +57,7 @@ import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
 import { signRecoveryPlan } from '../tasks/recovery-plan.ts';
+import { locatePackedBackups } from '../tasks/locate-backups.ts';
 
 export interface PackRequest {
   to: string;
@@ -94,7 +95,9 @@ export async function packKit(folder: DataFolder, request: PackRequest): Promise
     listKitPaths(kit); // Refuses links, through which the kit would be written elsewhere.
     const draft = new KitDraft(kit);
     const gathered = await gather(folder, draft, secrets, { ...request, to: kit });
-    return await writeKit(folder, { ...request, to: kit }, { draft, gathered, keptAt });
+    const packed = await writeKit(folder, { ...request, to: kit }, { draft, gathered, keptAt });
+    locatePackedBackups(folder, kit);
+    return packed;
   } catch (thrown) {
     if (request.signal.aborted)
       throw new EngineError('bad', 'Packing was cancelled.', { hint: 'Pack the kit again before you rely on it.' });

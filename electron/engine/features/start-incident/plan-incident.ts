@@ -4,6 +4,7 @@ import { type IncidentRequest, LAST_CLEAN, LATEST } from '../../../contract/inci
 import type { Tampering } from '../../../contract/incident-view.ts';
 import {
   createTimeline,
+  type KnownIncident,
   proposeRestorePoint,
   type RestoreTimeline,
   selectRestorePoint,
@@ -36,6 +37,7 @@ export interface IncidentPlan {
   joined: IncidentRecord | undefined;
   /** Now, if the request has no valid time yet. */
   outage_at: string;
+  timeline: RestoreTimeline;
   restore_point: string | null;
   tampering: Tampering | null;
   is_attack: boolean;
@@ -59,10 +61,12 @@ export async function planIncident(
   const given = (system: string): Values => request.params?.[system] ?? {};
   const named = selected.filter(({ isDependency }) => isDependency !== true);
   const { timeline, problems } = await readTimeline(folder, request, named, listings);
-  const restore_point = resolveRestorePoint(timeline, request.restore_point, joined, now);
+  const tampering = tamperingOf(timeline);
+  const is_attack = request.is_attack ?? (tampering !== null || joined?.is_attack === true);
+  const incident = request.mode === 'live' ? { outage_at, is_attack } : undefined;
+  const restore_point = resolveRestorePoint(timeline, request.restore_point, { joined, incident }, now);
   const points = restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at).systems;
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
-  const tampering = tamperingOf(timeline);
   return {
     systems: selected.map((one) => ({
       ...one,
@@ -76,16 +80,17 @@ export async function planIncident(
     })),
     joined,
     outage_at,
+    timeline,
     restore_point,
     tampering,
-    is_attack: request.is_attack ?? (tampering !== null || joined?.is_attack === true),
+    is_attack,
   };
 }
 
 /** A system that cannot be started, for example with an unknown parameter, must not hide the others. */
 async function readTimeline(
   folder: DataFolder,
-  { mode, params: given, restore_point: wanted }: IncidentRequest,
+  { mode, params: given, restore_point: wanted, locations }: IncidentRequest,
   selected: readonly SelectedSystem[],
   listings: RestorePointListings,
 ): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
@@ -96,7 +101,7 @@ async function readTimeline(
     try {
       return await readRestoreTimeline(
         folder,
-        { runbooks: some.map(({ locator }) => locator), mode, params },
+        { runbooks: some.map(({ locator }) => locator), mode, params, locations },
         listings,
       );
     } catch (thrown) {
@@ -156,7 +161,7 @@ function overridden(derived: Values, given: Values): Values {
 function resolveRestorePoint(
   timeline: RestoreTimeline,
   wanted: string | undefined,
-  joined: IncidentRecord | undefined,
+  { joined, incident }: { joined: IncidentRecord | undefined; incident: KnownIncident | undefined },
   now: number,
 ): string | null {
   if (timeline.systems.length === 0) return null;
@@ -166,7 +171,7 @@ function resolveRestorePoint(
   if (wanted === LAST_CLEAN) return timeline.last_clean ?? refuseWithoutCleanPoint();
   const typed = parseIncidentTime('--restore-point', wanted, now);
   if (typed !== null) return snapToRestorePoint(timeline, typed);
-  return (joined && commonRestorePoint(joined)) ?? proposeRestorePoint(timeline);
+  return (joined && commonRestorePoint(joined)) ?? proposeRestorePoint(timeline, incident);
 }
 
 function refuseWithoutCleanPoint(): never {

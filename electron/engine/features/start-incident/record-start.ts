@@ -34,6 +34,8 @@ import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { withMovedHosts } from './moved-hosts.ts';
 import { listReachedBeforeCutover, listSharedData } from './order-rebuilds.ts';
 import { imageSourceOf, requireImageSource } from './image-source.ts';
+import type { FailedTests } from '../../../contract/failed-backup.ts';
+import { describeFailedTests } from '../../../contract/timeline/test-points.ts';
 
 export interface StartOptions {
   pace: RunPace;
@@ -77,7 +79,13 @@ export async function recordStart(
   const incident = joined?.id ?? opened[0]?.data.incident ?? '';
   const of = { incident, by };
   const { is_attack, tampering, restore_point } = plan;
-  const started = { operator, what: readWhatHappened(request), is_attack, tampering: tampering ?? undefined };
+  const started = {
+    operator,
+    what: readWhatHappened(request),
+    is_attack,
+    tampering: tampering ?? undefined,
+    failed_tests: failedTestsOf(plan),
+  };
   const members = listNewMembers(folder, request, joined, systems);
   const events: IncidentEvent[] = [
     ...opened,
@@ -91,6 +99,14 @@ export async function recordStart(
   ];
   journal.appendAll(events.map(toEntry));
   return { incident, systems, isJointRehearsal };
+}
+
+/** This limit keeps the failed tests within one event of the audit log. */
+const MAX_FAILED_TESTS = 10;
+
+function failedTestsOf({ timeline, restore_point }: IncidentPlan): FailedTests | undefined {
+  const all = describeFailedTests(timeline, restore_point, { withSelected: true });
+  return all.length === 0 ? undefined : { count: all.length, latest: all.slice(0, MAX_FAILED_TESTS) };
 }
 
 /** A mistyped site must not make its systems restore in place. */

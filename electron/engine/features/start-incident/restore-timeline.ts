@@ -1,5 +1,5 @@
 /** Builds the restore point timeline of the systems that an incident recovers. */
-import type { CopySlot, OfferedRestorePoint } from '../../../contract/copies.ts';
+import type { OfferedRestorePoint } from '../../../contract/copies.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import {
   createTimeline,
@@ -21,6 +21,8 @@ import { listRestorePoints } from '../../data-folder/open/list-copies.ts';
 import { builtInsOf } from '../../data-folder/open/run-readiness-checks.ts';
 import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
+import { iso } from '../../../contract/wording.ts';
+import { listBestCopies } from '../../recovery/point-selection/best-copies.ts';
 
 /**
  * Lists all backup locations in parallel. One that cannot be listed becomes a track with a `problem`.
@@ -58,14 +60,22 @@ async function read(
       const isReplayed = takesTime && slot.copies.some((copy) => copy.has_wal_archive);
       // Only a live run has a parameter for each `restore` step. A rehearsal takes the latest backup.
       const takesLatest = request.mode !== 'live' && written.front.params?.[slot.name] === undefined;
-      const points = listPoints(slot, isReplayed ? own : null);
+      const series = slot.copies.filter(({ is_other_series }) => is_other_series !== true);
+      // A restore point that no parameter selects comes from the location that the step finds by itself.
+      const offered = takesLatest ? series.filter(({ location }) => location === slot.chosen?.location) : series;
+      const best = isReplayed ? withOneArchive(offered, request.locations) : listBestCopies(offered, request.locations);
+      const points = listPoints(best, isReplayed ? own : null);
       return {
         title: slot.title,
         param: slot.isFixed || takesLatest || isReplaced(slot.name) ? null : slot.name,
         runbook: slot.called ?? id,
         check: slot.check,
         points: takesLatest && !isReplayed ? points.slice(-1) : points,
-        wal: isReplayed ? { coverage: slot.coverage ?? null } : null,
+        failed: listPoints(offered, null)
+          .filter(({ status }) => status === 'failed')
+          .toReversed(),
+        has_several_locations: new Set(offered.map(({ location }) => location)).size > 1,
+        wal: isReplayed ? { coverage: slot.coverages?.get(best[0]?.location) ?? null } : null,
         is_leading: leadingRestore(steps)?.copy === `{{${slot.name}}}`,
         problem: slot.problem,
       };
@@ -80,6 +90,7 @@ async function read(
       runbook: id,
       rpo_s: optionalSeconds(front.targets?.rpo),
       tracks,
+      listed_at: iso(folder.options.clock.now()),
       has_no_data: tracks.length === 0 && latest !== null && latest.data.every((item) => excluded.includes(item.id)),
       snapshots: snapshots.map((one) => ({ ...one, is_corrupt: !catalog.isIntact(front.system, one.id) })),
       suspicions: [...own],
@@ -88,18 +99,25 @@ async function read(
   return createTimeline(await Promise.all(systems));
 }
 
+/** Each location has its own WAL archive, so a track takes its base backups from only one. */
+function withOneArchive(copies: readonly OfferedRestorePoint[], selected?: readonly string[]): OfferedRestorePoint[] {
+  const best = listBestCopies(copies, selected);
+  const leading = best.find(({ standing, is_tampered }) => standing !== 'failed' || is_tampered === true) ?? best[0];
+  return copies.filter(({ location }) => location === leading?.location);
+}
+
 /** @param ofArchive Set for a WAL archive whose target the selection chooses. */
-function listPoints({ copies }: CopySlot, ofArchive: readonly Suspicion[] | null): TimelinePoint[] {
+function listPoints(copies: readonly OfferedRestorePoint[], ofArchive: readonly Suspicion[] | null): TimelinePoint[] {
   return copies
-    .filter(({ is_other_series }) => is_other_series !== true)
     .toReversed()
     .map((copy) => {
-      const { name, value, size, made_at, newest_at, has_wal_archive, proven_at, note } = copy;
+      const { name, value, location, size, made_at, newest_at, has_wal_archive, proven_at, note } = copy;
       // Signs at the end of an archive say nothing against a base backup from before the attack.
       const isEarlier = ofArchive !== null && findSuspicion(ofArchive, Date.parse(made_at)) === undefined;
       return {
         name,
         value,
+        location,
         size,
         made_at,
         newest_at,

@@ -1,4 +1,4 @@
-/** Finds copies of the systems' backups in the imported kit, on its drive, and under a folder that the user selects. */
+/** Finds copies of the systems' backups in the imported kit, on a kit's drive, and under a folder that the user selects. */
 import { join, resolve } from 'node:path';
 import type { BackupSearch } from '../../../contract/copies.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -14,10 +14,11 @@ import { findMoved } from '../../base/files/find-moved.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findKitFolder } from '../../runbooks/kit/find-kit-folder.ts';
-import { listKitBackups, readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { type KitBackup, listKitBackups, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { nameOfBackup } from '../../runbooks/system-file/backups.ts';
 import { backupsOf, listOwnEntries } from '../nightly/own-backups.ts';
+import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
 
 interface Wanted extends Pick<LocatedCopy, 'of' | 'stanza' | 'wal'> {
   system: string;
@@ -25,8 +26,7 @@ interface Wanted extends Pick<LocatedCopy, 'of' | 'stanza' | 'wal'> {
 }
 
 /**
- * What it finds is used whenever the usual locations have no backup. All systems are searched together, so that none
- * gets the backup of another.
+ * All systems are searched together, so that none gets the backup of another.
  * @throws EngineError `not-found` if the folder does not exist
  */
 export function locateBackups(folder: DataFolder, selected: string): BackupSearch {
@@ -36,7 +36,8 @@ export function locateBackups(folder: DataFolder, selected: string): BackupSearc
     });
   const wanted = listWanted(folder);
   const { copies, ambiguous } = searchFolder(wanted, resolve(selected));
-  const found = [...copies, ...listOnDrive(folder, wanted, findKitFolder(selected))];
+  const drive = findKitFolder(selected);
+  const found = [...copies, ...listImported(folder, wanted, drive), ...listPacked(folder, wanted, drive)];
   const isReplaced = (old: LocatedCopy): boolean =>
     found.some(({ of, is_in_kit }) => of === old.of && is_in_kit === old.is_in_kit);
   save(folder, selected, [...found, ...readLocatedCopies(folder.dataDir).filter((old) => !isReplaced(old))]);
@@ -48,10 +49,16 @@ export function locateKitBackups(folder: DataFolder, drive: string): void {
   const wanted = listWanted(folder);
   const added = searchFolder(wanted, join(kitRoot(folder.dataDir), KIT_PATHS.ownBackups)).copies;
   save(folder, drive, [
-    ...listOnDrive(folder, wanted, drive),
+    ...listImported(folder, wanted, drive),
     ...added.map((copy) => ({ ...copy, is_in_kit: true })),
     ...readLocatedCopies(folder.dataDir).filter(({ is_in_kit }) => !is_in_kit),
   ]);
+}
+
+/** Replaces the copies of the kit that was packed before with those that are now on `drive`. */
+export function locatePackedBackups(folder: DataFolder, drive: string): void {
+  const others = readLocatedCopies(folder.dataDir).filter(({ is_packed_here }) => is_packed_here !== true);
+  save(folder, drive, [...others, ...listPacked(folder, listWanted(folder), drive)]);
 }
 
 function listWanted(folder: DataFolder): Wanted[] {
@@ -65,8 +72,17 @@ function listWanted(folder: DataFolder): Wanted[] {
   });
 }
 
-function listOnDrive({ dataDir }: DataFolder, wanted: readonly Wanted[], drive: string): LocatedCopy[] {
-  return listKitBackups(drive, readKitContents(kitRoot(dataDir))).flatMap(({ system, backup, location }) =>
+function listImported({ dataDir }: DataFolder, wanted: readonly Wanted[], drive: string): LocatedCopy[] {
+  return matchKitBackups(wanted, listKitBackups(drive, readKitContents(kitRoot(dataDir))));
+}
+
+function listPacked({ journal }: DataFolder, wanted: readonly Wanted[], drive: string): LocatedCopy[] {
+  const copies = matchKitBackups(wanted, listKitBackups(drive, readLastPacked(journal)));
+  return copies.map((copy) => ({ ...copy, is_packed_here: true }));
+}
+
+function matchKitBackups(wanted: readonly Wanted[], backups: readonly KitBackup[]): LocatedCopy[] {
+  return backups.flatMap(({ system, backup, location }) =>
     wanted
       .filter((one) => one.system === system && one.backup === backup)
       .map(({ of, stanza }) => ({ of, stanza, at: location, wal: null, is_in_kit: true })),

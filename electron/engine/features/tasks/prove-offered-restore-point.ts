@@ -6,17 +6,17 @@ import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.
 import { backupsOf, type OwnBackup } from '../nightly/own-backups.ts';
 import { proveCopy } from '../nightly/prove-copy.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
-import { locationsOf } from '../../backups/recognise/backup-locations.ts';
+import { selectableLocationsOf } from '../../backups/recognise/backup-locations.ts';
 import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
 import { laptopOf, recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
+import type { CopyToTest } from '../../../contract/restore-timeline.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
 
-/**
- * Applies the runbook's checks.
- * @param copy The name of the restore point.
- */
+/** Applies the runbook's checks. */
 export async function proveOfferedRestorePoint(
   folder: DataFolder,
-  { id, check, copy, by }: { id: string; check: string | null; copy: string; by: string },
+  { id, check, copy, location, by }: CopyToTest & { by: string },
+  signal?: AbortSignal,
 ): Promise<BackupProof> {
   const { runbook } = folder.library.find(id);
   const own = backupsOf(folder, runbook).find((one) => one.check.id === check);
@@ -24,14 +24,15 @@ export async function proveOfferedRestorePoint(
     throw new EngineError('refused', 'The runbook has no check for this backup.', {
       hint: 'Test the backup by its path instead.',
     });
-  const source = await findSource(folder, own);
+  const source = await findSource(folder, own, location);
   const { at, database, cipher } = source;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
     const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
     const hosts = hostsOfSystem(folder.dataDir, runbook.system?.definition);
     const series = await folder.proofs.recognise({ ...locationOf(source), database }, { secrets, passphrase, hosts });
+    const engine = series.engine ?? (series.needs === null ? await findFormatElsewhere(folder, own) : null);
     // The backups of other series come last, because none of them may count as the latest of this one.
-    const backup = { ...series, copies: [...series.copies, ...(series.other_copies ?? [])] };
+    const backup = { ...series, engine, copies: [...series.copies, ...(series.other_copies ?? [])] };
     const found = backup.copies.find(({ name }) => name === copy);
     if (found === undefined)
       throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, {
@@ -40,18 +41,32 @@ export async function proveOfferedRestorePoint(
     return proveCopy(
       folder,
       own,
-      { backup, copy: found, choice: { by: 'person', among: backup.copies.length }, by, secrets },
+      {
+        backup,
+        copy: found,
+        choice: { by: 'person', among: backup.copies.length },
+        by,
+        secrets,
+        ...(signal && { signal }),
+      },
       'lowered',
     );
   });
 }
 
-/** Returns the location whose restore points are offered. */
-async function findSource(folder: DataFolder, { runbook, check }: OwnBackup): Promise<NamedBackup> {
-  const sources = locationsOf(check, laptopOf(folder, runbook));
-  for (const source of sources.length > 1 ? sources : []) {
+/** A location that the backup does not know is a path that the operator has entered. */
+async function findSource(folder: DataFolder, { runbook, check }: OwnBackup, location?: string): Promise<NamedBackup> {
+  if (location === undefined) return check;
+  const source = selectableLocationsOf(check, laptopOf(folder, runbook)).get(location) ?? { ...check, at: location };
+  const found = await recogniseOwnBackup(folder, source, runbook);
+  return { ...source, at: 'outcome' in found ? location : found.source.at };
+}
+
+/** If a whole series is overwritten, only another copy shows that it is corrupt, and not of an unsupported format. */
+async function findFormatElsewhere(folder: DataFolder, { runbook, check }: OwnBackup): Promise<BackupEngine | null> {
+  for (const source of selectableLocationsOf(check, laptopOf(folder, runbook)).values()) {
     const found = await recogniseOwnBackup(folder, source, runbook);
-    if (!('outcome' in found)) return { ...source, at: found.source.at };
+    if (!('outcome' in found) && found.engine !== null) return found.engine;
   }
-  return check;
+  return null;
 }

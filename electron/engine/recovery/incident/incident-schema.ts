@@ -10,6 +10,7 @@ import { IncidentMode, IncidentView, Tampering } from '../../../contract/inciden
 import { OutageTimeChange } from '../../../contract/outage-correction.ts';
 import { IncidentSummary } from '../../../contract/incident-summary.ts';
 import { HealthCheckAnswer } from '../../../contract/closing.ts';
+import { FailedTests } from '../../../contract/failed-backup.ts';
 
 const of = { incident: z.string(), by: z.string() };
 const Operator = z.object({ id: z.string(), name: z.string() });
@@ -68,6 +69,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     what: z.string().optional(),
     is_attack: z.boolean(),
     tampering: Tampering.optional(),
+    failed_tests: FailedTests.optional(),
     is_joint: z.boolean(),
   }),
   /** Replaces any earlier plan for the runbook. */

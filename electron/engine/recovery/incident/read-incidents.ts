@@ -5,6 +5,7 @@ import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
+import type { FailedTests } from '../../../contract/failed-backup.ts';
 
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
 /** `formerly` lists the runbooks previously tried for this system. */
@@ -31,6 +32,7 @@ export interface IncidentRecord {
   is_attack?: boolean;
   is_joint?: boolean;
   tampering?: Tampering | undefined;
+  failed_tests?: FailedTests | undefined;
   operator?: { id: string; name: string } | undefined;
   /** Keyed by runbook. */
   plans: Map<string, PlanRecord>;
@@ -123,6 +125,8 @@ function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): 
       incident.is_attack = incident.is_attack === true || data.is_attack;
       incident.is_joint ||= data.is_joint;
       incident.tampering ??= data.tampering;
+      if ((data.failed_tests?.count ?? 0) > (incident.failed_tests?.count ?? 0))
+        incident.failed_tests = data.failed_tests;
       incident.operator = data.operator ?? incident.operator;
       return;
     case 'incident.planned': {

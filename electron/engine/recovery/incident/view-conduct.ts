@@ -11,13 +11,14 @@ export function commonRestorePoint({ plans }: IncidentRecord): string | null {
 
 export function viewConduct(
   record: IncidentRecord,
-): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_joint' | 'operator'> {
-  const { what, is_attack, tampering, operator } = record;
+): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'failed_tests' | 'restore_point' | 'is_joint' | 'operator'> {
+  const { what, is_attack, tampering, failed_tests, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
     ...(what === undefined ? {} : { what }),
     ...(is_attack === undefined ? {} : { is_attack }),
     ...(tampering === undefined ? {} : { tampering }),
+    ...(failed_tests === undefined ? {} : { failed_tests }),
     ...(restore_point === null ? {} : { restore_point }),
     ...(record.is_joint === true ? { is_joint: true } : {}),
     ...(operator === undefined ? {} : { operator }),

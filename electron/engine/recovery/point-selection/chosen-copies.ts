@@ -12,6 +12,7 @@ import { blocksRecovery } from '../../audit-log/service-status/dependencies.ts';
 import type { RestorePointOffer } from './offer-restore-points.ts';
 import { toMark } from './proof-marks.ts';
 import { isReadyToRun } from '../../../contract/vocabulary.ts';
+import { listBestCopies } from './best-copies.ts';
 
 export function toSlot(offer: RestorePointOffer): CopySlot {
   const {
@@ -48,8 +49,15 @@ export function toSlot(offer: RestorePointOffer): CopySlot {
 
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenRestorePoint | null {
   if (chosen === null) return null;
-  const { value: _, files_bytes: _files, database_bytes: _database, restore_sizes: _sizes, ...copy } = chosen;
-  const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
+  const {
+    value: _,
+    location: _location,
+    files_bytes: _files,
+    database_bytes: _database,
+    restore_sizes: _sizes,
+    ...copy
+  } = chosen;
+  const newer = listBestCopies(copies).filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
   const failed = newer.filter(({ standing }) => standing === 'failed');
   const proven = newer.filter(({ proven_at }) => proven_at !== null);
   const suspect = newer.filter((one) => one.suspect !== undefined);

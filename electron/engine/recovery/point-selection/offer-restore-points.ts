@@ -11,7 +11,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
-import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { gaveNoCopy, type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
@@ -28,7 +28,16 @@ import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { type BackupToFetch, qualifyForFetch } from '../../../contract/target-fetch.ts';
-import { atEnteredPath, isPath, type Laptop, locationsOf } from '../../backups/recognise/backup-locations.ts';
+import {
+  atEnteredPath,
+  formatLocatedName,
+  fullAddress,
+  isPath,
+  type Laptop,
+  locationsOf,
+  nameAtLocation,
+  selectableLocationsOf,
+} from '../../backups/recognise/backup-locations.ts';
 import { isFile } from '../../base/files/file-access.ts';
 
 type Found = RecognisedBackup | ProbeResult;
@@ -57,7 +66,8 @@ export interface RestorePointOffer extends CopySlot {
   isFixed: boolean;
   /** Its steps recover to the point in time of the run. */
   takesTime: boolean;
-  coverage?: RecognisedBackup['coverage'];
+  /** What each WAL archive covers, keyed by the `location` of its restore points. */
+  coverages?: ReadonlyMap<string | undefined, RecognisedBackup['coverage']>;
   /** The checks for this backup, prefixed with their call paths. */
   checks: string[];
   /**
@@ -82,6 +92,15 @@ interface Listing {
   wal?: string | undefined;
   coverage?: RecognisedBackup['coverage'];
   found?: CopySlot['found'];
+  /** Its full address, unless it is the usual location. */
+  location?: string | undefined;
+  /** The restore step only reads this location if the value names it. */
+  isFurther?: true;
+}
+
+interface Untried {
+  /** The backup's remaining locations, with their full addresses. */
+  untried?: [string, NamedBackup][];
 }
 
 interface Unlisted extends Pick<CopySlot, 'found'> {
@@ -131,6 +150,38 @@ async function offer(
   const { value } = chooser;
   const judging = { use, value, limit, marks: known.marks, suspicions, now: sources.now };
   const usual = await list(use, sources);
+  const usualCopies = 'problem' in usual ? [] : judge(usual, { ...judging, value: '' }).copies;
+  const further = await listFurther(usual, usualCopies, judging, sources);
+  const coverages = new Map(
+    [...('problem' in usual ? [] : [usual]), ...further].map((one) => [one.location, one.coverage]),
+  );
+  const elsewhere = further.map((listing) => {
+    const name = nameAtLocation(value, listing.location ?? '');
+    return { listing, name, judged: judge(listing, { ...judging, value: name ?? '' }) };
+  });
+  const named = elsewhere.find(({ name }) => name !== null);
+  const selected =
+    named === undefined
+      ? await offerFirstLocation(usual, all, judging, sources)
+      : {
+          ...describeListing(named.listing, all),
+          ...named.judged,
+          ...findAbsentName(judging, named.judged),
+          copies: usualCopies,
+        };
+  const copies = [...selected.copies, ...elsewhere.flatMap(({ judged }) => judged.copies)];
+  if (further.length > 0) copies.sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at));
+  return { ...about, ...selected, coverages, copies };
+}
+
+/** Offers what the restore step finds by itself, or at a path that the operator has entered. */
+async function offerFirstLocation(
+  usual: Listing | Unlisted,
+  all: readonly CopyUse[],
+  judging: Judging,
+  sources: CopySources,
+): Promise<Judged> {
+  const { use, value, marks } = judging;
   const entered = needsOwnListing(use, value, usual) ? await list(use, sources, value) : null;
   if (entered !== null && !('problem' in entered)) {
     const judged = judge(entered, { ...judging, value: '' });
@@ -138,15 +189,38 @@ async function offer(
     const chosen = judged.chosen && { ...judged.chosen, value };
     const others = 'problem' in usual ? [] : judge(usual, { ...judging, value: '' }).copies;
     const copies = chosen === null ? others : [...others, chosen];
-    return { ...about, ...describeListing(entered, all), ...judged, chosen, copies };
+    return { ...describeListing(entered, all), ...judged, chosen, copies };
   }
   if ('problem' in usual) {
     const obstacle = LATEST.includes(value) ? null : 'open';
-    const fetching = fetchAccessOf(describeUnlisted(use, known.marks), all);
-    return { ...about, ...NO_BACKUP, ...fetching, ...(entered ?? usual), obstacle };
+    const fetching = fetchAccessOf(describeUnlisted(use, marks), all);
+    return { ...NO_BACKUP, ...fetching, ...(entered ?? usual), obstacle };
   }
   const judged = judge(usual, judging);
-  return { ...about, ...describeListing(usual, all), ...judged, ...(entered ?? findAbsentName(judging, judged)) };
+  return { ...describeListing(usual, all), ...judged, ...(entered ?? findAbsentName(judging, judged)) };
+}
+
+/** A second remote store may be slow or down, so it is only asked if the first location is in doubt. */
+async function listFurther(
+  first: (Listing | Unlisted) & Untried,
+  usual: readonly OfferedRestorePoint[],
+  { use, value }: Judging,
+  sources: CopySources,
+): Promise<Listing[]> {
+  const isInDoubt =
+    ('engine' in first && first.engine === null) ||
+    usual.length === 0 ||
+    usual.some(({ standing }) => standing === 'failed');
+  const wanted = (first.untried ?? []).filter(
+    ([at]) => isInDoubt || !at.includes('://') || nameAtLocation(value, at) !== null,
+  );
+  const listings = wanted.map(async ([location, source]): Promise<Listing[]> => {
+    const found = await recogniseOnce(source, use.runbook, sources).catch(() => null);
+    return found === null || 'outcome' in found
+      ? []
+      : [{ ...toListing(found), found: 'elsewhere', location, isFurther: true }];
+  });
+  return (await Promise.all(listings)).flat();
 }
 
 /** A single file next to a listed series is offered as it is. */
@@ -165,7 +239,6 @@ function findAbsentName({ use, value }: Judging, { chosen, problem }: Pick<CopyS
 function describeListing(listing: Listing, uses: readonly CopyUse[]) {
   const { coverage, found, at } = listing;
   return {
-    coverage,
     covered: coverage && describeCoverage(coverage),
     found,
     location: at,
@@ -207,10 +280,10 @@ function findLimit(uses: readonly CopyUse[], now: number): TimeLimit | string | 
 
 /** @param entered A path that replaces the backup's locations. */
 async function list(
-  { name, backup, step, runbook, values }: CopyUse,
+  { name, backup, step, runbook, values, chooser }: CopyUse,
   sources: CopySources,
   entered?: string,
-): Promise<Listing | Unlisted> {
+): Promise<(Listing | Unlisted) & Untried> {
   if (backup === null) {
     const { questions } = resolveParams(runbook, {}, 'live', { builtIns: sources.builtInsOf(runbook) });
     const { candidates = [] } = questions.find((one) => one.name === name) ?? {};
@@ -231,28 +304,44 @@ async function list(
     const tried =
       entered === undefined ? known.slice(isFirstDown ? 1 : 0) : sourcesOf(atEnteredPath(filled, entered, laptop));
     const problems: ProbeResult[] = [];
+    const isSelectable = step !== null && !chooser.isFixed && !isPathParam({ runbook, name });
+    const untried = new Map(isSelectable ? [...selectableLocationsOf(filled, laptop)].slice(1) : []);
     for (const source of tried) {
-      const key = JSON.stringify([runbook.path, source]);
-      const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
-      sources.listings.set(key, asked);
-      const found = await asked;
-      if (!('outcome' in found))
-        return {
-          ...found,
-          at: found.source.at,
-          wal: found.source.wal,
-          others: found.other_copies,
-          found: source === known[0] ? 'usual' : 'elsewhere',
-        };
+      const location = fullAddress(source.at, laptop);
+      untried.delete(location);
+      const found = await recogniseOnce(source, runbook, sources);
+      if (!('outcome' in found)) {
+        const listing = { ...toListing(found), untried: [...untried] };
+        return source === known[0] ? { ...listing, found: 'usual' } : { ...listing, found: 'elsewhere', location };
+      }
       problems.push(found);
       // The restore step would not try the next location either.
-      if (found.evidence['reason'] === 'ambiguous') break;
+      if (isSelectable ? !gaveNoCopy(found) : found.evidence['reason'] === 'ambiguous') break;
     }
     const problem = problems.map(({ summary }) => summary).join(' ') || 'The backup location is marked as down.';
-    return { problem, found: problems.every(isDefinite) ? 'missing' : 'unknown' };
+    return { problem, found: problems.every(isDefinite) ? 'missing' : 'unknown', untried: [...untried] };
   } catch (thrown) {
     return { problem: describeError(thrown), found: 'unknown' };
   }
+}
+
+function recogniseOnce(source: NamedBackup, runbook: Runbook, sources: CopySources): Promise<Found> {
+  const key = JSON.stringify([runbook.path, source]);
+  const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
+  sources.listings.set(key, asked);
+  return asked;
+}
+
+const toListing = (found: RecognisedBackup): Listing => ({
+  ...found,
+  at: found.source.at,
+  wal: found.source.wal,
+  others: found.other_copies,
+});
+
+function isPathParam({ runbook, name }: Pick<CopyUse, 'runbook' | 'name'>): boolean {
+  const { type } = runbook.front.params?.[name] ?? {};
+  return type === 'file' || type === 'directory';
 }
 
 /** A store may answer later, and a secret may arrive during the run. */
@@ -282,12 +371,11 @@ interface Judging {
   now: number;
 }
 
-function judge(
-  listing: Listing,
-  { use, value, limit, marks, suspicions, now }: Judging,
-): Pick<RestorePointOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
-  const place = { at: listing.at, check: use.check?.id ?? null };
-  const { type } = use.runbook.front.params?.[use.name] ?? {};
+type Judged = Pick<RestorePointOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'>;
+
+function judge(listing: Listing, { use, value, limit, marks, suspicions, now }: Judging): Judged {
+  // A check has read the first location, so its result says nothing about another copy of a repository.
+  const place = { at: listing.at, check: listing.isFurther ? null : (use.check?.id ?? null) };
   const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
   const allMarksOf = indexMarks(marks, place);
   const marksOf = (copy: DatedRestorePoint): RestoreTestMark[] =>
@@ -324,14 +412,14 @@ function judge(
   const copies = shown.map((copy, index): OfferedRestorePoint => {
     const mark = markOf(copy);
     const standing = standingOf(mark, use.check?.expires ?? '7d', now);
-    const takesPath = type === 'file' || type === 'directory' || !listing.copies.includes(copy);
     const { files_bytes, database_bytes, restore_sizes } = mark ?? {};
     const madeAt = mark?.made_at ?? copy.made_at;
     // An archive of unknown length is replayed up to the present.
     const replayedTo = (listing.coverage ?? limit) === null ? Infinity : Date.parse(latestOf(copy) ?? madeAt);
     return {
       name: copy.name,
-      value: takesPath ? (copy.at ?? copy.name) : copy.name,
+      value: valueOf(copy, listing, use),
+      location: listing.location,
       source: copy.at ?? listing.at,
       size: copy.size,
       made_at: madeAt,
@@ -364,6 +452,11 @@ const identifyContent = ({ revision }: DatedRestorePoint, mark: RestoreTestMark 
   ...(revision === undefined ? {} : { revision }),
   ...(mark?.sha256 == null ? {} : { sha256: mark.sha256 }),
 });
+
+function valueOf(copy: DatedRestorePoint, { copies, location = '', isFurther }: Listing, use: CopyUse): string {
+  if (isPathParam(use) || !copies.includes(copy)) return copy.at ?? copy.name;
+  return isFurther ? formatLocatedName(copy.name, location) : copy.name;
+}
 
 function warnOfTampering(
   { name }: DatedRestorePoint,

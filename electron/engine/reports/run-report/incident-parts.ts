@@ -48,6 +48,7 @@ function aboutBlocks(outage: IncidentSummary, incident: IncidentFacts): ReportBl
       ['Closed', closed === null ? 'still open' : `by ${closed.by}, ${formatReportDateTime(closed.at) ?? ''}${reason}`],
     ]),
     ...titled('Signs of tampering', texts(tampering?.signs ?? [])),
+    ...titled('Latest failed restore tests', texts(incident.failed_tests?.latest ?? [])),
     ...titled('Systems', [systemsTable(outage, incident)]),
     ...titled('Critical path', outage.systems.length > 1 ? [pathTable(critical)] : []),
   ];

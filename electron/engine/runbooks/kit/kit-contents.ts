@@ -68,7 +68,10 @@ export interface KitBackup extends CopiedBackup {
  * Lists the backups on a kit's drive, or nothing if it is not connected.
  * @param contents Pass those of the imported kit, whose signature has been verified.
  */
-export function listKitBackups(drive: string, contents = readKitContents(drive)): KitBackup[] {
+export function listKitBackups(
+  drive: string,
+  contents: Pick<KitContents, 'backups'> | null = readKitContents(drive),
+): KitBackup[] {
   return (contents?.backups ?? [])
     .filter(({ path }) => isFolder(join(drive, ...path.split('/', 2))))
     .map((backup) => ({ ...backup, location: toSlashes(resolve(drive, backup.path)) }));

@@ -1,6 +1,6 @@
 /** Says where the backups were found, and searches a folder for those that have moved. */
 import { useState } from 'react';
-import { describeSearch } from '../../../../electron/contract/copies.ts';
+import { type CopySlot, describeSearch } from '../../../../electron/contract/copies.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -8,25 +8,52 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { LOCATE } from './texts.ts';
 import { type PreparedPlan, runsOf } from './use-recovery-plan.ts';
 
-const TONES = { usual: 'green', elsewhere: 'green', missing: 'red', unknown: 'amber' } as const;
+const TONES = {
+  usual: 'green',
+  elsewhere: 'green',
+  several: 'green',
+  failed: 'red',
+  missing: 'red',
+  unknown: 'amber',
+} as const;
 
-/** It is hidden while every backup is at its usual location, unless `isAlwaysShown`. */
-export function BackupLocations({ plan, isAlwaysShown }: { plan: PreparedPlan; isAlwaysShown: boolean }) {
+interface BackupLocationsProps {
+  plan: PreparedPlan;
+  isAlwaysShown: boolean;
+  onSelect(locations: string[]): void;
+}
+
+function stateOf({ found, chosen, copies }: CopySlot): keyof typeof TONES | undefined {
+  if (chosen?.standing === 'failed' && chosen.is_tampered !== true) return 'failed';
+  return found === 'usual' && copies.some(({ location }) => location !== undefined) ? 'several' : found;
+}
+
+/** It is hidden while every backup is at its usual location and no test has failed, unless `isAlwaysShown`. */
+export function BackupLocations({ plan, isAlwaysShown, onSelect }: BackupLocationsProps) {
   const { client, dialogs } = useEngine();
   const [result, setResult] = useState('');
   const locate = useAction(async () => {
     const folder = await dialogs.chooseOpen(LOCATE.choose);
     if (folder === null) return;
-    setResult(describeSearch(await client.call('run.locate-backups', { folder }), folder));
+    const search = await client.call('run.locate-backups', { folder });
+    setResult(describeSearch(search, folder));
+    onSelect(search.found);
     plan.reload();
     plan.check.again();
   });
+  const clear = (): void => {
+    setResult('');
+    onSelect([]);
+  };
   const backups = runsOf(plan).flatMap(({ system, run }) =>
-    run.copies.flatMap(({ title, found, location = '' }) =>
-      found === undefined ? [] : [{ system, title, found, location }],
-    ),
+    run.copies.flatMap((slot) => {
+      const { title, location = '', copies } = slot;
+      const found = stateOf(slot);
+      const hasFailed = copies.some(({ standing, is_tampered }) => standing === 'failed' && is_tampered !== true);
+      return found === undefined ? [] : [{ system, title, found, location, hasFailed }];
+    }),
   );
-  const isUsual = backups.every(({ found }) => found === 'usual');
+  const isUsual = backups.every(({ found, hasFailed }) => found === 'usual' && !hasFailed);
   if (backups.length === 0 || (isUsual && !isAlwaysShown && result === '')) return null;
   const groups = Map.groupBy(backups, ({ found, location }) => LOCATE.states[found](location));
   return (
@@ -43,6 +70,11 @@ export function BackupLocations({ plan, isAlwaysShown }: { plan: PreparedPlan; i
           {result !== '' && <p className="s13 t2 anywhere">{result}</p>}
           <ErrorMessage error={locate.error} />
         </div>
+        {plan.timelineRequest.locations.length > 0 && (
+          <Button look="quiet" onPress={clear}>
+            {LOCATE.useAll}
+          </Button>
+        )}
         <Button disabled={locate.busy} onPress={locate.run}>
           {LOCATE.button}
         </Button>

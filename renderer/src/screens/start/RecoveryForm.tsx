@@ -112,7 +112,11 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
       <WrongClock warning={home?.wrong_clock} />
       {preset?.lead}
       <IncidentFields {...form} />
-      <BackupLocations plan={plan} isAlwaysShown={preset !== undefined} />
+      <BackupLocations
+        plan={plan}
+        isAlwaysShown={preset !== undefined}
+        onSelect={(locations) => onChange({ locations, point: null, confirmed: false })}
+      />
       <RestorePointCard
         plan={plan}
         lost={loss?.seconds ?? null}

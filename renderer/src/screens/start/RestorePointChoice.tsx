@@ -4,6 +4,7 @@ import {
   type CopySlot,
   describeBackupSize,
   isLateBackup,
+  isLatestOfLocation,
   type OfferedRestorePoint,
   recommendRestorePoint,
   warnOfNewerMatch,
@@ -11,7 +12,7 @@ import {
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { COPIES } from './texts.ts';
+import { COPIES, LOCATE } from './texts.ts';
 import './start.css';
 
 const FEW = 3;
@@ -31,10 +32,12 @@ export function RestorePointChoice({ slot, value, since, onChoose, action }: Res
   const name = useId();
   const now = useNow();
   const [showsAll, setShowsAll] = useState(false);
-  const best = recommendRestorePoint(slot);
+  const best = recommendRestorePoint(slot, since ?? Infinity);
   const selected = slot.copies.find((copy) => copy.value === value) ?? null;
   const newerMatch = warnOfNewerMatch(slot, selected);
-  const shown = slot.copies.filter((copy, index) => showsAll || index < FEW || copy === best || copy.value === value);
+  const shown = slot.copies.filter(
+    (copy, index) => showsAll || index < FEW || copy === best || isLatestOfLocation(copy, slot) || copy.value === value,
+  );
   return (
     <fieldset className="copies">
       <legend className="label">{COPIES.legend(slot, now)}</legend>
@@ -52,6 +55,7 @@ export function RestorePointChoice({ slot, value, since, onChoose, action }: Res
                 {COPIES.standing(copy)}
               </Flag>{' '}
               <span className="s13 t2">{copy.note}</span>
+              {copy.location !== undefined && <span className="s13 t2 anywhere"> {LOCATE.copyAt(copy.location)}</span>}
             </span>
           </label>
           {action?.(copy)}

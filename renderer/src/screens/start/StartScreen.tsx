@@ -108,8 +108,8 @@ function Start(props: LoadedProps) {
     if (ids.includes(DEMO_ID) && mode !== 'tabletop') return start({ runbook: DEMO_ID, mode: 'rehearsal' });
     setSelected(ids);
     setPicking(false);
-    const { outage, what, isAttack, addresses, servers } = draft;
-    setDraft({ ...EMPTY_START_DRAFT, outage, what, isAttack, addresses, servers });
+    const { outage, what, isAttack, locations, addresses, servers } = draft;
+    setDraft({ ...EMPTY_START_DRAFT, outage, what, isAttack, locations, addresses, servers });
   };
   if (isPicking) {
     const isLive = mode === 'live';

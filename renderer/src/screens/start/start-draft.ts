@@ -14,6 +14,8 @@ export interface StartDraft {
   isAttack: boolean | null;
   /** Null follows the proposed restore point. */
   point: string | null;
+  /** The backup locations in the folder that the user has selected. */
+  locations: string[];
   /** Keyed by old site. A site that is absent has its default. */
   servers: Keyed<'new' | 'original'>;
   addresses: Keyed<string>;
@@ -42,6 +44,7 @@ export const EMPTY_START_DRAFT: StartDraft = {
   what: '',
   isAttack: null,
   point: null,
+  locations: [],
   servers: {},
   addresses: {},
   fenced: [],

@@ -377,10 +377,14 @@ export const MISSING = {
 export const LOCATE = {
   title: 'Backups',
   button: 'Locate backups…',
+  useAll: 'Use all locations',
+  copyAt: (location: string) => `Copy at ${location}`,
   choose: { title: 'Select the drive or folder with the backups', kinds: [], folder: true },
   states: {
     usual: () => 'found at the usual location',
     elsewhere: (location: string) => `found at ${location}`,
+    several: () => 'found at the usual location, with copies in the kit or another location',
+    failed: (location: string) => `the selected backup at ${location} failed its test`,
     missing: () => 'not found',
     unknown: () => 'could not be listed',
   },

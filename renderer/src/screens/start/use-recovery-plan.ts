@@ -3,7 +3,11 @@ import { useEffect, useMemo, useState } from 'react';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentOutlook, IncidentRequest } from '../../../../electron/contract/incident-start.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { proposeRestorePoint, selectRestorePoint } from '../../../../electron/contract/restore-timeline.ts';
+import {
+  proposeRestorePoint,
+  type RestoreTimeline,
+  selectRestorePoint,
+} from '../../../../electron/contract/restore-timeline.ts';
 import { iso } from '../../../../electron/contract/wording.ts';
 import { useQuery } from '../../engine-context.ts';
 import { type ParamValues, useTypedParams } from './param-values.ts';
@@ -72,11 +76,21 @@ function inheritFromIncident(
   draft: StartDraft,
 ) {
   const kept = incident?.outage_at ?? (ongoing?.is_own === true ? ongoing.outage_at : null);
+  const joined = incident ?? home.incidents?.find(({ id }) => id === ongoing?.id);
   return {
     outage: kept ?? (draft.outage === '' ? (ongoing?.outage_at ?? '') : draft.outage),
     isOutageKept: kept !== null,
-    commonPoint: (incident ?? home.incidents?.find(({ id }) => id === ongoing?.id))?.restore_point,
+    commonPoint: joined?.restore_point,
+    isAttack: draft.isAttack ?? joined?.is_attack === true,
   };
+}
+
+/** @param start Null for a rehearsal, whose incident has damaged no backup. */
+function useProposal(timeline: RestoreTimeline | null, start: string | null, isAttack: boolean) {
+  return useMemo(() => {
+    const known = start === null ? undefined : { outage_at: start, is_attack: isAttack };
+    return { known, best: timeline && proposeRestorePoint(timeline, known) };
+  }, [timeline, start, isAttack]);
 }
 
 function listFetchAccess(outlook: IncidentOutlook | null) {
@@ -93,20 +107,23 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const systems = planSystems(selection, draft.servers);
   const runbooks = systems.map(({ runbook }) => runbook);
   const params = Object.fromEntries(runbooks.map((id) => [id, { ...values.judgedOf(id) }]));
-  const listing = useQuery('incident.timeline', { runbooks, mode, params });
+  const { locations } = draft;
+  const timelineRequest = { runbooks, mode, params, locations };
+  const listing = useQuery('incident.timeline', timelineRequest);
   const timeline = useLatest(listing.result);
-  const best = useMemo(() => (timeline === null ? null : proposeRestorePoint(timeline)), [timeline]);
   const [ongoing, setOngoing] = useState<IncidentOutlook['outage']>(null);
   const offered = findOpenIncident(home.incidents ?? [], systems, mode);
   const incident = draft.joins ? offered : undefined;
-  const { outage, isOutageKept, commonPoint } = inheritFromIncident(incident, ongoing, home, draft);
+  const { outage, isOutageKept, commonPoint, isAttack } = inheritFromIncident(incident, ongoing, home, draft);
+  const [openedAt] = useState(Date.now);
+  const since = filled(outage) ?? iso(openedAt);
+  const { known, best } = useProposal(timeline, mode === 'live' ? since : null, isAttack);
   const proposed = best === null ? null : (commonPoint ?? best);
   const point = proposed === null ? null : (draft.point ?? proposed);
   const isListed = (listing.result ?? listing.error) !== null;
   const isSettled = useIsSettled(draft.point);
 
-  const scope = { mode, restore_point: point ?? undefined };
-  const [openedAt] = useState(Date.now);
+  const scope = { mode, locations, restore_point: point ?? undefined };
   const requestWith = (paramsOf: (id: string) => ParamValues): IncidentRequest => ({
     ...scope,
     ...describeTargets(systems, draft, paramsOf),
@@ -123,7 +140,6 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const targets = describeTargets(checked, draft, values.judgedOf);
   const check = usePreflight(isChecked ? { ...scope, ...targets } : null);
   const targetsKey = JSON.stringify(targets);
-  const since = filled(outage) ?? iso(openedAt);
   const restore = useMemo(
     () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since)),
     [timeline, point, since],
@@ -137,6 +153,9 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     systems,
     values,
     timeline,
+    timelineRequest,
+    known,
+    followsProposal: draft.point === null && commonPoint === undefined,
     proposed,
     point,
     restore,

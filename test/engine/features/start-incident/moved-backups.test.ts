@@ -46,6 +46,7 @@ it('fails the pre-flight check until the backups are located, and then restores 
     id: 'shop-restore',
     check: 'backup-files',
     copy: (await slotWith())?.copies[1]?.name ?? '',
+    location: (await slotWith())?.copies[1]?.location,
     by: 'kim',
   });
   expect(await slotWith()).toMatchObject({
@@ -58,7 +59,9 @@ it('fails the pre-flight check until the backups are located, and then restores 
 
   mkdirSync(at('backups'));
   backUp('shop', 3);
-  expect(await slotWith()).toMatchObject({ found: 'usual' });
+  // The open incident keeps its restore point, which only the located folder has.
+  expect(await slotWith()).toMatchObject({ found: 'elsewhere', chosen: { name: 'shop-2026-03-01.tar' } });
+  expect(await slotWith({ copy_of_files: 'latest' })).toMatchObject({ found: 'usual' });
 });
 
 it('applies the pattern to a folder that is entered for a backup, and accepts a file', async () => {

@@ -22,7 +22,13 @@ import {
   withCoverage,
 } from '../../recognise/select-for-time.ts';
 import { readTimeLimit } from './time-limit.ts';
-import { atEnteredPath, isPath, locationsOf } from '../../recognise/backup-locations.ts';
+import {
+  atEnteredPath,
+  isPath,
+  locationsOf,
+  nameAtLocation,
+  selectableLocationsOf,
+} from '../../recognise/backup-locations.ts';
 
 /**
  * The files are staged in `context.scratchDir`, which the caller must remove.
@@ -36,7 +42,7 @@ export async function stageForStep(
   given: BackupContext,
 ): Promise<PreparedInput | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
-  const request = isFirstDown ? asked : await withNameForPath(asked, context);
+  const request = atNamedLocation(asked, context) ?? (isFirstDown ? asked : await withNameForPath(asked, context));
   const limit = readTimeLimit(request, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);
   const stageAt = (source: NamedBackup): Promise<PreparedInput | Verdict> =>
@@ -62,6 +68,15 @@ export async function stageForStep(
 const listSources = ({ backup, copy = '' }: StageRequest, context: BackupContext): NamedBackup[] =>
   isPath(copy) ? sourcesOf(atEnteredPath(backup, copy, context)) : locationsOf(backup, context);
 
+/** Returns null unless the restore point is named with its location. The latest copy there may be an old backup. */
+function atNamedLocation(request: StageRequest, context: BackupContext): StageRequest | null {
+  for (const [location, backup] of selectableLocationsOf(request.backup, context)) {
+    const copy = nameAtLocation(request.copy ?? '', location);
+    if (copy !== null) return demandsOn(false, { ...request, backup, copy });
+  }
+  return null;
+}
+
 /** Returns the time of the data that `stageForStep` would restore, without reading the backup. */
 export async function findRestorePointTime(
   asked: StageRequest,
@@ -71,10 +86,11 @@ export async function findRestorePointTime(
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const limit = readTimeLimit(asked, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);
-  const sources = listSources(asked, context);
+  const request = atNamedLocation(asked, context) ?? asked;
+  const sources = listSources(request, context);
   let verdict = NO_SOURCE;
   for (const source of sources.slice(isFirstDown && sources.length > 1 ? 1 : 0)) {
-    const found = await select({ ...asked, backup: source }, limit, context)
+    const found = await select({ ...request, backup: source }, limit, context)
       .then(async (one) => ('outcome' in one ? one : timeOfSelection(one, context)))
       .catch((thrown: unknown) => explain(thrown, context));
     if (typeof found === 'number') return found;

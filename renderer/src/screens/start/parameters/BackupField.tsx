@@ -24,9 +24,9 @@ export function BackupField({ runbook, question, by, onProven, ...choice }: Back
   const { client, dialogs } = useEngine();
   const { slot, value, onChoose } = choice;
   const [proving, setProving] = useState('');
-  const prove = useAction(async ({ name }: OfferedRestorePoint) => {
-    setProving(name);
-    await client.call('run.prove-copy', { id: runbook, check: slot.check, copy: name, by }).finally(onProven);
+  const prove = useAction(async ({ name, location, value: tested }: OfferedRestorePoint) => {
+    setProving(tested);
+    await client.call('run.prove-copy', { id: runbook, check: slot.check, copy: name, location, by }).finally(onProven);
   });
   const chooseFile = async (): Promise<void> => {
     const path = await dialogs.chooseOpen({
@@ -40,7 +40,7 @@ export function BackupField({ runbook, question, by, onProven, ...choice }: Back
     slot.check !== null &&
     (copy.standing === 'none' || copy.standing === 'outdated') && (
       <Button disabled={prove.busy} label={COPIES.proveNamed(copy.name)} onPress={() => prove.run(copy)}>
-        {prove.busy && proving === copy.name ? COPIES.proving : COPIES.prove}
+        {prove.busy && proving === copy.value ? COPIES.proving : COPIES.prove}
       </Button>
     );
   return (

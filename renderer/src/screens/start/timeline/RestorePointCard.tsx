@@ -15,7 +15,7 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { filled } from '../start-draft.ts';
 import { DelayedField } from '../target/DelayedField.tsx';
 import type { PreparedPlan } from '../use-recovery-plan.ts';
-import { PointWarnings, Signs } from './SelectionNotes.tsx';
+import { FailedTests, PointWarnings, Signs } from './SelectionNotes.tsx';
 import { POINT_LOOKS, TIMELINE, TYPED_TIME } from './texts.ts';
 import { withSelection } from './timeline-layout.ts';
 import { Timeline } from './Timeline.tsx';
@@ -127,7 +127,8 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
         />
       )}
       <Signs signs={timeline.signs} />
-      <PointWarnings timeline={timeline} selection={restore} by={by} onTested={plan.reload} />
+      <FailedTests timeline={timeline} at={restore.at} />
+      <PointWarnings plan={plan} timeline={timeline} selection={restore} by={by} />
     </section>
   );
 }

@@ -1,6 +1,7 @@
-/** Explains the timeline: the signs of tampering, and the warnings about the selected restore point. */
-import { useState } from 'react';
+/** Explains the timeline: the signs of tampering, the failed tests, and the warnings about the selected restore point. */
+import { useEffect, useMemo, useState } from 'react';
 import {
+  findLatestCandidate,
   PointStatus,
   type RestoreSelection,
   type RestoreTimeline,
@@ -13,6 +14,12 @@ import { Flag } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { systemName } from '../../../wording.ts';
 import { NOTES, POINT_LOOKS } from './texts.ts';
+import {
+  describeFailedTests,
+  listUntested,
+  testUntilSettled,
+} from '../../../../../electron/contract/timeline/test-points.ts';
+import type { PreparedPlan } from '../use-recovery-plan.ts';
 
 const FEW = 3;
 
@@ -56,37 +63,69 @@ export function Signs({ signs }: Pick<RestoreTimeline, 'signs'>) {
   );
 }
 
-/** Lists the selected backups that no test has seen, as requests for `run.prove-copy`. */
-function listUntested(timeline: RestoreTimeline, selection: RestoreSelection) {
-  return selection.systems.flatMap(({ system, backups }) => {
-    const tracks = timeline.systems.find((one) => one.system === system)?.tracks ?? [];
-    return backups.flatMap(({ title, point: { name, status, proven_at } }) => {
-      const track = tracks.find((one) => one.title === title);
-      const isUntested = status === 'untested' || (status === 'suspect' && proven_at === null);
-      return isUntested && track?.check != null ? [{ id: track.runbook, check: track.check, copy: name }] : [];
-    });
-  });
+/** Says why later restore points, or other copies of this one, are not used. */
+export function FailedTests({ timeline, at }: { timeline: RestoreTimeline; at: string }) {
+  const { shown, more } = useFew(describeFailedTests(timeline, at));
+  return shown.length === 0 ? null : (
+    <div className="point-notes">
+      <b className="med t1">{NOTES.failed}</b>
+      <div className="stack">
+        {shown.map((text) => (
+          <p key={text} className="point-warning anywhere">
+            <Glyph {...lookOf('failed')} />
+            {text}
+          </p>
+        ))}
+        {more}
+      </div>
+    </div>
+  );
 }
 
 interface WarningsProps {
+  plan: PreparedPlan;
   timeline: RestoreTimeline;
   selection: RestoreSelection;
   by: string;
-  onTested(): void;
 }
 
-export function PointWarnings({ timeline, selection, by, onTested }: WarningsProps) {
+/** Tests the restore point that the user has selected, or else searches for the last good one. */
+function usePointTests({ plan, timeline, selection, by }: WarningsProps) {
   const { client } = useEngine();
-  const { shown, more } = useFew(selection.warnings);
-  const untested = listUntested(timeline, selection);
+  const { followsProposal, known, timelineRequest, reload } = plan;
   const [progress, setProgress] = useState('');
-  const test = useAction(async () => {
-    for (const [index, request] of untested.entries()) {
-      setProgress(NOTES.testing(index + 1, untested.length));
-      await client.call('run.prove-copy', { ...request, by }).finally(onTested);
-    }
+  const [search, setSearch] = useState<AbortController | null>(null);
+  // Leaving the form also ends the search.
+  useEffect(() => () => search?.abort(), [search]);
+  const candidate = useMemo(() => findLatestCandidate(timeline, known), [timeline, known]);
+  const action = useAction(async () => {
+    const controller = new AbortController();
+    setSearch(controller);
+    setProgress('');
+    await testUntilSettled({
+      read: () => client.call('incident.timeline', timelineRequest),
+      pointOf: (current) => (followsProposal ? findLatestCandidate(current, known) : selection.at),
+      test: (copy) => {
+        setProgress(NOTES.testing(copy.copy));
+        return client.call('run.prove-copy', { ...copy, by }).finally(reload);
+      },
+      signal: controller.signal,
+    });
   });
-  if (shown.length === 0 && !test.busy && test.error === null) return null;
+  return {
+    ...action,
+    progress,
+    isOffered: action.busy || listUntested(timeline, followsProposal ? candidate : selection.at).length > 0,
+    label: action.busy ? NOTES.stop : followsProposal ? NOTES.find : NOTES.test,
+    isStopping: action.busy && search === null,
+    press: () => (action.busy ? setSearch(null) : action.run()),
+  };
+}
+
+export function PointWarnings(props: WarningsProps) {
+  const { shown, more } = useFew(props.selection.warnings);
+  const test = usePointTests(props);
+  if (shown.length === 0 && !test.isOffered && test.error === null) return null;
   return (
     <div className="point-notes">
       <b className="med t1">{NOTES.selected}</b>
@@ -99,11 +138,16 @@ export function PointWarnings({ timeline, selection, by, onTested }: WarningsPro
             </p>
           ))}
           {more}
+          {test.busy ? (
+            <p className="anywhere">{test.progress}</p>
+          ) : (
+            shown.length === 0 && test.isOffered && <p>{NOTES.later}</p>
+          )}
           <ErrorMessage error={test.error} />
         </div>
-        {(untested.length > 0 || test.busy) && (
-          <Button disabled={test.busy} onPress={test.run}>
-            {test.busy ? progress : NOTES.test}
+        {test.isOffered && (
+          <Button disabled={test.isStopping} onPress={test.press}>
+            {test.label}
           </Button>
         )}
       </div>

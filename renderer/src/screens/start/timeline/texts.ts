@@ -2,7 +2,6 @@
 import type { SystemOutlook } from '../../../../../electron/contract/incident-start.ts';
 import { roundedDuration } from '../../../../../electron/contract/outage-words.ts';
 import { POINT_STATUS_LABELS, type PointStatus } from '../../../../../electron/contract/restore-timeline.ts';
-import { pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { formatHourMinute, systemName } from '../../../wording.ts';
 import { formatPoint, formatWeekday } from '../texts.ts';
@@ -52,5 +51,9 @@ export const NOTES = {
   selected: 'Selected restore point',
   more: (count: number) => `Show ${count} more`,
   test: 'Test this restore point',
-  testing: (number: number, count: number) => `Testing ${number} of ${pluralize(count, 'backup', 'backups')}…`,
+  find: 'Find the last good point',
+  later: 'A later restore point has not been tested.',
+  failed: 'Failed tests',
+  testing: (name: string) => `Testing ${name}…`,
+  stop: 'Stop after this test',
 };

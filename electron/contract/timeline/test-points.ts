@@ -1,0 +1,64 @@
+/** Tests restore points before a recovery, and describes the failures. The window and the terminal supply the calls. */
+import { SAME_JOB_MS } from '../suspicion.ts';
+import { formatUtcDateTime, systemName } from '../wording.ts';
+import { pickBackups } from './pick-backups.ts';
+import type { CopyToTest, RestoreTimeline } from './schemas.ts';
+
+const NOTE_CHARACTERS = 200;
+
+/** Lists the backups of a restore point that have no result. Those of a series with failures come first. */
+export function listUntested({ systems }: RestoreTimeline, at: string | null): CopyToTest[] {
+  if (at === null) return [];
+  return systems
+    .flatMap((system) => pickBackups(system, Date.parse(at)).backups)
+    .filter(({ point: { status, proven_at } }) => status === 'untested' || (status === 'suspect' && proven_at === null))
+    .filter(({ track }) => track.check !== null)
+    .sort((a, b) => (b.track.failed?.length ?? 0) - (a.track.failed?.length ?? 0))
+    .map(({ track, point }) => ({ id: track.runbook, check: track.check, copy: point.name, location: point.location }));
+}
+
+interface Search {
+  read(): Promise<RestoreTimeline>;
+  /** It is asked after every test, because a failure leads to another copy or an earlier restore point. */
+  pointOf(timeline: RestoreTimeline): string | null;
+  test(copy: CopyToTest): Promise<unknown>;
+  signal?: { readonly aborted: boolean };
+}
+
+/** Tests until each backup of the wanted restore point has been tried. An inconclusive test rules nothing out. */
+export async function testUntilSettled(search: Search): Promise<void> {
+  const tried = new Set<string>();
+  for (;;) {
+    const timeline = await search.read();
+    const next = listUntested(timeline, search.pointOf(timeline)).find((one) => !tried.has(JSON.stringify(one)));
+    if (next === undefined || search.signal?.aborted === true) return;
+    tried.add(JSON.stringify(next));
+    await search.test(next);
+  }
+}
+
+/**
+ * Describes the failed copies that a restore point skips, latest first.
+ * @param at Null stands for the latest backups.
+ * @param withSelected Also lists a failed copy that is restored anyway.
+ */
+export function describeFailedTests(
+  { systems }: RestoreTimeline,
+  at: string | null,
+  { withSelected = false } = {},
+): string[] {
+  const failures = systems.flatMap((system) =>
+    pickBackups(system, at === null ? Infinity : Date.parse(at)).backups.flatMap(({ track, point }) =>
+      (track.failed ?? [])
+        .filter(({ made_at }) => Date.parse(made_at) > Date.parse(point.made_at) - SAME_JOB_MS)
+        .filter(({ value }) => withSelected || value !== point.value)
+        .map((failed) => ({ ...failed, subject: `Backup “${track.title}” of ${systemName(system.system)}` })),
+    ),
+  );
+  return failures
+    .sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at))
+    .map(({ subject, made_at, location = 'its usual location', note }) => {
+      const why = note.length > NOTE_CHARACTERS ? `${note.slice(0, NOTE_CHARACTERS)}…` : note;
+      return `${subject} from ${formatUtcDateTime(made_at)} failed its restore test at ${location}. ${why}`.trim();
+    });
+}
