@@ -141,11 +141,24 @@ it('copies the latest backups with their time, and none in plain text', async ()
   expect(copyOf('remote')?.made_at).toBe('2026-03-04T05:06:07.000Z');
 });
 
-it('can be read with the commands in its README', () => {
-  writeFileSync(join(first.home, 'kit.key'), SAMPLE_KEY);
-  const commands = readFileSync(join(drive, 'README.txt'), 'utf8').match(/^ {2}find .*$/gmu) ?? [];
-  const script = `${commands.join('\n')}\ntar -xOf ~/backups/plain.tar ./orders.txt`;
-  expect(shell(script, dirname(locationOf('plain')))).toBe(`${ORDER}\n`);
+it('can be read with the commands of its README and its plan, which leave nothing behind', async () => {
+  const [, steps = ''] = readFileSync(join(drive, 'README.txt'), 'utf8').split('set KIT to');
+  const [work, ram, ...commands] = steps.match(/(?<=^ {2})[^#].*$/gmu) ?? [];
+  const squeeze = (text: string): string => text.replace(/\\\n|\s/gu, '');
+  const plan = readFileSync(join(drive, KIT_PATHS.plan), 'utf8').replaceAll('&#x26;', '&').replaceAll('&#x3C;', '<');
+  expect(commands.filter((command) => !squeeze(plan).includes(squeeze(command)))).toEqual([]);
+  const cleanUp = commands.pop();
+  const read =
+    'for f in */plain.tar */shop-*T02:00:00Z.tar; do tar -xOf "$f" ./orders.txt; done; echo "$PWD"; echo "$KEY"';
+  const script = [work, ram, 'cat >"$KEY"', ...commands, read, cleanUp].join('\n');
+  const env = { PATH: process.env['PATH'], HOME: first.home, KIT: drive };
+  const lines = execFileSync('bash', ['-ec', script], { cwd: drive, env, input: SAMPLE_KEY, encoding: 'utf8' })
+    .trim()
+    .split('\n');
+  expect(lines.slice(-4, -2)).toEqual([ORDER, ORDER]);
+  expect(lines.filter((path) => existsSync(path))).toEqual([]);
+  expect([...filesWith(first.home, ORDER), ...filesWith(first.home, SAMPLE_KEY)]).toEqual([]);
+  await runWell(first, 'kit', 'verify', drive);
 });
 
 it('replaces old and corrupt copies, but no copy with a corrupt or missing backup', async () => {

@@ -1,10 +1,12 @@
 /** The note for someone who finds a kit and does not have Blackstart. It is ASCII, for any viewer. */
-import { sealedFolderOf, storedName } from '../../backups/sources/kit/copy-index.ts';
+import { storedName } from '../../backups/sources/kit/copy-index.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import type { CopiedBackup, KitContents } from '../../runbooks/kit/kit-contents.ts';
+import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { installScript } from '../../data-folder/installation/first-install.ts';
 import type { KitDraft } from './kit-draft.ts';
+import { kitBackupSteps } from '../printed-steps/kit-backups.ts';
+import { lastSteps, MAKE_KEY_FOLDER, MAKE_WORK_FOLDER } from '../printed-steps/shared-steps.ts';
 
 interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'systems' | 'backups'> {
   kit: string;
@@ -66,28 +68,24 @@ function describeManualUse(hasPlan: boolean): string[] {
   ];
 }
 
-const DECRYPT = [
-  'In a folder that ends in .age, every file is encrypted with age. To decrypt them into ~/backups,',
-  'put the key from the share sheets into ~/kit.key, and run this in that folder:',
-  '  find . -type d | while IFS= read -r f; do mkdir -p ~/backups/"$f"; done',
-  '  find . -type f | while IFS= read -r f; do age -d -i ~/kit.key <"$f" >~/backups/"$f" || echo "FAILED: $f"; done',
-  'Then use ~/backups as the location of the backup. A backup of plain files has become a tar archive.',
-  'In a name, %3a stands for a colon, and so on, as in a URL.',
-];
-const USE_REPOSITORY = 'A folder without .age is a restic or Borg repository. Use it as it is, with its own password.';
+const indent = (commands: readonly string[]): string[] => commands.map((command) => `  ${command}`);
 
 function describeBackups({ backups }: ReadmeFacts): string[][] {
   if (backups.length === 0) return [];
-  const isSealed = ({ path }: CopiedBackup): boolean => sealedFolderOf(`/${path}`) !== null;
   const list = backups.map(
     ({ system, backup, made_at, path }) => `  ${system}, ${backup}, ${made_at.slice(0, 16)}Z: ${storedName(path)}`,
   );
   return [
+    ['BACKUPS ON THIS DRIVE', ...list],
     [
-      'BACKUPS ON THIS DRIVE',
-      'Prefer the usual backup location if it is available, because it may have newer ones.',
-      ...list,
+      'The recovery plan has the steps that follow. Without it, open bash, set KIT to the absolute path of this folder, and run:',
+      ...indent([MAKE_WORK_FOLDER, MAKE_KEY_FOLDER]),
+      'Put the key from the share sheets into the file "$KEY", which is stored in memory.',
     ],
-    [...(backups.some(isSealed) ? DECRYPT : []), ...(backups.every(isSealed) ? [] : [USE_REPOSITORY])],
+    ...[...kitBackupSteps(backups), ...lastSteps()].map(({ title, text, commands }) => [
+      `${title}:`,
+      ...text,
+      ...indent(commands),
+    ]),
   ];
 }

@@ -38,6 +38,7 @@ import {
   variable,
 } from './shell-syntax.ts';
 import { NoPrintedCommand, StepList } from './printed-step.ts';
+import { OPEN_KIT_BACKUPS } from './kit-backups.ts';
 
 const UNPACK_FUNCTIONS = scriptFile(new URL('./unpack-functions.sh', import.meta.url));
 
@@ -365,7 +366,7 @@ export class BackupOpener {
 function askForRestorePoint({ values }: Procedure, backup: string, path: string): string {
   const name = `COPY_OF_${toIdentifier(backup).toUpperCase()}`;
   const rest = path.slice(path.lastIndexOf('/', path.search(/[*?[]|.$/u)));
-  const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop. If the copy is in the kit, first decrypt it as the kit’s README says`;
+  const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop. If the copy is in the kit, use its folder from the step “${OPEN_KIT_BACKUPS}”`;
   values.asked.set(name, { name, meaning, example: null });
   return `${variable(name)}${rest}`;
 }

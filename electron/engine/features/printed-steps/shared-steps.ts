@@ -5,6 +5,9 @@ import { type PrintedStep, printedStep } from './printed-step.ts';
 /** The programs of these steps that a Linux system may lack. */
 export const SHARED_PROGRAMS: readonly string[] = ['ssss-combine', 'age', 'age-keygen'];
 
+export const MAKE_WORK_FOLDER = 'WORK=$(mktemp -d /var/tmp/recovery.XXXXXX) && cd "$WORK"';
+export const MAKE_KEY_FOLDER = 'RAM=$(mktemp -d /dev/shm/keys.XXXXXX) && KEY=$RAM/kit.key';
+
 export interface SharedFacts {
   /** How many share sheets reconstruct the kit's key. It is 1 for a sealed copy, and null if the key is not printed. */
   threshold: number | null;
@@ -19,11 +22,7 @@ export function firstSteps({ threshold }: SharedFacts): PrintedStep[] {
         'If you lose the shell, repeat these first steps and the stage “Prepare” of your system, and set its other variables again. Then continue where you were.',
       ],
       // The account of a temporary database server could not reach a folder in root's home.
-      commands: [
-        'set -o pipefail',
-        "trap 'echo FAILED' ERR",
-        'WORK=$(mktemp -d /var/tmp/recovery.XXXXXX) && cd "$WORK"',
-      ],
+      commands: ['set -o pipefail', "trap 'echo FAILED' ERR", MAKE_WORK_FOLDER],
       variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
     }),
     printedStep("Verify the kit's files", {
@@ -56,7 +55,7 @@ function keyStep(threshold: number | null): PrintedStep {
   return printedStep(isShared ? 'Reconstruct the key' : 'Enter the key', {
     text: [advice, 'The key is stored in memory, in the file that KEY names. It decrypts everything else in the kit.'],
     commands: [
-      'RAM=$(mktemp -d /dev/shm/keys.XXXXXX) && KEY=$RAM/kit.key',
+      MAKE_KEY_FOLDER,
       ...(isShared
         ? [`ssss-combine -t ${threshold} 2> "$RAM"/combined`, `grep -ao 'AGE-SECRET-KEY.*' "$RAM"/combined > "$KEY"`]
         : ['cat > "$KEY"']),

@@ -23,6 +23,7 @@ import {
   sectionOfSystem,
   titleOf,
 } from './shared-parts.ts';
+import { kitBackupSteps } from '../printed-steps/kit-backups.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
@@ -158,7 +159,7 @@ function renderPreparation({ keys, kit }: PlanFacts): Element[] {
   const threshold = keys.find(({ key }) => key === (kit?.key ?? SNAPSHOT_ESCROW))?.versions[0]?.threshold ?? null;
   return [
     h('p', `Do this once, before the steps of any system. ${HOW_TO_TYPE}`),
-    ...renderSteps(firstSteps({ threshold }), sectionNumber('prepare')),
+    ...renderSteps([...firstSteps({ threshold }), ...kitBackupSteps(kit?.backups ?? [])], sectionNumber('prepare')),
   ];
 }
 

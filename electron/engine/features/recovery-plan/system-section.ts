@@ -39,7 +39,7 @@ function describeGaps(system: string, gaps: readonly PlanGap[]): [string, string
     : [['Known gaps', `No. ${joinWithAnd(numbers)} in section ${sectionNumber('gaps')}`]];
 }
 
-const IN_KIT = 'In the kit, as of the day on which it was packed. The kit’s README says how to decrypt it.';
+const IN_KIT = `In the kit, as of the day on which it was packed. Section ${sectionNumber('prepare')} says how to decrypt it.`;
 
 function renderBackups({ id, backups, secrets }: PlannedSystem, facts: PlanFacts): Element {
   if (backups.length === 0) return h('p', 'No backup is recorded.');
