@@ -1,13 +1,13 @@
 /** Prints the age of this laptop's kits, and the command that each one needs. */
 import { SHARE_SNAPSHOT_KEY } from '../contract/setup-commands.ts';
-import { isKitCurrent, type KitStatus } from '../contract/kit.ts';
+import { isKitCurrent, type KitStatus, needsAttention } from '../contract/kit.ts';
 import type { Session } from './session.ts';
 
 export function printKitStatus({ terminal, command }: Pick<Session, 'terminal' | 'command'>, status?: KitStatus): void {
   const { packed, imported } = status ?? {};
   if (imported != null) {
-    const isDue = imported.is_locked || imported.missing.length > 0;
-    terminal.line('', isDue ? terminal.paint('amber', imported.summary) : imported.summary);
+    terminal.line('', needsAttention(imported) ? terminal.paint('amber', imported.summary) : imported.summary);
+    if (imported.changes !== undefined) terminal.line(`  ${command(['kit', 'pack', 'FOLDER_ON_DRIVE'])}`);
   }
   if (packed == null) return;
   const folder = packed.is_on_laptop ? 'FOLDER_ON_DRIVE' : packed.folder;

@@ -241,11 +241,16 @@ export const KitStatus = z.object({
       /** Null if no key shares open it. Only the key itself does then. */
       opened_by: KitKey.nullable(),
       missing: z.array(z.string()),
+      /** Why it must be replaced. Absent while it is current, and once a new kit has been packed. */
+      changes: z.array(KitChange).optional(),
       summary: z.string(),
     })
     .nullable(),
 });
 export type KitStatus = z.infer<typeof KitStatus>;
+
+export const needsAttention = ({ is_locked, missing, changes }: NonNullable<KitStatus['imported']>): boolean =>
+  is_locked || missing.length > 0 || changes !== undefined;
 
 export const isKitCurrent = (packed: NonNullable<KitStatus['packed']>): boolean =>
   packed.changes.length + packed.missing.length + packed.lacks_backups.length === 0 &&

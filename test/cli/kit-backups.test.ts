@@ -21,6 +21,9 @@ import { filesWith } from '../support/secret-traces.ts';
 import { mayMount, mountSmallDisk, mountUsbDriveStandIn } from '../support/small-disk.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
+import { recordNewSite } from '../../electron/engine/recovery/incident/new-sites.ts';
+import { openFolder } from '../support/till.ts';
 
 useCheapScryptStandIn();
 
@@ -263,6 +266,23 @@ it('restores each of them on another laptop, straight from the drive', async () 
   for (const name of FOLDERS) expect(readFileSync(join(live, name, 'orders.txt'), 'utf8')).toBe(`${ORDER}\n`);
   expect(statSync(join(live, 'plain/link')).mode & 0o777).toBe(0o640);
   for (const path of ['plain/empty', 'chain/later.txt']) expect(existsSync(join(live, path))).toBe(true);
+});
+
+it('prints the words of the kit in the plan of the other laptop, and asks for a new kit after a rebuild', async () => {
+  const changes = async () =>
+    z.object({ kit: KitStatus }).parse((await second.run('status', '--json')).json()).kit.imported?.changes;
+  expect(await changes()).toBeUndefined();
+  const folder = openFolder(second);
+  const site = { rebuild: 'run', incident: 'incident', system: 'shop', address: 'new.invalid', has_backups: true };
+  recordNewSite(folder.journal, site, { paused: [], dns: [], comparison: null });
+  await folder.close();
+  expect(await changes()).toMatchObject([{ kind: 'systems' }]);
+  await runWell(second, 'plan', '-o', 'plan.html');
+  const plan = readFileSync(join(second.folder, 'plan.html'), 'utf8');
+  expect(plan).toContain(keyFingerprint(readFileSync(join(drive, KIT_PATHS.signer), 'utf8').trim()));
+  expect(plan).toMatch(/Kit \d+ is out of date/u);
+  await pack(second, join(second.folder, 'new-kit'));
+  expect(await changes()).toBeUndefined();
 });
 
 it('rejects a file that someone else has encrypted to the same key', async () => {

@@ -70,6 +70,7 @@ export function EscrowBadge({ settled }: BadgeProps) {
 }
 
 export function KitBadge({ home }: BadgeProps) {
-  const packed = home.kit_status?.packed;
-  return <Badge count={packed == null || isKitCurrent(packed) ? 0 : 1} shape="needs" words={NAVIGATION.kit} />;
+  const { packed, imported } = home.kit_status ?? {};
+  const isCurrent = packed == null ? imported?.changes === undefined : isKitCurrent(packed);
+  return <Badge count={isCurrent ? 0 : 1} shape="needs" words={NAVIGATION.kit} />;
 }

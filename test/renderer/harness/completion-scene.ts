@@ -148,8 +148,8 @@ export function completionAnswers(scene: string, home: HomeView): [string, unkno
       'It writes to /mnt/nas/restic, and may prune the old restore points.',
     ),
     ...(isServed ? [item('images', 'Move the images to a registry', 'The cluster pulls them from this laptop.')] : []),
-    item('refresh', 'Refresh from the new site', 'The nightly run needs its read-only key there.'),
-    item('backup', 'Verify the first new backup', 'The nightly run verifies it once the new site has made a backup.'),
+    item('refresh', 'Refresh from the new site', 'Its read-only key is not installed there yet.'),
+    item('backup', 'Verify the first new backup', 'Verify it once the new site has made a backup.'),
   ];
   const progress = { incident: incident.id, done: isClean ? 2 : 1, total: items.length };
   const normal = items.map((one) => ({ ...one, is_done: one.state === 'done' }));

@@ -24,6 +24,7 @@ import { parseKitHeader } from '../../runbooks/kit/kit-manifest.ts';
 import { readKitState } from '../../runbooks/kit/kit-state.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { snapshotRecipient } from '../../snapshots/store/key.ts';
+import { readNewSites } from '../../recovery/incident/new-sites.ts';
 
 interface Folder {
   journal: Pick<JournalReader, 'events' | 'blobs'>;
@@ -64,15 +65,28 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
         ? ' It must be opened with key shares.'
         : '';
   const missing = contents?.missing ?? [];
+  const systems = contents?.systems.map(({ system }) => system) ?? [];
+  const changes = listRebuiltSince(journal, systems, made_at);
+  const outdated = changes.map(({ text }) => ` It is out of date: ${text}. Pack a new kit.`).join('');
   return {
     number,
     made_at,
     is_locked,
     missing,
     opened_by: adopted?.opened_by ?? null,
-    systems: contents?.systems.map(({ system }) => system) ?? [],
-    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}`,
+    systems,
+    ...(changes.length === 0 ? {} : { changes }),
+    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}${outdated}`,
   };
+}
+
+/** A kit that was packed here after the rebuild replaces the imported one. */
+function listRebuiltSince(journal: Folder['journal'], systems: readonly string[], madeAt: string): KitChange[] {
+  const since = Math.max(Date.parse(madeAt), Date.parse(readLastPacked(journal)?.wall ?? madeAt));
+  const rebuilt = readNewSites(journal)
+    .filter(({ system, opened_at }) => systems.includes(system) && Date.parse(opened_at) > since)
+    .map(({ system }) => system);
+  return describe('systems', rebuilt, (names) => `it has the site and secrets of ${names} from before the rebuild`);
 }
 
 function readPackedKit(folder: Folder, current: CurrentSystems, now: number): KitStatus['packed'] {

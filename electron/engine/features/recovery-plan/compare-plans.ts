@@ -48,7 +48,7 @@ export function digestPlan({ systems, keys, kit, fingerprint }: PlanContent): Pl
     shared: {
       keys: digest(keys),
       kit: digest(kit && [kit.place, kit.key, kit.secrets.map(({ file }) => file).sort(), ...new Set(copies)]),
-      fingerprint: digest(fingerprint),
+      fingerprint: digest(kit?.signers === undefined ? fingerprint : [fingerprint, ...kit.signers]),
     },
     systems: systems.map((one) => ({ system: one.id, title: one.title, digests: digestSystem(one) })),
   };

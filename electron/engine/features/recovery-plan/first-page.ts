@@ -87,6 +87,13 @@ function describeAccess({ systems }: PlanFacts): string {
   return [...new Set(needs), 'The kit does not provide this access.'].join(' ');
 }
 
+/** The page is signed by this laptop, which has not signed an imported kit. */
+function describeFingerprint({ signers = [] }: PlanKit): (string | Element)[] {
+  const own = 'the twelve words at the bottom of this page';
+  if (signers.length === 0) return [own];
+  return [...signers.flatMap((words) => [h('b', `“${words}”`), ', or ']), `for a later kit from this laptop, ${own}`];
+}
+
 /** The plan outlasts the kit, so only the kit's own README can say which installers it has. */
 function describeBlackstart({ kit }: PlanFacts): (string | Element)[] {
   const here = ['On this laptop, select “Recover” in the window, or run ', h('code', 'blackstart recover'), '. '];
@@ -95,7 +102,9 @@ function describeBlackstart({ kit }: PlanFacts): (string | Element)[] {
     ...here,
     'On another laptop, open Blackstart and select “Recover from a kit”, or first run ',
     h('code', 'blackstart kit setup'),
-    ' with the kit’s folder. If it shows a fingerprint, continue only if that matches the twelve words at the bottom of this page. The kit’s README says whether it includes an installer.',
+    ' with the kit’s folder. If it shows a fingerprint, continue only if that matches ',
+    ...describeFingerprint(kit),
+    '. The kit’s README says whether it includes an installer.',
   ];
 }
 

@@ -5,10 +5,14 @@ import { type KitContents, readKitContents } from '../../runbooks/kit/kit-conten
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
 import { readImportedKit, readKitStatus } from '../../data-folder/open/kit-status.ts';
 import { type KitSources, readCurrentSystems } from './current-systems.ts';
+import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
+import { readKitState } from '../../runbooks/kit/kit-state.ts';
 
 export interface PlanKit {
   number: number;
   signed_at: string;
+  /** The fingerprints of an imported kit's signers. A kit that was packed here has that of this laptop. */
+  signers?: readonly string[];
   /** Where the drive is stored. */
   place: string | null;
   /** The id of the escrowed key whose shares open it. */
@@ -24,7 +28,7 @@ export interface PlanKit {
 }
 
 /** What a printed plan relies on. Unlike the rest, it can be read without comparing the kit with the systems. */
-export type KitReference = Pick<PlanKit, 'place' | 'key' | 'secrets' | 'backups'>;
+export type KitReference = Pick<PlanKit, 'signers' | 'place' | 'key' | 'secrets' | 'backups'>;
 
 export function readKitReference(folder: KitSources, now: number): KitReference | null {
   const packed = readLastPacked(folder.journal);
@@ -49,12 +53,13 @@ function readImportedPlanKit(folder: KitSources, now: number): PlanKit | null {
   return {
     number: imported.number,
     signed_at: imported.made_at,
+    signers: (readKitState(folder.journal).inPlace?.signers ?? []).map(({ vkey }) => keyFingerprint(vkey)),
     place: null,
     key: imported.opened_by?.key ?? null,
     lacksKeyShares: contents.recipient !== null && imported.opened_by === null,
     secrets: contents.secrets,
     backups: contents.backups,
     missing: imported.missing,
-    changes: [],
+    changes: imported.changes ?? [],
   };
 }

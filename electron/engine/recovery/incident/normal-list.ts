@@ -186,8 +186,8 @@ function listRefresh(sites: readonly NewSite[]): NormalItem[] {
   return combine({ kind: 'refresh', title: 'Refresh from the new site', needs_key }, sites, (site) => {
     const { moved, refresh, results } = site;
     if (moved === null) return open('The run has not pointed the system file at the new site.');
-    if (lacksKey(site)) return results.get(KEY_ITEM) ?? open('The nightly run needs its read-only key there.');
-    if (refresh === null) return open('No snapshot has its current state. The nightly run also takes one.');
+    if (lacksKey(site)) return results.get(KEY_ITEM) ?? open('Its read-only key is not installed there yet.');
+    if (refresh === null) return open('No snapshot has its current state.');
     if (refresh.error !== null) return { state: 'failed', text: refresh.error, is_manual: false };
     return done(`Refreshed on ${formatMinute(latest ?? refresh.at)}.`);
   });
@@ -197,6 +197,6 @@ function listBackup(sites: readonly NewSite[]): NormalItem[] {
   return combine(
     { kind: 'backup', title: 'Verify the first new backup' },
     sites.filter(({ has_backups }) => has_backups),
-    () => open('The nightly run verifies it once the new site has made a backup.'),
+    () => open('Verify it once the new site has made a backup.'),
   );
 }

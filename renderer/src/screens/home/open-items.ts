@@ -1,7 +1,7 @@
 /** The unfinished items of the setup checklist. An item returns when it is out of date. */
 import type { ContactBook } from '../../../../electron/contract/comms.ts';
 import type { HomeView, SystemRow } from '../../../../electron/contract/home.ts';
-import { isKitCurrent } from '../../../../electron/contract/kit.ts';
+import { isKitCurrent, needsAttention } from '../../../../electron/contract/kit.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { CHECKLIST } from './texts.ts';
 
@@ -15,7 +15,7 @@ export function findKitGap(view: Pick<HomeView, 'setup' | 'systems' | 'kit_statu
   const { packed = null, imported = null } = view.kit_status ?? {};
   const { setup, systems, plan } = view;
   const gaps: string[] = [];
-  if (imported !== null && (imported.is_locked || imported.missing.length > 0)) gaps.push(imported.summary);
+  if (imported !== null && needsAttention(imported)) gaps.push(imported.summary);
   if (setup.kit_key?.doubt != null) gaps.push(CHECKLIST.kit.doubt(setup.kit_key.doubt));
   if (packed !== null && !isKitCurrent(packed)) gaps.push(packed.summary);
   if (plan?.state === 'outdated') gaps.push(plan.summary);

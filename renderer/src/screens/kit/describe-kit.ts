@@ -41,6 +41,7 @@ export function describeKit(
 }
 
 export function judgeDrive({ status: { packed, imported }, systems, obstacle }: KitView): StatusLabel {
+  if (packed === null && imported?.changes !== undefined) return STATES.outdated;
   if (packed === null) return imported === null ? DRIVE.none : DRIVE.fromElsewhere;
   if (obstacle === 'corrupt') return DRIVE.corrupt;
   if (packed.changes.length > 0 || systems.some((one) => one.obstacle === 'unrecorded')) return STATES.outdated;
