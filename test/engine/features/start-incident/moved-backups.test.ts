@@ -59,8 +59,8 @@ it('fails the pre-flight check until the backups are located, and then restores 
 
   mkdirSync(at('backups'));
   backUp('shop', 3);
-  // The open incident keeps its restore point, which only the located folder has.
-  expect(await slotWith()).toMatchObject({ found: 'elsewhere', chosen: { name: 'shop-2026-03-01.tar' } });
+  // The new backup is untested, so the verified one in the located folder remains the proposal.
+  expect(await slotWith()).toMatchObject({ found: 'elsewhere', chosen: { standing: 'proven' } });
   expect(await slotWith({ copy_of_files: 'latest' })).toMatchObject({ found: 'usual' });
 });
 
