@@ -250,6 +250,9 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     const run = folder.runs.view(id);
     await folder.close();
     expect(['overwrite', 'install'].map((step) => stepOf(run, step)?.state)).toEqual(['waiting', 'pending']);
+    expect(run.steps.find((step) => step.id === 'overwrite')?.asks).toMatchObject({
+      confirm: expect.stringContaining('The target is the current production server of shop.'),
+    });
     await abort(run);
     await empty.destroy();
   });
