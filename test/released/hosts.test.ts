@@ -1,5 +1,6 @@
 // @needs hosts
-/** Tests a release's read-only SSH keys, Compose snapshot, answers files and interrupted rebuild on real hosts. */
+/** Tests a release's read-only SSH keys, snapshots, answers files and interrupted rebuild on real hosts. */
+import { hash } from 'node:crypto';
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -7,18 +8,29 @@ import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { takeLock } from '../../scripts/lock.mjs';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../support/hosts/host.ts';
-import { releasesWith, unpackHome } from './archives.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import {
-  allowOnlyReadOnlyKey,
+  allowOnlyReadOnlyKeys,
   deployBoard,
+  installJob,
   installLedger,
+  jobSettingsOf,
   NOTICE,
   routeRecordedAddresses,
   sessionSecretOf,
   startRecordedHost,
 } from './production-hosts.ts';
 import { readSnapshotContents } from './snapshot-contents.ts';
-import { HostAccess, inSystems, SYSTEMS_HOME, SYSTEMS_LOCK, systemsLaptop } from './systems-home.ts';
+import {
+  HostAccess,
+  inSystems,
+  JOBS,
+  RecordedSystems,
+  SYSTEMS_HOME,
+  SYSTEMS_LOCK,
+  systemsLaptop,
+} from './systems-home.ts';
 
 const DOCKER = { engine: 'docker' } as const;
 /** The version of `board` in the latest recorded snapshot, and one that no snapshot has. */
@@ -61,8 +73,23 @@ beforeAll(async () => {
 afterAll(() => lab.close());
 
 describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START_MS }, (release) => {
+  const { snapshots, baselines } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
+  /** The releases have the same two answers files, so each rebuilds with only one of them, except in the long run. */
+  const isOldest = release === '56d4f55';
+
   beforeEach(() => unpackHome(release, 'systems', SYSTEMS_HOME));
   afterAll(() => rmSync(SYSTEMS_HOME, { recursive: true, force: true }));
+
+  /** Refreshes a system of the new version through its released key and script, without a gap. */
+  async function refresh(host: Host, system: string): Promise<{ refreshed: unknown; snapshot: unknown }> {
+    await allowOnlyReadOnlyKeys(host, [HostAccess.parse(JSON.parse(read(`access/${system}.json`)))]);
+    const refreshed: unknown = JSON.parse(await good('system', 'refresh', system, '--skip-checks', '--json'));
+    expect(refreshed).toMatchObject({ systems: [{ outcome: 'stored' }] });
+    expect(refreshed).not.toHaveProperty('systems.0.baseline_error');
+    const snapshot = (await readSnapshotContents(inSystems('data'), system, read('key.txt'))).at(-1);
+    expect(snapshot).toMatchObject({ problems: [], manifest: { gaps: [] } });
+    return { refreshed, snapshot };
+  }
 
   it.each([
     { system: 'board', options: DOCKER, install: deployBoard, databases: [] },
@@ -77,30 +104,51 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
     async ({ system, options, install, databases }) => {
       const host = await startHost(system, options);
       await install(host, NEW_VERSION);
-      await allowOnlyReadOnlyKey(host, HostAccess.parse(JSON.parse(read(`access/${system}.json`))));
-      const refreshed: unknown = JSON.parse(await good('system', 'refresh', system, '--skip-checks', '--json'));
+      const { refreshed, snapshot } = await refresh(host, system);
       const changes = expect.arrayContaining([expect.objectContaining({ what: 'image' })]);
-      expect(refreshed).toMatchObject({ systems: [{ outcome: 'stored', changes }] });
-      expect(refreshed).not.toHaveProperty('systems.0.baseline_error');
-      const [service] = new BaselineStore(inSystems('data')).latest(system)?.measurement.services ?? [];
-      expect(service).toMatchObject({ unmeasured: expect.stringContaining('system access') });
-      const snapshots = await readSnapshotContents(inSystems('data'), system, read('key.txt'));
-      expect(snapshots.at(-1)).toMatchObject({
-        problems: [],
-        manifest: { gaps: [], database_servers: databases },
+      expect(refreshed).toMatchObject({ systems: [{ changes }] });
+      expect(snapshot).toMatchObject({
+        manifest: { database_servers: databases },
         values: { secrets: { SESSION_SECRET: { value: sessionSecretOf(NEW_VERSION) } } },
       });
+      const baseline = new BaselineStore(inSystems('data')).latest(system);
+      expect(snapshot).toHaveProperty('manifest.id', baseline?.snapshot);
+      if (system in baselines) expect(JSON.stringify(baseline?.measurement)).not.toContain('"unmeasured"');
+      // The script of a release without baselines cannot measure.
+      const service =
+        system in baselines ? { state: 'running' } : { unmeasured: expect.stringContaining('system access') };
+      expect(baseline?.measurement.services[0]).toMatchObject(service);
     },
   );
 
-  it('its confirmations rebuild the Compose system on an empty host', async () => {
+  it.runIf(JOBS in snapshots)(
+    'its host jobs are rehearsed, and refreshed through the script that it installed',
+    async () => {
+      await good('rehearse', JOBS, '--by', 'Kim Lee');
+      const host = await startHost('board', {});
+      await installJob(host, NEW_VERSION);
+      const { snapshot } = await refresh(host, JOBS);
+      const settings = expect.objectContaining({ sha256: hash('sha256', jobSettingsOf(NEW_VERSION)) });
+      expect(snapshot).toHaveProperty('files', expect.arrayContaining([settings]));
+    },
+  );
+
+  it.runIf(isLongRun || !isOldest)('its confirmations rebuild the Compose system on an empty host', async () => {
     const empty = await startHost('spare', DOCKER);
     const steps = await rebuildOn(empty, 'answers/confirmed.yaml');
     expect(steps).toMatchObject({ review: 'succeeded', fence: 'succeeded', cutover: 'succeeded' });
+    if ('board' in baselines) {
+      const rows = expect.arrayContaining([expect.objectContaining({ part: 'files', result: 'matches' })]);
+      const rebuild = { subject: 'live', rows };
+      expect(JSON.parse(await good('system', 'comparison', 'board', '--json'))).toMatchObject({
+        differences: [],
+        comparisons: { rebuild },
+      });
+    }
     await expectRebuilt(empty);
   });
 
-  it('its override rebuilds it although the old site still answers', async () => {
+  it.runIf(isLongRun || isOldest)('its override rebuilds it although the old site still answers', async () => {
     const [old, empty] = await Promise.all([startHost('board', DOCKER), startHost('spare', DOCKER)]);
     await deployBoard(old, RECORDED_VERSION);
     expect(await rebuildOn(empty, 'answers/overridden.yaml')).toMatchObject({ 'check-old-site': 'overridden' });

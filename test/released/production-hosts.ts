@@ -1,4 +1,4 @@
-/** The servers of the recorded systems `board` and `ledger`. They run only BusyBox, which keeps the snapshots small. */
+/** The servers of the recorded systems `board`, `host-jobs` and `ledger`. BusyBox keeps their snapshots small. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildOnce } from '../support/hosts/cache.ts';
@@ -103,6 +103,17 @@ export async function deployBoard(host: Host, version: number): Promise<void> {
   await host.run(retried('curl --fail http://127.0.0.1:8080/'));
 }
 
+const JOB_SCRIPT = '/usr/local/sbin/save-notices';
+const JOB_SETTINGS = '/etc/save-notices.env';
+export const jobSettingsOf = (version: number): string => `UPLOAD_TOKEN=made-up-token-of-version-${version}\n`;
+
+/** Installs a cron job with a script and a settings file. Each version has its own secret. */
+export async function installJob(host: Host, version: number): Promise<void> {
+  await host.write('/etc/cron.d/save-notices', `15 2 * * * root ${JOB_SCRIPT}\n`);
+  await host.write(JOB_SCRIPT, `#!/bin/sh\n. ${JOB_SETTINGS}\necho "$UPLOAD_TOKEN"\n`, '755');
+  await host.write(JOB_SETTINGS, jobSettingsOf(version), '600');
+}
+
 /** Each version has its own program and secret. */
 export async function installLedger(host: Host, version: number): Promise<void> {
   const program = Buffer.concat([readFileSync(await busyboxProgram()), Buffer.from(`version ${version}`)]);
@@ -122,7 +133,7 @@ SESSION_SECRET=${sessionSecretOf(version)}\n`;
 }
 
 /** Installs what `system access` printed. Afterwards, no other key can log in. */
-export async function allowOnlyReadOnlyKey(host: Host, access: HostAccess): Promise<void> {
-  await host.write(access.script_path, access.script, '755');
-  await host.write('/root/.ssh/authorized_keys', `${access.authorized_keys}\n`, '600');
+export async function allowOnlyReadOnlyKeys(host: Host, keys: readonly HostAccess[]): Promise<void> {
+  for (const { script_path, script } of keys) await host.write(script_path, script, '755');
+  await host.write('/root/.ssh/authorized_keys', keys.map((key) => `${key.authorized_keys}\n`).join(''), '600');
 }

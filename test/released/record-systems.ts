@@ -1,8 +1,8 @@
 /**
- * Records a release's systems with their snapshots and read-only access, a kit, a recovery plan, an audit pack and an
- * interrupted rebuild. Run it like `record-release.ts`. It needs test hosts, Docker and PostgreSQL.
+ * Records a release's systems with their snapshots, baselines and read-only access, a kit with backups, a recovery plan,
+ * an audit pack and an interrupted rebuild. Run it like `record-release.ts`. It needs test hosts, Docker and PostgreSQL.
  */
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
@@ -17,18 +17,20 @@ import { typedPage } from '../support/paper-sheets.ts';
 import { packHome } from './archives.ts';
 import { IN_KIOSK, installKiosk, KIOSK_HOST } from './production-cluster.ts';
 import {
-  allowOnlyReadOnlyKey,
+  allowOnlyReadOnlyKeys,
   deployBoard,
+  installJob,
   installLedger,
   NOTICE,
   routeRecordedAddresses,
   startRecordedHost,
 } from './production-hosts.ts';
 import { readShown } from './shipped.ts';
-import { readSnapshotContents } from './snapshot-contents.ts';
+import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
 import {
   HostAccess,
   inSystems,
+  JOBS,
   type RecordedSystems,
   SYSTEM_VIEWS,
   SYSTEMS,
@@ -67,8 +69,8 @@ async function addSystem(system: string, from: string, site: string, ...options:
   await good('system', 'add', system, ...places, ...checks, ...options, '--no-rehearse', '--yes', '--sign', ...BY);
 }
 
-async function recordAccess(system: string): Promise<unknown> {
-  const printed = await good('system', 'access', system, '--json');
+async function recordAccess(system: string, ...options: string[]): Promise<unknown> {
+  const printed = await good('system', 'access', system, ...options, '--json');
   put(`access/${system}.json`, printed);
   return JSON.parse(printed);
 }
@@ -78,14 +80,24 @@ async function useIdentity(system: string, identity: string): Promise<void> {
   const file = parseDocument(read(path));
   file.setIn(['snapshot', 'identity'], identity);
   put(path, file.toString({ lineWidth: 0, flowCollectionPadding: false }));
-  for (const name of [system, `${system}-rebuild`])
-    await good('runbook', 'add', `systems/${system}/${name}.runbook.md`, '--sign', ...BY);
+  for (const runbook of globSync(inSystems('systems', system, '*.runbook.md')))
+    await good('runbook', 'add', runbook, '--sign', ...BY);
 }
 
-async function useReadOnlyKey(system: string, host: Host): Promise<void> {
-  const access = HostAccess.parse(await recordAccess(system));
-  await allowOnlyReadOnlyKey(host, access);
-  await useIdentity(system, access.identity);
+async function useReadOnlyKeys(host: Host, ...systems: string[]): Promise<void> {
+  const keys: HostAccess[] = [];
+  for (const system of systems) {
+    const access = HostAccess.parse(await recordAccess(system));
+    await useIdentity(system, access.identity);
+    keys.push(access);
+  }
+  await allowOnlyReadOnlyKeys(host, keys);
+}
+
+async function addJobs(host: Host): Promise<void> {
+  await installJob(host, 1);
+  mkdirSync(inSystems('systems', JOBS));
+  await good('system', 'add', JOBS, '--from', host.url, '--into', `systems/${JOBS}`, '--yes', '--sign', ...BY);
 }
 
 /** Nobody accepts the second snapshot, so a rebuild asks for a review. */
@@ -95,7 +107,9 @@ async function addBoard(): Promise<void> {
   await deployBoard(host, 1);
   await backUp();
   await addSystem('board', host.url, 'http://board.example.com:8080/', '--paused', 'worker', ...NO_TLS);
-  await useReadOnlyKey('board', host);
+  await addJobs(host);
+  await useReadOnlyKeys(host, 'board', JOBS);
+  await good('system', 'refresh', JOBS, ...BY);
   await deployBoard(host, 2);
   await good('system', 'refresh', 'board', '--skip-checks', ...BY);
   await backUp();
@@ -111,7 +125,7 @@ async function addLedger(): Promise<void> {
   await host.run('runuser -u postgres -- pg_dump -Fc ledger', toBackup('ledger', 'database', 'dump'));
   await host.run(tarOf('/var/lib/ledger'), toBackup('ledger', 'files', 'tar.gz'));
   await addSystem('ledger', host.url, 'http://ledger.example.com:8080/', ...NO_TLS);
-  await useReadOnlyKey('ledger', host);
+  await useReadOnlyKeys(host, 'ledger');
   await good('system', 'refresh', 'ledger', ...BY);
   await host.destroy();
 }
@@ -128,7 +142,7 @@ async function addKiosk(): Promise<void> {
   await runProgram(encrypt, toBackup('kiosk', 'menus', 'tar.gz.enc'));
   const options = ['--backup-for', 'menus=nas/kiosk', '--passphrase-file', passphrase, '--depends-on', 'ledger'];
   await addSystem('kiosk', 'kubernetes://prod/kiosk', `https://${KIOSK_HOST}/`, ...options);
-  const role = ClusterAccess.parse(await recordAccess('kiosk'));
+  const role = ClusterAccess.parse(await recordAccess('kiosk', '--exec'));
   await cluster.kubectl(['apply', '--filename=-'], { input: role.manifest });
   await runProgram(['env', '-i', `HOME=${lab.env.HOME}`, `PATH=${PATH}`, 'sh', '-c', role.create_kubeconfig]);
   await useIdentity('kiosk', role.identity);
@@ -160,7 +174,8 @@ async function printSnapshotKey(): Promise<void> {
 async function exportDocuments(): Promise<void> {
   // The kit would include the stock programs on the PATH, which take more than 100 MB.
   const withoutPrograms = systemsLaptop({ ...lab.env, PATH: '/nonexistent' });
-  await withoutPrograms.good('kit', 'pack', 'kit', '--no-program', '--kept-at', 'The safe in the canteen', ...BY);
+  const contents = ['--no-program', '--with-backups'];
+  await withoutPrograms.good('kit', 'pack', 'kit', ...contents, '--kept-at', 'The safe in the canteen', ...BY);
   await good('plan', '-o', 'plan.html', '--organisation', 'Example Canteen');
   await good('report', 'pack', '-o', 'audit.zip');
 }
@@ -183,15 +198,18 @@ async function describeHome(): Promise<z.infer<typeof RecordedSystems>> {
     views: {},
     runbooks: [],
     snapshots: {},
+    baselines: {},
   };
   for (const [name, argv] of Object.entries(SYSTEM_VIEWS)) {
     const { status, stdout } = await call(...argv, '--json');
     recorded.views[name] = { status, said: JSON.parse(stdout) };
   }
   for (const system of SYSTEMS) {
-    for (const id of [`${system}-rebuild`, `${system}-restore`])
-      recorded.runbooks.push(readShown(await good('runbook', 'show', id, '--json')));
+    for (const kind of system === JOBS ? ['rebuild'] : ['rebuild', 'restore'])
+      recorded.runbooks.push(readShown(await good('runbook', 'show', `${system}-${kind}`, '--json')));
     recorded.snapshots[system] = await readSnapshotContents(inSystems('data'), system, read('key.txt'));
+    const baseline = readLatestBaseline(inSystems('data'), system);
+    if (baseline !== null) recorded.baselines[system] = baseline;
   }
   return recorded;
 }

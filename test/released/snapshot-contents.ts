@@ -1,5 +1,6 @@
-/** No command prints the content of a snapshot, so this reads it through the engine. */
+/** No command prints the content of a snapshot or a baseline, so this reads them through the engine. */
 import { hash } from 'node:crypto';
+import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 
 /** Verifies and decrypts each snapshot of a system, and describes everything in it. */
@@ -18,4 +19,9 @@ export async function readSnapshotContents(dataDir: string, system: string, key:
     });
   }
   return contents;
+}
+
+export function readLatestBaseline(dataDir: string, system: string): Record<string, unknown> | null {
+  const baseline = new BaselineStore(dataDir).latest(system);
+  return baseline && { ...baseline, key: baseline.key.toString('hex') };
 }

@@ -12,14 +12,16 @@ export const SYSTEMS_HOME = '/tmp/blackstart-released-systems';
 export const SYSTEMS_LOCK = 'test-of-released-systems';
 export const inSystems = (...names: string[]): string => join(SYSTEMS_HOME, ...names);
 
-/** A Compose project, a systemd service and a Kubernetes namespace. */
-export const SYSTEMS = ['board', 'ledger', 'kiosk'] as const;
+export const JOBS = 'host-jobs';
+/** A Compose project, a systemd service, a Kubernetes namespace and a cron job. An older release may lack some. */
+export const SYSTEMS = ['board', 'ledger', 'kiosk', JOBS] as const;
 
 export const SYSTEM_VIEWS: Readonly<Record<string, readonly string[]>> = {
   status: ['status'],
   systems: ['system', 'list'],
   ...Object.fromEntries(SYSTEMS.map((system) => [`show ${system}`, ['system', 'show', system]])),
   ...Object.fromEntries(SYSTEMS.map((system) => [`snapshots ${system}`, ['system', 'snapshots', system]])),
+  ...Object.fromEntries(SYSTEMS.map((system) => [`comparison ${system}`, ['system', 'comparison', system]])),
   runs: ['runs'],
   rehearsal: ['status', 'last'],
   keys: ['keys', 'status'],
@@ -45,6 +47,7 @@ export const RecordedSystems = z.object({
   views: z.record(z.string(), z.object({ status: z.int(), said: z.unknown() })),
   runbooks: z.array(Shipped),
   snapshots: z.record(z.string(), z.array(z.unknown())),
+  baselines: z.record(z.string(), z.looseObject({})).default({}),
 });
 
 export interface SystemsLaptop {

@@ -1,10 +1,10 @@
 // @needs shellcheck
 // @integration
 /**
- * Tests that a release's systems, snapshots, kit, recovery plan and audit pack still work. They were recorded by
- * `record-systems.ts`. Nothing here connects to production.
+ * Tests that a release's systems, snapshots, baselines, kit, recovery plan and audit pack still work. They were
+ * recorded by `record-systems.ts`. Nothing here connects to production.
  */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { takeLock } from '../../scripts/lock.mjs';
@@ -12,12 +12,11 @@ import { flipped } from '../support/damage.ts';
 import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { missingIn, readFormerChecks, readShown } from './shipped.ts';
-import { readSnapshotContents } from './snapshot-contents.ts';
+import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
 import {
   inSystems,
   RecordedSystems,
   SYSTEM_VIEWS,
-  SYSTEMS,
   SYSTEMS_HOME,
   SYSTEMS_LOCK,
   type SystemsLaptop,
@@ -59,12 +58,14 @@ async function expectToPass({ call }: SystemsLaptop, runbook: string, ids: reado
 
 beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
 
-it('has a release with snapshots', () => {
-  expect(RELEASES).toContain('56d4f55');
+it('has releases with snapshots', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23']));
 });
 
 describe.each(RELEASES)('the systems of release %s', (release) => {
-  const { at, views, runbooks, snapshots } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
+  const { at, views, runbooks, snapshots, baselines } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
+  const systems = Object.keys(snapshots);
+  const recordedViews = Object.entries(SYSTEM_VIEWS).filter(([name]) => name in views);
   const laptop = systemsLaptop();
   const { call, good } = laptop;
 
@@ -82,16 +83,20 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     vi.useRealTimers();
   });
 
-  it.each(Object.entries(SYSTEM_VIEWS))('its data folder still has every field and value: %s', async (name, argv) => {
+  it.each(recordedViews)('its data folder still has every field and value: %s', async (name, argv) => {
     const { status, stdout, stderr } = await call(...argv, '--json');
     const isOutdatedPlan = name === 'plan' && PlanStatus.parse(JSON.parse(stdout)).state === 'outdated';
     expect(status, stderr).toBe(isOutdatedPlan ? 1 : views[name]?.status);
     expect(whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout))).toEqual([]);
   });
 
-  it.each(SYSTEMS)('the snapshots of %s verify, and have all their files, secrets, objects and images', (system) =>
+  it.each(systems)('the snapshots of %s verify, and have all their files, secrets, objects and images', (system) =>
     expectRecordedSnapshots(inSystems('data'), system),
   );
+
+  it.each(Object.entries(baselines))('the baseline of %s has all its measurements', (system, baseline) => {
+    expect(readLatestBaseline(inSystems('data'), system)).toMatchObject(baseline);
+  });
 
   it.each(runbooks)('$id compiles, is signed, and keeps its steps and parameters', async (then) => {
     const shown = await good('runbook', 'show', then.id, '--json');
@@ -101,7 +106,7 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     expect(now.steps).toMatchObject(then.steps);
   });
 
-  it.each(SYSTEMS)('the printed steps of %s have no gap, and their scripts pass ShellCheck', async (system) => {
+  it.each(systems)('the printed steps of %s have no gap, and their scripts pass ShellCheck', async (system) => {
     const steps = stepsIn(inSystems('systems', system), inSystems('data'));
     expect(steps.procedures.flatMap(flatSteps).filter(({ isGap }) => isGap)).toEqual([]);
     const kit = inSystems('scripts', system);
@@ -143,10 +148,23 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
         'signature.state',
         'signed',
       );
-    for (const system of SYSTEMS) {
+    for (const system of systems) {
       await expectRecordedSnapshots(inSystems('second'), system);
       await expectToPass(second, `${system}-rebuild`, ['snapshot-images', 'snapshot-config']);
     }
     await expectToPass(second, 'kiosk-rebuild', ['backup-menus', 'snapshot-keys', 'snapshot-tls']);
+    for (const [system, baseline] of Object.entries(baselines))
+      expect(readLatestBaseline(inSystems('second'), system)).toMatchObject(baseline);
+    if (!existsSync(inSystems('kit/packed-backups'))) return;
+    rmSync(inSystems('nas'), { recursive: true });
+    // A backup that is only in the kit is verified with a warning.
+    const only = ['--only', 'backup-notices', '--only', 'snapshot-backups'];
+    const { stdout } = await second.call('ready', 'board-rebuild', ...only, '--json');
+    expect(Checks.parse(JSON.parse(stdout)).checks).toContainEqual(
+      expect.objectContaining({ id: 'backup-notices', outcome: 'warn' }),
+    );
+    expect(JSON.parse(await second.good('system', 'comparison', 'board', '--json'))).toMatchObject({
+      comparisons: { backup: { rows: [{ part: 'files', result: 'matches' }] } },
+    });
   });
 });
