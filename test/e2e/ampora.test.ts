@@ -97,7 +97,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
         .getByRole('textbox');
       await fill(field, value);
     }
-    await page.keyboard.press('Tab');
+    await tabTo(page, form.locator('[data-primary]'));
   }
 
   it('leads from a runbook to one of its parts, which has fewer steps', async () => {

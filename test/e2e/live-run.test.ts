@@ -100,7 +100,7 @@ describe('before an incident', () => {
     await enterToShow(page, dialog.getByText(TEXTS.passphrasesDiffer));
     await write(page, first, 'short');
     await write(page, second, 'short');
-    await enterToShow(page, dialog.getByText('at least 8 characters'));
+    await enterToShow(page, dialog.getByText('must have at least 8 characters'));
     await look('enrol-refused');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
@@ -461,9 +461,8 @@ describe('the documents', () => {
   });
 
   it('saves an evidence bundle that verifies without Blackstart', async () => {
-    // Focus has returned to the menu, where Enter would reopen it.
-    await tabTo(page, page.getByRole('button', { name: 'Save evidence bundle' }));
-    await enterToShow(page, page.getByText(/blackstart-.*\.zip/u));
+    await press(page, page.getByRole('button', { name: 'Save evidence bundle' }));
+    await page.getByText(/blackstart-.*\.zip/u).waitFor();
     const bundle = await written('.zip');
     const unpacked = join(papers, 'unpacked');
     execFileSync(PYTHON, ['-m', 'zipfile', '-e', bundle, unpacked]);

@@ -12,7 +12,7 @@ import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { readPrompt, typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
 import { personId } from '../../electron/engine/audit-log/people/person-name.ts';
-import { awaitEnterReady } from './press-once.ts';
+import { awaitEnterReady, isEnterReady } from './press-once.ts';
 
 /** A point at which the run waited for user input. */
 export interface Stop {
@@ -60,6 +60,8 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
     const keyboard = new CountingKeyboard(opened, drive, stop);
     await keyboard.fillIn(stops.filter((one) => one.step === step && one.asked === stop.asked).length);
     await keyboard.awaitMainAction();
+    // After selecting an option, press Enter immediately, as a user would.
+    if (stop.asked !== 'decision') await vi.waitUntil(async () => (await isEnterReady(page)) || hasMoved(), SOON);
     if (await hasMoved()) continue; // A parallel step has prompted in the meantime.
     await keyboard.press('Enter');
     await vi.waitUntil(hasMoved, SOON).catch(() => keyboard.fail('Enter did not answer it'));
@@ -93,8 +95,6 @@ class CountingKeyboard {
       .locator('[data-primary][aria-disabled=false]')
       .waitFor()
       .catch(() => this.fail('something is still missing'));
-    // After selecting an option, press Enter immediately, as a user would.
-    if (this.#stop.asked !== 'decision') await awaitEnterReady(page);
   }
 
   /** @param turn number of times the step has already shown this prompt */
@@ -173,7 +173,7 @@ class CountingKeyboard {
       },
       resolve(folder, [given.evidence ?? []].flat()[0] ?? ''),
     );
-    await this.awaitMainAction();
+    await awaitEnterReady(page);
     await this.press('Enter');
     await page.locator('.ask .mono').first().waitFor();
   }
