@@ -1,14 +1,21 @@
 /**
- * Boots a clean root as a qemu virtual machine, with Debian's kernel, systemd as PID 1 and no network card. Commands
- * are sent to a service over a serial port, so running one does not create a login session.
+ * Boots a root as a qemu virtual machine, with Debian's kernel and systemd as PID 1. Commands are sent to a service
+ * over a serial port, so running one does not create a login session.
  */
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { type CleanRoot, installWithApt } from '../install/clean-root.ts';
+import type { Tap } from '../support/hosts/network.ts';
+import { quote } from '../support/hosts/shell.ts';
+
+/** With random addresses, qemu translates the libraries again for every process. */
+const FOR_EMULATION = 'norandmaps mitigations=off init_on_alloc=0 quiet systemd.default_timeout_start_sec=900';
+const BOOT_MS = 900_000;
+export const COMMAND_MS = 3_600_000;
 
 /** Reads a script as one line of Base64, and replies with one line that holds the exit code, stdout and stderr. */
 const SERIAL_SHELL = `exec </dev/ttyS1 >/dev/ttyS1
@@ -41,34 +48,52 @@ export interface VirtualLaptop {
   remove(): Promise<void>;
 }
 
-const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+/** The caller must still enable the service `serial-shell`. */
+export function addSerialShell(root: string): void {
+  mkdirSync(join(root, 'etc/systemd/system'), { recursive: true });
+  writeFileSync(join(root, 'etc/serial-shell'), SERIAL_SHELL);
+  writeFileSync(join(root, 'etc/systemd/system/serial-shell.service'), SERIAL_SERVICE);
+}
+
+function networkArgs(tap: Tap | undefined): string[] {
+  if (tap === undefined) return ['-nic', 'none'];
+  const number = Number(tap.address.split('.').at(-1));
+  const mac = `52:54:00:00:00:${number.toString(16).padStart(2, '0')}`;
+  return ['-nic', `tap,ifname=${tap.device},script=no,downscript=no,model=virtio-net-pci,mac=${mac}`];
+}
 
 /** Copies the root to a disk image, so later changes to the root do not affect the machine. */
 function writeDisk(root: CleanRoot, folder: string): void {
   installWithApt(root, 'systemd-sysv udev libpam-systemd dbus-user-session polkitd');
   root.must(FETCH_KERNEL, { asRoot: true, withNetwork: true });
-  writeFileSync(root.path('/etc/serial-shell'), SERIAL_SHELL);
-  writeFileSync(root.path('/etc/systemd/system/serial-shell.service'), SERIAL_SERVICE);
+  addSerialShell(root.path('/'));
   root.must('chmod 755 /; systemctl enable serial-shell', { asRoot: true });
   execFileSync('cp', [...globSync(root.path('/boot/vmlinuz-*')), join(folder, 'kernel')]);
   execFileSync('mke2fs', ['-q', '-t', 'ext4', '-d', root.path('/'), join(folder, 'disk'), '3G']);
 }
 
-export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
+export const makeVirtualLaptop = (root: CleanRoot): VirtualLaptop =>
+  makeVirtualMachine((folder) => writeDisk(root, folder));
+
+/**
+ * @param writeFiles Writes `disk` and `kernel` to the folder.
+ * @param tap Without it, the machine has no network card.
+ */
+export function makeVirtualMachine(writeFiles: (folder: string) => void, tap?: Tap): VirtualLaptop {
   ensureSystemPackages(['qemu-system-x86', 'e2fsprogs']);
   const folder = mkdtempSync(join(tmpdir(), 'bs-test-machine-'));
-  writeDisk(root, folder);
+  writeFiles(folder);
   execFileSync('mkfifo', ['serial.in', 'serial.out'], { cwd: folder });
   let running: { qemu: ChildProcess; ended: Promise<unknown> } | undefined;
 
   /** @returns the next line from the machine */
-  function exchange(input: string): string {
+  function exchange(input: string, timeout: number): string {
     const script = 'cat 1<>serial.in; exec head -n 1 <>serial.out';
     const { status, stdout } = spawnSync('sh', ['-c', script], {
       cwd: folder,
       input,
       encoding: 'utf8',
-      timeout: 600_000,
+      timeout,
     });
     if (status !== 0)
       throw new Error(`The machine does not answer:\n${readFileSync(join(folder, 'console'), 'utf8').slice(-4000)}`);
@@ -76,7 +101,7 @@ export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
   }
 
   function mustAsRoot(line: string): string {
-    const [status, ...outputs] = exchange(`${Buffer.from(line).toString('base64')}\n`).split(' ');
+    const [status, ...outputs] = exchange(`${Buffer.from(line).toString('base64')}\n`, COMMAND_MS).split(' ');
     const [stdout = '', stderr = ''] = outputs.map((output) => Buffer.from(output, 'base64').toString());
     if (status !== '0') throw new Error(`${line} ended with ${status ?? ''}:\n${stdout}${stderr}`);
     return stdout;
@@ -86,17 +111,20 @@ export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
   return {
     boot(clock) {
       const qemu = spawn(
-        'qemu-system-x86_64',
+        'env',
         [
+          ...(tap?.enter ?? []),
+          'qemu-system-x86_64',
           // Always use emulation, so that the test behaves the same with and without KVM.
           '-nodefaults',
           '-display',
           'none',
-          '-nic',
-          'none',
+          ...networkArgs(tap),
           '-no-reboot',
           '-accel',
           'tcg',
+          '-cpu',
+          'qemu64,+rdrand',
           '-m',
           '2G',
           '-rtc',
@@ -108,7 +136,7 @@ export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
           '-kernel',
           'kernel',
           '-append',
-          'root=/dev/nvme0n1 rootwait rw console=ttyS0 panic=-1',
+          `root=/dev/nvme0n1 rootwait rw console=ttyS0 panic=-1 ${FOR_EMULATION}`,
           '-serial',
           'file:console',
           '-serial',
@@ -117,7 +145,7 @@ export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
         { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] },
       );
       running = { qemu, ended: once(qemu, 'exit') };
-      exchange('');
+      exchange('', BOOT_MS);
       mustAsRoot('systemctl is-system-running --wait || ! systemctl --failed');
     },
     must: (line, account = 'kim') => mustAsRoot(account === 'root' ? line : `${asKim} ${quote(line)}`),

@@ -17,7 +17,7 @@ export const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R k
 
 export async function sandboxOn(
   lab: HostLab,
-  server: Host,
+  server: Pick<Host, 'address'>,
   user: string,
   runs: HostSpec['runs'],
   host_keys = ['SHA256:production'],

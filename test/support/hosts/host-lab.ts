@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { makeAuthority } from '../certificates.ts';
 import { bootHost, type Host, type HostOptions } from './host.ts';
 import { type MailSink, startMailSink } from './mail-sink.ts';
-import { startNetwork, type Traffic } from './network.ts';
+import { startNetwork, type Tap, type Traffic } from './network.ts';
 import { runProgram } from './shell.ts';
 
 /** A timeout for hooks that start hosts. The first run on a machine builds the roots and images. */
@@ -28,6 +28,7 @@ export interface HostLab {
   traffic(): Traffic;
   /** @param options With `isKnown: false`, the host key is not added to the laptop's `known_hosts`. */
   startHost(options?: HostOptions & { isKnown?: boolean }): Promise<Host>;
+  addTap(): Promise<Tap>;
   close(): Promise<void>;
 }
 
@@ -59,6 +60,7 @@ export async function startHostLab(): Promise<HostLab> {
     sshConfig,
     mail,
     traffic: () => network.traffic(),
+    addTap: () => network.addTap(),
     env: { HOME: home },
     address: network.laptop,
     authority: join(folder, `${AUTHORITY}.crt`),

@@ -17,11 +17,20 @@ done; exit 1`;
 const CONNECT_HOST = `ip link add "host$0" type veth peer name eth0 netns "$0"; ip link set "host$0" master lan up
 nsenter --target "$0" --net sh -ec 'ip address add "$0/24" dev eth0; ip link set eth0 up' "$1"`;
 
+/** A port of the switch for a virtual machine. */
+export interface Tap {
+  /** Argv prefix that runs a program where it can open the device. */
+  enter: readonly string[];
+  device: string;
+  address: string;
+}
+
 export interface Network {
   /** This machine's address on the network. */
   laptop: string;
   /** Connects the network namespace of a process, and returns its address. Addresses are never reused. */
   connect(pid: string): Promise<string>;
+  addTap(): Promise<Tap>;
   setLink(pid: string, state: 'up' | 'down'): Promise<void>;
   /** Limits the speed towards a process. Null removes the limit. */
   throttle(pid: string, megabits: number | null): Promise<void>;
@@ -47,7 +56,8 @@ export function trafficOf(pid: string, device: string): Traffic {
 
 export async function startNetwork(): Promise<Network> {
   const holder = await startHolder(['unshare', '--net', 'sh', '-ec', SWITCH]);
-  const onSwitch = (...argv: string[]) => runProgram(['nsenter', '--target', holder.line, '--net', ...argv]);
+  const enter = ['nsenter', '--target', holder.line, '--net'];
+  const onSwitch = (...argv: string[]) => runProgram([...enter, ...argv]);
   const number = await runProgram(['sh', '-ec', CONNECT_LAPTOP, holder.line, String(randomInt(1, 255))]);
   const subnet = `10.213.${number.trim()}`;
   let last = 10;
@@ -57,6 +67,12 @@ export async function startNetwork(): Promise<Network> {
       const address = `${subnet}.${(last += 1)}`;
       await onSwitch('sh', '-ec', CONNECT_HOST, pid, address);
       return address;
+    },
+    async addTap() {
+      const address = `${subnet}.${(last += 1)}`;
+      const device = `tap${last}`;
+      await onSwitch('sh', '-ec', 'ip tuntap add "$0" mode tap; ip link set "$0" master lan up', device);
+      return { enter, device, address };
     },
     setLink: async (pid, state) => void (await onSwitch('ip', 'link', 'set', `host${pid}`, state)),
     async throttle(pid, megabits) {

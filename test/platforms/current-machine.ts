@@ -1,0 +1,59 @@
+/** A virtual machine on a lab's network, with Debian sid: its kernel, systemd, cgroup v2 and Docker. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { HostLab } from '../support/hosts/host-lab.ts';
+import { debianRoot } from '../support/hosts/roots.ts';
+import { addSerialShell, makeVirtualMachine, type VirtualLaptop } from './virtual-laptop.ts';
+
+const SYSTEM = [
+  'linux-image-cloud-amd64',
+  'tiny-initramfs',
+  'systemd-sysv',
+  'udev',
+  'libpam-systemd',
+  'dbus-user-session',
+];
+const PROGRAMS = [
+  'docker.io',
+  'docker-cli',
+  'docker-compose',
+  'uidmap',
+  'util-linux-extra',
+  'apparmor',
+  'openssh-client',
+];
+
+/** The masked units take minutes under emulation. Docker still loads its own AppArmor profile. */
+const COMMON_SETUP = `systemctl enable serial-shell
+systemctl mask timers.target getty.target ldconfig apparmor e2scrub_reap modprobe@.service \\
+  systemd-udev-trigger systemd-hwdb-update systemd-journal-catalog-update systemd-sysusers
+rm /usr/lib/systemd/system-generators/*
+systemd-machine-id-setup; ssh-keygen -A
+echo machine >/etc/hostname; echo 127.0.0.1 localhost machine >/etc/hosts; : >/etc/resolv.conf`;
+const WRITE_DISK = `mkdir work root; mount -t overlay overlay -o "lowerdir=$0,upperdir=upper,workdir=work" root
+mount -t proc proc root/proc; chroot root sh -ec "$1"; umount root/proc
+cp root/boot/vmlinuz-* kernel; mke2fs -q -t ext4 -d root disk 8G`;
+
+export type CurrentMachine = VirtualLaptop & { address: string };
+
+/**
+ * @param files A folder whose files appear in the machine's root.
+ * @param setup A script that runs as root before the first boot, without emulation.
+ */
+export async function bootCurrentMachine(lab: HostLab, files: string, setup: string): Promise<CurrentMachine> {
+  const root = await debianRoot('sid', [...SYSTEM, ...PROGRAMS]);
+  const tap = await lab.addTap();
+  const machine = makeVirtualMachine((cwd) => {
+    addSerialShell(join(cwd, 'upper'));
+    const args = ['--mount', 'sh', '-ec', WRITE_DISK, `${files}:${root}`, `${COMMON_SETUP}\n${setup}`];
+    execFileSync('unshare', args, { cwd, stdio: 'pipe' });
+  }, tap);
+  try {
+    machine.boot(new Date());
+    machine.must(`modprobe virtio_net; ip address add ${tap.address}/24 dev eth0; ip link set eth0 up`, 'root');
+    return { ...machine, address: tap.address };
+  } catch (error) {
+    await machine.remove();
+    throw error;
+  }
+}
