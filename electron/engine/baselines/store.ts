@@ -27,6 +27,14 @@ export class BaselineStore {
     return loadFirst(system, listBaselines(this.#dataDir, system).toReversed());
   }
 
+  /** Loads each baseline only when it is asked for. */
+  *latestFirst(system: string): Generator<Baseline> {
+    for (const listed of listBaselines(this.#dataDir, system).toReversed()) {
+      const baseline = loadFirst(system, [listed]);
+      if (baseline !== null) yield baseline;
+    }
+  }
+
   /**
    * Selects the baseline that describes production at a time, such as that of a restore point. One from the following day
    * is preferred, because it shows what still existed. Otherwise the nearest is selected.

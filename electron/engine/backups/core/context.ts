@@ -78,6 +78,7 @@ export interface BackupContext {
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
   /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
   productionOwners?: () => FileOwners | null;
+  rootGuard?: RootGuard | null | undefined;
   /** The user namespaces that production's files have been in, the most likely first. */
   namespaces?: readonly NamespaceIds[];
   /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
@@ -148,4 +149,12 @@ export function requireSecret(
     ...facts,
     missing_secret: name,
   });
+}
+
+/** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */
+export interface RootGuard {
+  /** Whether a file must stay off the target until all paths are known. */
+  isDoubtful(path: string): boolean;
+  /** Returns why the step must not run. Some reasons need no paths. */
+  findProblem(paths: Iterable<string>): string | null;
 }

@@ -5,6 +5,10 @@ import { hasBackupName } from './endings.ts';
 /** `*` and `?` match within a path segment, and `**` matches across segments. A folder matches everything below it. */
 export const matchesPath = (only: string, path: string): boolean => pathPattern(only).test(path);
 
+/** Whether `only` asks for everything in the backup, or in an archive inside it. */
+export const selectsRoot = (only = ''): boolean =>
+  only === '.' || (only.endsWith('/.') && hasBackupName(only.slice(0, -2)));
+
 /** Compiles `only` once, for a caller that matches many paths. */
 export function pathPattern(only: string): RegExp {
   const signs: Record<string, string> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' };

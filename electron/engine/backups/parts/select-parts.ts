@@ -2,6 +2,7 @@
 import { hasSystemDumpName } from '../contents/system-dumps.ts';
 import { leadsInto, matchesPath } from '../names/selection.ts';
 import { type FoundPart, isEssential } from './find-parts.ts';
+import { seriesPattern } from '../names/series.ts';
 
 interface Part {
   found: FoundPart;
@@ -16,6 +17,15 @@ const latestOfSeries = <One extends Part>(parts: readonly One[]): One[] =>
     ({ found }) => !parts.some((other) => other.found.series === found.series && other.found.rank < found.rank),
   );
 
+/** `only` matches at any depth, so it also finds a part again where the folders around it have been copied. */
+export function withoutCopies<One extends Pick<Part, 'name'>>(parts: readonly One[]): One[] {
+  const series = [...new Set(parts.map(({ name }) => seriesPattern(name)))];
+  return parts.filter(({ name }) => {
+    const own = seriesPattern(name);
+    return !series.some((original) => own.endsWith(`/${original}`));
+  });
+}
+
 /**
  * Returns the latest of each series among the parts that `only` names, or null if it names none.
  * @param above Path of the enclosing backup, with a trailing slash.
@@ -23,7 +33,7 @@ const latestOfSeries = <One extends Part>(parts: readonly One[]): One[] =>
 export function selectNamed<One extends Part>(all: readonly One[], above: string, only: string | null): One[] | null {
   if (only === null) return latestOfSeries(all);
   const named = all.filter(({ found }) => matchesPath(only, above + found.name) || leadsInto(only, above + found.name));
-  return named.length === 0 ? null : latestOfSeries(named);
+  return named.length === 0 ? null : withoutCopies(latestOfSeries(named));
 }
 
 export const preferDatabase = <One extends Pick<Part, 'name'>>(

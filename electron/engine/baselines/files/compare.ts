@@ -13,6 +13,7 @@ import { describeAmount, nameOfItem, titleOfItem } from './labels.ts';
 import { type MeasuredFiles, type MeasuredTree, treesOf } from './measured.ts';
 import { rebuildRules } from './rebuild-rules.ts';
 import { TreeIndex } from './tree-index.ts';
+import { reportSurplus } from './surplus.ts';
 
 type Entry = MeasuredFiles[number];
 
@@ -88,7 +89,9 @@ function compareTree(
     ...describedCaches(occasion.deployment, expected.item),
     ...excludedInside(occasion.excluded, expected.item),
   ];
-  return contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded));
+  const rows = contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded));
+  const surplus = later === undefined ? null : reportSurplus(reference, subject, baselines, unneeded);
+  return surplus === null ? rows : [...rows.filter(({ result }) => result !== 'expected'), surplus];
 }
 
 function absentRow(expected: MeasuredTree, { subject }: Occasion): ComparisonRow {

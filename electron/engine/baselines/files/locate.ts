@@ -4,10 +4,11 @@ import { countOf } from '../../../contract/wording.ts';
 import type { RestoredFile, RestoredFiles } from '../../backups/core/restored-files.ts';
 import type { BackupPeriod } from '../occasion.ts';
 import { digestBackupFiles, keyIdOf } from './digests.ts';
-import { type MeasuredFiles, type TreeEntry, treesOf } from './measured.ts';
-import { below, fileNameOf, isDatabaseFile, isWithin } from './paths.ts';
+import { type MeasuredFiles, type MeasuredTree, type TreeEntry, treesOf } from './measured.ts';
+import { below, isDatabaseFile, isWithin, ownNameOf } from './paths.ts';
 import { TreeIndex } from './tree-index.ts';
 import { fingerprintOf, hashPath } from './fingerprints.ts';
+import { examineRoot, type RootFacts } from './shared-root.ts';
 
 export interface FolderCandidate {
   /** Empty for the root of the backup. */
@@ -16,11 +17,12 @@ export interface FolderCandidate {
   isMatch: boolean;
   /** Completes the sentence "The backup …". */
   evidence: string;
+  /** Production has no files in it, so later backups need none either. */
+  isEmpty?: boolean;
 }
 
-export interface LocateRequest {
+export interface LocateRequest extends Omit<RootFacts, 'tree'> {
   files: RestoredFiles;
-  item: DataItem;
   production: MeasuredFiles;
   key: Buffer;
   period: BackupPeriod;
@@ -35,27 +37,16 @@ interface Evidence {
   old: { original: TreeEntry; copy: RestoredFile }[];
 }
 
+type Named = Pick<RestoredFile, 'name'>;
+
 const MAX_CANDIDATES = 20;
 
 /** Returns the best candidate first, or none if the evidence rules the backup out. */
-export async function locateFolder({
-  files,
-  item,
-  production,
-  key,
-  period,
-}: LocateRequest): Promise<FolderCandidate[]> {
+export async function locateFolder(request: LocateRequest): Promise<FolderCandidate[]> {
+  const { files, item, production, key, period } = request;
   const [tree] = treesOf([production], item.id);
-  // A path such as /data is only a name, which any backup may contain.
-  const atPath = item.path?.includes('/', 1) === true ? findByPath(files.list, item.path) : null;
-  if (tree === undefined || tree.files === 0) {
-    const why = tree === undefined ? 'production was not listed' : 'it is empty in production';
-    if (atPath !== null)
-      return [{ folder: atPath, isMatch: true, evidence: `has files at ${item.path ?? ''} (${why})` }];
-    return [
-      { folder: findByName(files.list, item) ?? '', isMatch: false, evidence: `was not compared, because ${why}` },
-    ];
-  }
+  if (tree === undefined || tree.files === 0) return locateWithoutContent(request, tree);
+  const atPath = findAtOwnPath(files.list, item);
   const index = new TreeIndex(tree);
   const folders = new Set([atPath ?? [], findByContent(files.list, index, item)].flat());
   const found = [...folders].map((folder) => collectEvidence(files.list, folder, index, period));
@@ -88,6 +79,28 @@ export async function locateFolder({
   }));
 }
 
+function locateWithoutContent(request: LocateRequest, tree: MeasuredTree | undefined): FolderCandidate[] {
+  const { files, item } = request;
+  const isEmpty = tree !== undefined && tree.incomplete === undefined;
+  const why = isEmpty ? 'it is empty in production' : 'production was not listed';
+  const folders = [...files.folders()].map((name) => ({ name: `${name}/` }));
+  // A backup job that skips a mount still records its empty folder.
+  const entries = isEmpty ? [...files.list, ...folders] : files.list;
+  const atPath = findAtOwnPath(entries, item);
+  if (atPath !== null) return [{ folder: atPath, isMatch: true, isEmpty, evidence: `has ${item.path ?? ''} (${why})` }];
+  const unconfirmed = { isMatch: false, isEmpty, evidence: `was not compared, because ${why}` };
+  const named = findByName(entries, item);
+  if (named !== null) return [{ ...unconfirmed, folder: named }];
+  const root = examineRoot({ ...request, tree });
+  const isOfServer = [...files.list, ...folders].some(({ name }) => root.serverPathOf(name) !== undefined);
+  return root.isUnrelated || isOfServer ? [] : [{ ...unconfirmed, folder: '' }];
+}
+
+/** A path such as /data is only a name, which any backup may contain. */
+function findAtOwnPath(files: readonly Named[], { path }: DataItem): string | null {
+  return path?.includes('/', 1) === true ? findByPath(files, path) : null;
+}
+
 function collectEvidence(
   files: readonly RestoredFile[],
   folder: string,
@@ -116,7 +129,7 @@ function collectEvidence(
 }
 
 /** A volume's path ends in NAME/_data wherever the engine stores it. A copy of a folder is deeper than the original. */
-function findByPath(files: readonly RestoredFile[], path: string): string | null {
+function findByPath(files: readonly Named[], path: string): string | null {
   const ending = `${/\/[^/]+\/_data$/u.exec(path)?.[0] ?? path}/`;
   let shortest: string | null = null;
   for (const { name } of files) {
@@ -127,10 +140,7 @@ function findByPath(files: readonly RestoredFile[], path: string): string | null
   return shortest;
 }
 
-/** Every volume's folder is named _data, so only the folder above it tells them apart. */
-const ownNameOf = (path: string): string => fileNameOf(path.replace(/\/_data$/u, ''));
-
-function findByName(files: readonly RestoredFile[], { path }: DataItem): string | null {
+function findByName(files: readonly Named[], { path }: DataItem): string | null {
   return path === null ? null : findByPath(files, `/${ownNameOf(path)}`);
 }
 

@@ -9,6 +9,9 @@ export const below = (folder: string, path: string): string => (folder === '' ? 
 export const isWithin = (path: string, folder: string): boolean =>
   folder === '' || (path.startsWith(folder) && (path.length === folder.length || path[folder.length] === '/'));
 
+/** Every volume's folder is named _data, so only the folder above it tells them apart. */
+export const ownNameOf = (path: string): string => fileNameOf(path.replace(/\/_data$/u, ''));
+
 /** A name that is not UTF-8 is decoded with losses. It cannot be sent back to the host, and may stand for several files. */
 export const isLossy = (path: string): boolean => path.includes('\uFFFD');
 

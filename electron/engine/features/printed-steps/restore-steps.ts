@@ -19,6 +19,8 @@ import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from './procedure.ts';
 import { isPattern, quote, quotePattern, showWord, variable } from './shell-syntax.ts';
 import { NoPrintedCommand, type StepList } from './printed-step.ts';
+import { guardRoot } from '../../snapshots/checks/comparison/guard-root.ts';
+import { restoredTargetOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 
 /** The file or folder that the stage script reads. */
 type OpenedBackup = PrintedInput & { hasOwners?: boolean };
@@ -162,8 +164,19 @@ function dumpFromFiles(
 }
 
 /** @throws NoPrintedCommand */
+function requireOwnRoot({ procedure: { system, facts }, step, request, opener }: Restore): void {
+  if (!system || !facts.snapshot) return;
+  const backup = { at: opener.shape.pattern, only: request.backup.only };
+  const guard = guardRoot(facts.store.dataDir, system.system, restoredTargetOf(system, step.on), backup);
+  // A backup has the paths that its restore tests require.
+  const problem = guard?.findProblem(backup.only === '.' ? (request.backup.holds ?? []) : []);
+  if (problem != null) throw new NoPrintedCommand(problem);
+}
+
+/** @throws NoPrintedCommand */
 function openFiles(restore: Restore, only: string): OpenedBackup {
   const { list, opener } = restore;
+  requireOwnRoot(restore);
   const isInside = ({ path, way }: Part): boolean =>
     way.every(({ engine }) => FORMATS[engine].content === FILES) &&
     [toOnly(path), patternOf(way)].some((start) => only.startsWith(`${start}/`));

@@ -15,6 +15,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { periodOf } from '../../snapshots/checks/comparison/backup-period.ts';
 import { backupOccasion } from '../../snapshots/checks/comparison/compare-backups.ts';
 import { tablesOf } from '../../baselines/databases/match-dump.ts';
+import { fileNameOf } from '../../baselines/files/paths.ts';
 
 export interface Production {
   deployment: Deployment;
@@ -54,6 +55,8 @@ export async function matchFolders(
     const path = platformOf(deployment).planning.pathOf(item, deployment.runtime);
     const candidates = await locateFolder({
       files,
+      deployment,
+      archive: fileNameOf(opened.name),
       item: { ...item, path },
       production: measurement.files,
       key,

@@ -28,6 +28,8 @@ export interface OfferedBackup extends BackupChoice, Pick<DataMatch, 'distance'>
   part: string;
   folder: string;
   only: string | undefined;
+  /** See `FolderCandidate`. */
+  isEmpty?: boolean;
   /** Set if the dump has several databases. */
   database: string | undefined;
   /** True if only its tables or files speak for it, so another one with the same is as likely. */

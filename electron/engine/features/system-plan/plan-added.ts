@@ -268,7 +268,9 @@ function toTried(covers: AddedSystemRequest['covers'], measured: readonly string
   const checks = proposeChecks(proof)
     .filter(({ kind, ticked }) => needsLimits && kind === 'rows' && ticked)
     .map((check) => ({ ...check, limit: Math.ceil(check.limit / 2) }));
-  const holds = offers.flatMap(({ only = '.' }) => (only === '.' || isVeleroPath(only) ? [] : [only]));
+  const holds = offers.flatMap(({ only = '.', isEmpty = false }) =>
+    only === '.' || isEmpty || isVeleroPath(only) ? [] : [only],
+  );
   refusePinnedSnapshot(proof, {});
   const questions = { holds: holds.length === 0 ? undefined : [...new Set(holds)] };
   return {

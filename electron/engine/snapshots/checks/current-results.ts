@@ -12,6 +12,7 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { readAcceptances, withAcceptances } from '../../baselines/acceptances.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
+import { withCurrentRules } from './earlier-rules.ts';
 
 /** Returns the evidence that says which state a result is about. */
 export function stateOfSnapshots(
@@ -46,7 +47,8 @@ function withCurrentAcceptances(result: ProbeResult, journal: JournalReader, sys
 
 export function currentResultsIn(dataDir: string, journal: JournalReader): ReviseResult {
   const store = new SnapshotStore(dataDir);
-  return ({ system, prerequisite }, recorded, now) => {
+  return (probe, recorded, now) => {
+    const { system, prerequisite } = probe;
     const evidence = readFullEvidence(journal, recorded.evidence);
     if (evidence === null) return null;
     const result = withCurrentAcceptances({ ...recorded, evidence }, journal, system);
@@ -63,6 +65,6 @@ export function currentResultsIn(dataDir: string, journal: JournalReader): Revis
     if (isCurrent && result.outcome === 'fail') return result;
     const corruption = snapshot === null ? [] : findKnownCorruption(store, system, snapshot, prerequisite);
     if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));
-    return isCurrent ? result : null;
+    return isCurrent ? withCurrentRules(store, probe, result) : null;
   };
 }

@@ -49,6 +49,7 @@ import { judgeSharedSources } from './judge-shared-sources.ts';
 import { findKeysInData } from './master-key/stray-keys.ts';
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { BaselineStore } from '../../baselines/store.ts';
+import { CHECK_RULES } from './earlier-rules.ts';
 
 const IN_SETTINGS = 'In the window, use Exclusions in the system’s settings.';
 
@@ -97,7 +98,7 @@ export class SnapshotChecks implements SnapshotProber {
     if (!this.#comparers.has(system)) {
       const selected = new BaselineStore(this.#store.dataDir).around(system, clock.now());
       const snapshot = selected && this.#store.latest(system);
-      this.#comparers.set(system, selected && snapshot && new BackupComparer(snapshot, selected));
+      this.#comparers.set(system, selected && snapshot && new BackupComparer(this.#store.dataDir, snapshot, selected));
     }
     return this.#comparers.get(system) ?? null;
   }
@@ -141,7 +142,7 @@ export class SnapshotChecks implements SnapshotProber {
       verdictFromError(thrown, context.signal),
     );
     const result = compared === null ? judged : withComparison(judged, compared.comparison);
-    return { ...result, evidence: { ...result.evidence, ...state } };
+    return { ...result, evidence: { ...result.evidence, ...state, rules: CHECK_RULES } };
   }
 
   async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: CheckHost): Promise<Finding[]> {

@@ -178,7 +178,15 @@ onLinux('a backup', () => {
     const baseline = await volume.measure();
     expect(results(await volume.compare(baseline))).toEqual(['matches']);
     await volume.open([baseline], async (files) => {
-      await locateFolder({ files, item, production: baseline, key: FILES_KEY, period: volume.period });
+      await locateFolder({
+        files,
+        item,
+        deployment,
+        archive: 'backup.tar',
+        production: baseline,
+        key: FILES_KEY,
+        period: volume.period,
+      });
       expect(readdirSync(await files.onDisk([]))).toEqual([]);
     });
   });
@@ -290,13 +298,32 @@ onLinux('a backup', () => {
     expect(results(await volume.compare(thinned))).toEqual(['not-compared']);
   });
 
+  it('differs by many files that production never had, but not by those that it has deleted since', async () => {
+    const fill = 'mkdir stray; seq -f stray/%g 120 | xargs touch';
+    const volume = new Volume();
+    volume.backUp('', spoiled(fill));
+    expect(await volume.compare()).toMatchObject([{ item: 'Volume data', difference: { effect: 'at-risk' } }]);
+    volume.run(fill);
+    volume.backUp();
+    volume.run('rm -r stray');
+    expect(results(await volume.compare())).toEqual(['expected']);
+  });
+
   it('is told from its twin by content', async () => {
     const volume = new Volume();
     volume.run('mkdir ../all; cp -a . ../all/a; cp -a . ../all/b; echo b >../all/a/ledger');
     volume.backUp('-C ../all');
     const production = await volume.measure();
     const [candidates] = await volume.open([], (files) =>
-      locateFolder({ files, item, production, key: FILES_KEY, period: volume.period }),
+      locateFolder({
+        files,
+        item,
+        deployment,
+        archive: 'backup.tar',
+        production,
+        key: FILES_KEY,
+        period: volume.period,
+      }),
     );
     expect(candidates).toMatchObject([
       { folder: 'b', isMatch: true },

@@ -34,6 +34,8 @@ import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/sna
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading } from '../../../support/snapshots.ts';
+import type { Production } from '../../../../electron/engine/features/system-plan/match-contents.ts';
+import { withCurrentRules } from '../../../../electron/engine/snapshots/checks/earlier-rules.ts';
 
 useCheapScryptStandIn();
 
@@ -99,7 +101,8 @@ function pack(files: Files): Buffer {
   rmSync(folder, { recursive: true, force: true });
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), content);
+    if (name.endsWith('/')) mkdirSync(join(folder, name));
+    else writeFileSync(join(folder, name), content);
     const written = name.endsWith('.tar') ? PACKED : WRITTEN;
     utimesSync(join(folder, name), written / 1000, written / 1000);
   }
@@ -128,6 +131,15 @@ async function testBackup(snapshots = new SnapshotChecks(shop.folder.dataDir)) {
 async function prove(onOpened?: BackupContext['onOpened']) {
   const { proofs } = shop.folder;
   return proofs.prove({ backup: await proofs.recognise({ at: archive() }), by: 'Ida', onOpened });
+}
+
+async function offerFor(production: Production) {
+  const contents: BackupContents = { folders: [], databases: [] };
+  const proof = await prove((opened) =>
+    collectContents(new Map([[production, contents]]), opened, new AbortController().signal),
+  );
+  const tested = { ...contents, proof, passphrase: undefined, ownKey: undefined };
+  return offerWithImports(production.deployment.data, production, [tested]);
 }
 
 const shownRows = () => backupComparisonOf([shop.shown('backups')])?.rows ?? [];
@@ -222,12 +234,7 @@ it('does not take the index of Docker’s volumes for an etcd snapshot', async (
 it('proposes its own folder for each twin, names what it lacks, and reports a shared source', async () => {
   const production = await measure({ east: { ...EAST, 'films/1.txt': 'film' }, west: WEST });
   backUp({ ...below('one', WEST), ...below('two', EAST) });
-  const contents: BackupContents = { folders: [], databases: [] };
-  const proof = await prove((opened) =>
-    collectContents(new Map([[production, contents]]), opened, new AbortController().signal),
-  );
-  const tested = { ...contents, proof, passphrase: undefined, ownKey: undefined };
-  const offers = offerWithImports(production.deployment.data, production, [tested]);
+  const offers = await offerFor(production);
   expect([...offers.values()].map(({ length }) => length)).toEqual([2, 2]);
   expect(chosenOffers(offers, proposeCovers(offers)).map(({ offer }) => offer)).toMatchObject([
     { only: 'two', differences: [{ item: expect.stringContaining('films') }] },
@@ -236,6 +243,54 @@ it('proposes its own folder for each twin, names what it lacks, and reports a sh
   restore({ east: 'two', west: 'two' });
   expect((await shop.check('backups')).summary).toContain('would be restored into /srv/east and /srv/west');
   expect(shownRows().map(({ difference }) => difference?.data_item)).toContain('folder:/srv/west');
+});
+
+it('matches an empty folder by its path, and never offers it the root of a shared backup', async () => {
+  const production = await measure({ east: EAST, spool: {}, inbox: {} });
+  backUp({ ...below('srv/east', EAST), 'srv/spool/': '' });
+  const offers = await offerFor(production);
+  expect(offers.get('folder:/srv/spool')).toMatchObject([{ only: 'srv/spool', is_match: true }]);
+  expect(offers.get('folder:/srv/inbox')).toEqual([]);
+  await measure({ spool: {} });
+  restore({ spool: 'srv/spool' });
+  expect(await testBackup()).toMatchObject({ outcome: 'pass' });
+  expect(await shop.check('backups')).toMatchObject({ outcome: 'pass' });
+});
+
+it.each<[string, Files]>([
+  ['is empty', {}],
+  ['has files by now', WEST],
+  ['has received that backup before', { 'srv/spool/1.txt': 'letter', ...below('srv/east', EAST) }],
+])("blocks a run that restores a server's backup into a folder that %s", async (_state, spool) => {
+  await measure({ spool });
+  restore({ spool: '.' });
+  backUp({ 'srv/spool/': '', ...below('srv/spool', spool), ...below('srv/east', EAST) });
+  expect((await shop.check('backups')).evidence).toMatchObject({
+    without_differences: { outcome: 'fail', summary: expect.stringContaining('--backup-for /srv/spool=') },
+  });
+});
+
+it('corrects the result of an earlier release for that step, unless the folder has had files', async () => {
+  const revise = () => {
+    const probe = shop.runbook.checks.find(({ id }) => id === 'snapshot-backups')?.block;
+    if (probe?.kind !== 'snapshot') return expect.fail();
+    return withCurrentRules(shop.store, probe, { outcome: 'pass', summary: '', evidence: {} }).outcome;
+  };
+  restore({ spool: '.' });
+  await measure({ spool: {} });
+  expect(revise()).toBe('fail');
+  await measure({ spool: WEST });
+  await measure({ spool: {} });
+  expect(revise()).toBe('pass');
+});
+
+it('judges the part that is restored, and not a stray copy of it', async () => {
+  await measure({ east: EAST });
+  restore({ east: 'backups/east-*.tar/.' });
+  const current = `backups/${dayName(0)}`;
+  backUp({ [current]: pack(EAST), [`state/backups/${dayName(2000)}`]: pack(WITHOUT_SCANS) });
+  expect(await testBackup()).toMatchObject({ outcome: 'pass', evidence: { restored_parts: [{ path: current }] } });
+  expect(await shop.check('backups')).toMatchObject({ outcome: 'pass' });
 });
 
 const march = (day: number, hour = 0): number => new Date(2025, 2, day, hour).getTime();

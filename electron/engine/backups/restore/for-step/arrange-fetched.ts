@@ -30,12 +30,13 @@ const idsOf = ({ uid, gid }: FileOwner): string => `${uid}:${gid}`;
 export async function arrangeFetched(
   { entries, attributes, facts, hasCapabilities }: FetchedBackup,
   arrangement: Arrangement,
-  { productionOwners, namespaces = [] }: BackupContext,
+  { productionOwners, namespaces = [], rootGuard }: BackupContext,
 ): Promise<DeliveredFiles> {
   const { request, only, shell } = arrangement;
   if (attributes.hasAcls && (namespaces.length > 0 || changesIds(request)))
     throw new CannotFetch('the ids in the ACLs must be translated');
   const listing = toListing(entries);
+  if (rootGuard?.findProblem(listing.paths.keys()) != null) throw new CannotFetch('the backup also has other data');
   const pattern = only === null ? null : pathPattern(only);
   const isWanted = (path: string): boolean => pattern?.test(path) ?? true;
   const paths = listing.matches(isWanted);

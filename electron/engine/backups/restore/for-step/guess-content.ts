@@ -39,7 +39,7 @@ export class ContentGuess {
 
   /** See `GuessFile`. */
   ownerOf(path: string, file: ListedPath, soFar: FileListing): FileOwner | null {
-    if (!this.#rules.isWanted(path)) return null;
+    if (!this.#rules.isWanted(path) || this.#rules.rootGuard?.isDoubtful(path) === true) return null;
     this.#whole ??= listAhead(this.#pass);
     if (this.#whole === null && this.#isRuledOut(path, soFar)) return null;
     if (this.#guess === null || this.#files >= this.#guess.until) this.#guess = this.#renew(this.#whole ?? soFar);

@@ -14,6 +14,7 @@ import type { PreparedInput } from '../prepared-input.ts';
 import { matchOwners } from './match-owners.ts';
 import { type BackupTree, selectContent, type SelectedContent } from './select-content.ts';
 import { findUnshift } from './unshift-owners.ts';
+import { EngineError } from '../../../../contract/errors.ts';
 
 export interface ContentRules {
   request: StageRequest;
@@ -23,6 +24,7 @@ export interface ContentRules {
   /** Unset if the target has `owner`. */
   production?: FileOwners | null | undefined;
   namespaces?: BackupContext['namespaces'] | undefined;
+  rootGuard?: BackupContext['rootGuard'];
   /** Set if the selection does not depend on the listing. */
   selected?: SelectedContent;
 }
@@ -53,9 +55,11 @@ type IdMap = ReadonlyMap<number, number>;
 export const isInside = (path: string, top: string): boolean => top === '' || path.startsWith(`${top}/`);
 export const relativeTo = (top: string, path: string): string => (top === '' ? path : path.slice(top.length + 1));
 
-/** @throws EngineError `usage` if `only` is ambiguous */
+/** @throws EngineError `usage` if `only` is ambiguous, or `refused` if it selects all of a shared backup */
 export function planContent(listing: FileListing, rules: ContentRules): PlannedContent {
   const { top, names } = selectFromListing(listing, rules);
+  const problem = top === '' ? rules.rootGuard?.findProblem(listing.paths.keys()) : null;
+  if (problem != null) throw new EngineError('refused', problem);
   const named = names && new Set(names);
   const isSelected = (path: string): boolean =>
     isInside(path, top) && (named?.has(relativeTo(top, path).split('/', 1)[0] ?? '') ?? true);

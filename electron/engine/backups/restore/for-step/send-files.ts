@@ -19,7 +19,7 @@ import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
 export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
   return ({ part, isWanted }, context) => {
     const production = request.owner === '' ? context.productionOwners?.() : null;
-    const rules = { request, isWanted, production, namespaces: context.namespaces };
+    const rules = { request, isWanted, production, namespaces: context.namespaces, rootGuard: context.rootGuard };
     const ofPart = `${source}\n${part}`;
     return {
       start: (pass, facts) => startTransfer(pass, { ...rules, savedPaths: savedPathsOf(facts) }, ofPart, context),

@@ -42,6 +42,8 @@ export async function stageForStep(
   given: BackupContext,
 ): Promise<PreparedInput | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
+  const problem = context.rootGuard?.findProblem([]);
+  if (problem != null) return unknown('refused', problem);
   const request = atNamedLocation(asked, context) ?? (isFirstDown ? asked : await withNameForPath(asked, context));
   const limit = readTimeLimit(request, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);

@@ -36,7 +36,7 @@ const fileOf = ({ runDir }: RunContext, step: string): string =>
   join(runDir, `measured-${hash('sha256', step).slice(0, 16)}.json.gz`);
 
 /** Keyed by the path of the restore step. */
-function listTargets(context: RunContext, scope: string): Map<string, RestoredTarget> {
+export function listTargets(context: RunContext, scope: string): Map<string, RestoredTarget> {
   const { steps, system } = runbookOf(context.runState.plan, scope);
   const names = context.templateVariables(scope);
   const targets = new Map<string, RestoredTarget>();

@@ -1,13 +1,16 @@
-/** Gives a restore step of a rebuild what is known about its target in production. */
+/** Gives a restore step what is known about its target in production. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { FileOwners } from '../../../backups/core/restored-files.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import type { StepState } from '../state/state.ts';
-import { observeRestore, type Reference, type RestoreObserver } from './measured-restores.ts';
+import { listTargets, observeRestore, type Reference, type RestoreObserver } from './measured-restores.ts';
 import { findListing, findProductionAccess, findProductionOwners, findProductionWriter } from './production-owners.ts';
 import { comparisonOfRun } from './run-comparison.ts';
 import type { RunContext } from './run-context.ts';
+import type { RootGuard } from '../../../backups/core/context.ts';
+import { guardRoot } from '../../../snapshots/checks/comparison/guard-root.ts';
+import { runbookOf } from '../state/plan.ts';
 
 interface RestoreReference {
   /** Null if the restored data will not be compared. */
@@ -27,6 +30,12 @@ export function loadRestoreReference(context: RunContext, step: StepState, { bac
     writer: findProductionWriter(context, step),
     fileAccess: listing === null ? '' : findProductionAccess(context, listing),
   };
+}
+
+export function guardOfStep(context: RunContext, { plan }: StepState, { backup }: StageRequest): RootGuard | null {
+  const system = runbookOf(context.runState.plan, plan.scope).system?.definition;
+  if (system?.snapshot === undefined) return null;
+  return guardRoot(context.dataDir, system.system, listTargets(context, plan.scope).get(plan.path) ?? null, backup);
 }
 
 function loadBaseline(context: RunContext, step: StepState): Reference | null {

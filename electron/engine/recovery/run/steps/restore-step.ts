@@ -38,6 +38,7 @@ import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.ts';
 import type { ResultData } from '../rules/common-events.ts';
 import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
+import { selectsRoot } from '../../../backups/names/selection.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -144,11 +145,13 @@ async function stagePinned(
   reading: BackupContext,
 ): Promise<PreparedInput | Verdict> {
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
+  const guarding = selectsRoot(order.backup.only) ? await import('./restore-reference.ts') : null;
   const pinned = new PinnedBackup(context, step);
   const staged = await stageForStep(order, isFirstDown, {
     ...reading,
     productionImages: imagesOfStep(context, step),
     namespaces: findNamespaces(context, step),
+    rootGuard: guarding?.guardOfStep(context, step, order),
     refuseCopy: pinned.checkListing,
   });
   return 'outcome' in staged ? staged : ((await pinned.checkContent(staged.facts)) ?? staged);

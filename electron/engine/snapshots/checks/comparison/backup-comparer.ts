@@ -9,7 +9,7 @@ import type { BackupContext, OpenedContent } from '../../../backups/core/context
 import { sampledIn } from '../../../baselines/files/measure-backup.ts';
 import { arrangeRows, notCompared } from '../../../baselines/rows.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
-import { type Finding, notChecked } from '../finding.ts';
+import { failed, type Finding, notChecked } from '../finding.ts';
 import type { Restore } from '../judge-contents.ts';
 import { findUncovered } from '../judge-coverage.ts';
 import { compareBackups } from './compare-backups.ts';
@@ -17,6 +17,7 @@ import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
 import { filesOfBaselines, RestoreMeasurement } from './restore-measurement.ts';
 import { isDumpOfOtherData, isRestoredByOthers, reportUnrestored } from './unrestored-dumps.ts';
 import { reportUndeclared } from './undeclared-databases.ts';
+import { guardRoot } from './guard-root.ts';
 
 export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile'>;
 type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
@@ -38,11 +39,13 @@ interface TestedRestore {
 const keyOf = ({ check, into, backup }: Restore): string => JSON.stringify([check, into, backup]);
 
 export class BackupComparer {
+  readonly #dataDir: string;
   readonly #deployment: Deployment;
   readonly #selected: SelectedBaseline;
   readonly #tested = new Map<string, TestedRestore>();
 
-  constructor(deployment: Deployment, selected: SelectedBaseline) {
+  constructor(dataDir: string, deployment: Deployment, selected: SelectedBaseline) {
+    this.#dataDir = dataDir;
     this.#deployment = deployment;
     this.#selected = selected;
   }
@@ -58,7 +61,10 @@ export class BackupComparer {
     const targets = restores.map(({ into }) => into);
     const own = restores.filter((restore) => restore.check === check);
     const measurements = new Map(
-      own.map((restore) => [restore, new RestoreMeasurement({ deployment, restore, targets, selected })]),
+      own.map((restore) => {
+        const guard = guardRoot(this.#dataDir, selected.baseline.system, restore.into, restore.backup);
+        return [restore, new RestoreMeasurement({ deployment, restore, targets, selected, guard })];
+      }),
     );
     const known = { deployment, excluded, production: selected.baseline.measurement.databases };
     const otherDumps: string[] = [];
@@ -87,6 +93,8 @@ export class BackupComparer {
       const failure = isVerified(tested.result.outcome) ? undefined : tested.result.summary;
       const result = tested.measurement.result(failure);
       measured.push(result);
+      const refusal = tested.measurement.findRefusal();
+      if (refusal !== null) problems.push(failed(refusal));
       // An unreadable backup must not clear the differences that an earlier round has found.
       if (failure !== undefined && result.period === null)
         problems.push(

@@ -5,11 +5,11 @@ import { isDatabaseId } from '../../../../contract/databases.ts';
 import { describeError } from '../../../../contract/errors.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { ContentOrigin } from '../../../backups/core/content-origin.ts';
-import type { OpenedContent } from '../../../backups/core/context.ts';
+import type { OpenedContent, RootGuard } from '../../../backups/core/context.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
 import { leadsInto, matchesPath } from '../../../backups/names/selection.ts';
-import { preferApplication, preferDatabase } from '../../../backups/parts/select-parts.ts';
+import { preferApplication, preferDatabase, withoutCopies } from '../../../backups/parts/select-parts.ts';
 import { measureBackupDatabase } from '../../../baselines/databases/measure-backup.ts';
 import { isVeleroPath, type VeleroListing } from '../../../../contract/velero.ts';
 import { type MeasuredDatabases, unmeasuredDatabase } from '../../../baselines/databases/measured.ts';
@@ -30,6 +30,7 @@ export interface RestoreToMeasure {
   /** The targets of all restore steps. An item that has its own is not expected in the folder around it. */
   targets: readonly RestoredTarget[];
   selected: SelectedBaseline;
+  guard?: RootGuard | null;
 }
 
 /** A dump or folder that the step may take. */
@@ -39,6 +40,7 @@ interface Candidate extends ContentOrigin {
   period: BackupPeriod;
   files: MeasuredFiles;
   databases: MeasuredDatabases;
+  refusal?: string | null | undefined;
 }
 
 export const filesOfBaselines = ({ baseline, history }: SelectedBaseline): MeasuredFiles[] =>
@@ -94,6 +96,11 @@ export class RestoreMeasurement {
     };
   }
 
+  /** Returns why a run would refuse the step. */
+  findRefusal(): string | null {
+    return this.#choose()?.refusal ?? null;
+  }
+
   /** Returns true if the step restores this part of the backup, into a database or as a file. */
   takes(path: string): boolean {
     const chosen = this.#choose();
@@ -125,7 +132,8 @@ export class RestoreMeasurement {
   #choose(): Candidate | undefined {
     const least = Math.min(...this.#candidates.map(({ depth }) => depth));
     const outermost = this.#candidates.filter(({ depth }) => depth === least);
-    return preferApplication(preferDatabase(outermost, this.#request.restore.backup.database))[0];
+    const originals = selectsEverything(this.#only) ? outermost : withoutCopies(outermost);
+    return preferApplication(preferDatabase(originals, this.#request.restore.backup.database))[0];
   }
 
   async #seeDump(content: OpenedContent): Promise<void> {
@@ -169,7 +177,8 @@ export class RestoreMeasurement {
       const folder = joinPaths(taken.folder, this.#pathInTarget(item));
       files.push(await measureBackupFiles({ ...request, item, folder }));
     }
-    this.#add(content, { name: joinPaths(content.origin.path, taken.folder), files });
+    const refusal = this.#request.guard?.findProblem([...all.folders(), ...all.list.map((file) => file.name)]);
+    this.#add(content, { name: joinPaths(content.origin.path, taken.folder), files, refusal });
   }
 
   #pathInTarget({ file, path }: DataItem): string {
