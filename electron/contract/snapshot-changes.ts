@@ -1,6 +1,6 @@
 /** Describes the changes between two snapshots, for the window and the terminal. */
 import type { RefreshResult, SnapshotChange } from './snapshot.ts';
-import { pluralize } from './wording.ts';
+import { formatUtcDateTime, joinWithAnd, pluralize } from './wording.ts';
 
 const OBJECT_FILE = /^\/kubernetes\/objects\/(?:cluster-wide\/)?(.+)\.json$/u;
 const RELEASE_FILE = /^\/kubernetes\/helm\/([^/]+)\/(\w+)\.\w+$/u;
@@ -57,7 +57,8 @@ export function describeRefresh({
   outcome,
   changes,
   error,
-}: Pick<RefreshResult, 'outcome' | 'changes' | 'error'>): string {
+  stopped,
+}: Pick<RefreshResult, 'outcome' | 'changes' | 'error' | 'stopped'>): string {
   const [first, ...others] = changes;
   const more =
     others.length === 0
@@ -67,7 +68,17 @@ export function describeRefresh({
     unchanged: 'Production matches the snapshot.',
     stored: `A new snapshot was stored.${first === undefined ? '' : ` ${describeChange(first)}`}${more}`,
     drifted: describeDrift(changes),
+    stopped: describeStopped(stopped),
     failed: 'Production could not be read.',
   };
   return `${lines[outcome]} ${error ?? ''}`.trim();
+}
+
+/** Returns an empty text for a system that is running. */
+export function describeStopped(stopped: RefreshResult['stopped']): string {
+  if (stopped === undefined) return '';
+  const { workloads, since } = stopped;
+  const subject =
+    workloads.length === 1 ? `The service ${workloads.join()} has` : `The services ${joinWithAnd(workloads)} have`;
+  return `${subject} been stopped in production since ${formatUtcDateTime(since)}. A recovery uses the last running state.`;
 }

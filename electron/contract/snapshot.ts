@@ -417,6 +417,8 @@ export const SnapshotManifest = Deployment.extend({
   taken_at: Time,
   /** The engines that were looked for. Earlier releases only looked for SQL servers. */
   engines: many(Text).optional(),
+  /** Missing in the snapshots of releases that also stored stopped systems, and folders in doubt as programs. */
+  rules: Count.optional(),
   files: many(SnapshotFile.extend({ hint: Hint }), SNAPSHOT_LIMITS.files),
   secrets: many(z.object({ name: Text, found_in: Text, hint: Hint }), SNAPSHOT_LIMITS.secrets),
   commands: many(z.object({ workload: Text, hint: Hint })),
@@ -467,8 +469,8 @@ export type SnapshotChange = z.infer<typeof SnapshotChange>;
 export const RefreshResult = z.object({
   system: Id,
   at: Time,
-  /** `drifted` means that production has changed and the change was not stored. */
-  outcome: z.enum(['unchanged', 'stored', 'drifted', 'failed']),
+  /** `drifted` means that production has changed and the change was not stored. With `stopped`, it was not compared. */
+  outcome: z.enum(['unchanged', 'stored', 'drifted', 'failed', 'stopped']),
   /** The latest snapshot after the refresh, and when it last matched production. */
   snapshot: z.object({ id: SnapshotId, taken_at: Time, confirmed_at: Time }).nullable(),
   changes: many(SnapshotChange),
@@ -477,5 +479,7 @@ export const RefreshResult = z.object({
   error: Text.nullable(),
   /** Why no baseline was recorded. The snapshot is still usable. */
   baseline_error: Text.optional(),
+  /** `since` is the first refresh that found the system stopped. */
+  stopped: z.object({ since: Time, workloads: many(Text) }).optional(),
 });
 export type RefreshResult = z.infer<typeof RefreshResult>;

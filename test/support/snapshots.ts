@@ -165,11 +165,12 @@ export function standInSource(reading: SampleReading): SnapshotSource {
 export async function storeSnapshot(
   dataDir: string,
   reading: SampleReading,
-  { system = 'shop', now = Date.now(), source = standInSource(reading) } = {},
+  { system = 'shop', now = Date.now(), source = standInSource(reading), isOfEarlierRelease = false } = {},
 ): Promise<Snapshot> {
   saveSnapshotRecipient(dataDir, SAMPLE_RECIPIENT);
   const store = new SnapshotStore(dataDir);
   const state = await describeReading(dataDir, reading);
+  if (isOfEarlierRelease) delete state.rules;
   const request = {
     system,
     source,

@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { describeChange, describeDrift } from '../../contract/snapshot-changes.ts';
+import { describeChange, describeDrift, describeStopped } from '../../contract/snapshot-changes.ts';
 import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
@@ -78,7 +78,8 @@ export function refreshCommand(): CliCommand {
           withSharedReads(folder.dataDir, (reads) => refreshAll(signal, reads)),
         );
         terminal.document({ systems: results });
-        return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;
+        const good = options.check === true ? ['unchanged'] : ['unchanged', 'stored', 'stopped'];
+        return results.every(({ outcome }) => good.includes(outcome)) ? EXIT.good : EXIT.bad;
       },
     );
 }
@@ -95,8 +96,8 @@ export function snapshotsCommand(): CliCommand {
       const { system } = requireOwnSystem(session.reader().library, name).definition;
       const catalog = new SnapshotCatalog(session.dataDir);
       const all = catalog.list(system);
-      const latest = all.at(-1);
-      if (latest === undefined)
+      const latest = catalog.latest(system);
+      if (latest === null)
         throw new EngineError('not-found', `System ${system} has no snapshots.`, {
           hint: `To take one, run: blackstart system add ${system} --from ssh://USER@HOST`,
         });
@@ -122,6 +123,8 @@ export function snapshotsCommand(): CliCommand {
         const suspicion = suspicionOf(taken_at);
         if (suspicion !== undefined)
           terminal.line(terminal.paint('amber', `  This snapshot is suspect. ${describeSuspicion(suspicion)}`));
+        if (catalog.isStopped(system, id))
+          terminal.line('  The system was stopped, so a rebuild uses an earlier snapshot.');
         printChanges(terminal, changes);
       }
       for (const id of corrupt) terminal.line(terminal.paint('red', `${id}  corrupt`));
@@ -163,6 +166,7 @@ function printResult(terminal: Terminal, result: RefreshResult): void {
       `✓ ${system}: stored a new snapshot, with ${formatBytes(stored_bytes)} of new layers.`,
     ),
     drifted: terminal.paint('amber', `! ${system}: drift. ${describeDrift(changes) || 'This laptop has no snapshot.'}`),
+    stopped: terminal.paint('amber', `! ${system}: no snapshot was stored. ${describeStopped(result.stopped)}`),
     failed: terminal.paint('red', `× ${system}: the refresh failed.`),
   };
   terminal.line(headlines[outcome]);

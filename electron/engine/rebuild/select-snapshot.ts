@@ -36,7 +36,8 @@ export function selectSnapshot(
 /** A system without a backup gets its latest snapshot that is not suspect, if it has one. */
 function findDefault(store: SnapshotCatalog, system: string, madeAt: number | null, suspicions: readonly Suspicion[]) {
   if (madeAt !== null) return store.forBackup(system, madeAt, suspicions)[0];
-  const isClean = ({ taken_at }: Snapshot): boolean => findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
+  const isClean = ({ id, taken_at }: Snapshot): boolean =>
+    !store.isStopped(system, id) && findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
   const clean = suspicions.length === 0 ? undefined : store.list(system).findLast(isClean);
   return clean ?? store.latest(system);
 }

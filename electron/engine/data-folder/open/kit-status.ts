@@ -185,7 +185,7 @@ function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, curr
   );
   const removed = systems.filter((one) => !present.includes(one));
   const edited = present.filter(({ files }) => files.some(hasChanged));
-  const refreshed = present.filter(({ system, snapshot }) => (catalog.ids(system).at(-1) ?? '') > (snapshot ?? ''));
+  const refreshed = present.filter(({ system, snapshot }) => (catalog.latestId(system) ?? '') > (snapshot ?? ''));
   // The steps also change with a first restore test, and if the packed snapshot becomes suspect.
   const revised = present
     .filter((one) => !edited.includes(one) && !refreshed.includes(one))

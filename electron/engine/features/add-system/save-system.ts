@@ -84,6 +84,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   const { outcome, snapshot } = await takeSnapshot(folder, {
     system,
     source,
+    settings: { ...scan.source.settings, paused: settings.paused },
     exclude: settings.exclude,
     reading,
     earlyImages,

@@ -31,7 +31,7 @@ export async function addSnapshots(
         system,
         text,
         command: ['system', 'refresh', system],
-        ...(id === ids.at(-1) ? { missing: `a complete snapshot of ${system}` } : {}),
+        ...(id === store.latestId(system) ? { missing: `a complete snapshot of ${system}` } : {}),
       });
     if (needsSnapshot && ids.length === 0) report(`${system} has no snapshot yet, so the kit cannot rebuild it.`);
     for (const id of ids) {

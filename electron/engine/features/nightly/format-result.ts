@@ -210,7 +210,7 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
       'snapshot_changes',
       'Number of changes in production that the last refresh found. Absent if production could not be read.',
       eachSystem(({ refresh }) =>
-        refresh === null || refresh.outcome === 'failed' ? [] : [['', refresh.changes.length]],
+        refresh === null || ['failed', 'stopped'].includes(refresh.outcome) ? [] : [['', refresh.changes.length]],
       ),
     ],
     [

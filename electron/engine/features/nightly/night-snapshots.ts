@@ -87,7 +87,7 @@ export function findDueRehearsal(
   { definition: { system }, runbooks }: OwnSystemFile,
 ): Runbook | null {
   const runbook = runbooks.find(isRebuild);
-  const latest = new SnapshotCatalog(folder.dataDir).ids(system).at(-1);
+  const latest = new SnapshotCatalog(folder.dataDir).latestId(system);
   if (
     runbook === undefined ||
     latest === undefined ||
@@ -132,7 +132,7 @@ export async function rehearseSnapshots(
 
 /** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
 function recordRehearsal(folder: DataFolder, system: string, { result, run }: UnattendedRehearsal): NightlyRehearsal {
-  const snapshot = new SnapshotCatalog(folder.dataDir).ids(system).at(-1) ?? '';
+  const snapshot = new SnapshotCatalog(folder.dataDir).latestId(system) ?? '';
   const { outcome, summary } = result;
   if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
     const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);

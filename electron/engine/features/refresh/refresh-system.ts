@@ -34,9 +34,13 @@ export async function refreshSystem(
     onOutdatedScript,
   };
   const measure = (reading: Reading) => measureProduction(folder, { system, request, reading, signal: options.signal });
-  const { result } = await trySnapshot(folder, { ...options, system, exclude: settings.exclude, measure }, async () => {
-    if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
-    return openSource(folder, request);
-  });
+  const { result } = await trySnapshot(
+    folder,
+    { ...options, system, settings, exclude: settings.exclude, measure },
+    async () => {
+      if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
+      return openSource(folder, request);
+    },
+  );
   return result;
 }

@@ -21,6 +21,9 @@ import { recordBaseline } from './record-baseline.ts';
 import { sightingsOf } from '../../snapshots/store/host-history.ts';
 import { withStoppedProxies } from '../../platforms/links/stopped-proxies.ts';
 import { withoutImages } from '../../snapshots/store/omitted-images.ts';
+import { listStopped } from '../../snapshots/store/stopped.ts';
+import { pausedServices } from '../../rebuild/paused-workloads.ts';
+import type { SnapshotSettings } from '../../../contract/system.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -40,6 +43,8 @@ interface TakeOptions extends RefreshOptions {
   source: SnapshotSource;
   /** The exclusions with which the source reads production. */
   exclude?: Readonly<Record<string, string>> | undefined;
+  /** A rebuild leaves the services that it pauses stopped, so they do not make a system count as stopped. */
+  settings?: SnapshotSettings | undefined;
   /** Used instead of reading production again. */
   reading?: Reading | undefined;
   /** These are not copied from production again. */
@@ -96,6 +101,8 @@ export async function trySnapshot(
     const source = await openSource();
     const reading = withStoppedProxies(options.reading ?? (await source.read(signal)), latest);
     if (latest !== null) store.recordHosts(system, sightingsOf(reading.deployment, now, reading.backupNames));
+    const stopped = findStopped(latest, reading, options.settings);
+    if (stopped.length > 0) return record(asStopped(resultOf('stopped', latest), stopped, store.history(system).last));
     const compared = options.checkOnly === true && latest !== null ? withEnginesOf(latest, reading) : reading;
     const state = await describeReading(folder.dataDir, compared, latest);
     // An image that could not be copied last time is no change in production.
@@ -120,11 +127,29 @@ export async function trySnapshot(
     const { last } = store.history(system);
     if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
     const error = describeError(cause).slice(0, 4_000);
-    const result = { ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest), error };
+    const result = {
+      ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest),
+      error,
+      ...(last?.stopped && { stopped: last.stopped }),
+    };
     // On a full disk the failure cannot be recorded either, and that must not hide the cause.
     if (!signal.aborted && latest !== null) attempt(() => record(result));
     return { result, cause };
   }
+}
+
+function findStopped(latest: Snapshot | null, { deployment }: Reading, settings: TakeOptions['settings']): string[] {
+  // A local file does not say what production runs.
+  if (latest?.host == null || deployment.host === null) return [];
+  const paused = settings === undefined ? [] : pausedServices(deployment, settings);
+  return listStopped(latest.workloads, deployment.workloads).filter((name) => !paused.includes(name));
+}
+
+/** A stopped system shows neither its ports nor its databases, so it cannot clear the drift that is already known. */
+function asStopped(result: RefreshResult, workloads: string[], last: RefreshResult | null): RefreshResult {
+  const stopped = { since: last?.stopped?.since ?? result.at, workloads };
+  if (last?.outcome === 'drifted') return { ...result, stopped, outcome: 'drifted', changes: last.changes };
+  return { ...result, stopped };
 }
 
 function recordExclusions(

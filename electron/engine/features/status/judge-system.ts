@@ -36,6 +36,7 @@ import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { describeOutsideRoute } from '../../snapshots/links/describe-need.ts';
 import type { Shortages } from './judge-capacity.ts';
 import { awaitsSandbox, needsVelero } from '../../checks/readiness/sandbox-restores.ts';
+import { describeStopped } from '../../../contract/snapshot-changes.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -93,7 +94,15 @@ function listUnmet(facts: VerdictFacts): SystemLinks['unmet'] {
   return [...unverified, ...unmet];
 }
 
-export function judgeSystem(facts: VerdictFacts): Judgement {
+/** A recovery does not select the snapshot of a stopped system, so its rehearsal shows nothing. */
+function withoutStoppedAttempts(facts: VerdictFacts): VerdictFacts {
+  const isOfStopped = ({ coverage }: Attempt): boolean =>
+    coverage.snapshot !== null && facts.snapshot?.isStopped?.(coverage.snapshot) === true;
+  return { ...facts, attempts: facts.attempts.filter((attempt) => !isOfStopped(attempt)) };
+}
+
+export function judgeSystem(given: VerdictFacts): Judgement {
+  const facts = withoutStoppedAttempts(given);
   const prerequisites = withUnmetNeeds(judgePrerequisites(facts), listUnmet(facts));
   const { down, backups } = facts;
   const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
@@ -116,7 +125,8 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
   const answer = down?.answer ?? (backups.ransomware === undefined ? labelOf(found, facts) : RANSOMWARE);
-  return { ...found, prerequisites, answer };
+  const because = `${found.because} ${describeStopped(facts.snapshot?.stopped)}`.trim();
+  return { ...found, because, prerequisites, answer };
 }
 
 const labelOf = ({ verdict }: Finding, { isRehearsedElsewhere }: VerdictFacts): string =>

@@ -2,7 +2,7 @@
 import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SinglePoint } from '../../../contract/single-points.ts';
-import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
+import { type RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
@@ -38,6 +38,9 @@ export interface SnapshotFacts {
   isBehind: boolean;
   /** Why the last nightly run could not rehearse the latest snapshot. */
   whyUnrehearsed?: string | undefined;
+  stopped?: RefreshResult['stopped'];
+  /** See `SnapshotCatalog.isStopped`. */
+  isStopped?: (id: string) => boolean;
 }
 
 export interface LaptopFacts {
@@ -99,11 +102,14 @@ export function readLaptopFacts(
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
     servers: (runbooks) => readServerStatus({ journal, dataDir }, runbooks),
     snapshotOf(system) {
-      const latest = catalog.ids(system).at(-1) ?? null;
+      const latest = catalog.latestId(system) ?? null;
       const last = missed.get(system);
+      const refresh = catalog.history(system).last;
       return {
         latest,
-        isBehind: ['drifted', 'failed'].includes(catalog.history(system).last?.outcome ?? ''),
+        stopped: refresh?.stopped,
+        isStopped: (id) => catalog.isStopped(system, id),
+        isBehind: ['drifted', 'failed'].includes(refresh?.outcome ?? ''),
         whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
       };
     },

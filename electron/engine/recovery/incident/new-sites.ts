@@ -127,5 +127,6 @@ function apply(site: NewSite, { type, data }: Exclude<SiteEvent, { type: 'normal
 function noteRefresh(site: NewSite | undefined, { wall: at, data: { outcome, error } }: JournalEvent): void {
   if (site?.moved == null || site.refresh?.error === null) return;
   if (typeof error === 'string') site.refresh = { at, error };
+  else if (outcome === 'stopped') site.refresh = { at, error: 'The system is stopped. Start it, and refresh again.' };
   else if (outcome !== 'drifted') site.refresh = { at, error: null };
 }

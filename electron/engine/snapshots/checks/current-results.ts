@@ -21,7 +21,7 @@ export function stateOfSnapshots(
   prerequisite: Prerequisite,
 ): { snapshot: string | null; drift: string | null; confirmed_at: string | null } {
   const { last, confirmed } = catalog.history(system);
-  const snapshot = catalog.ids(system).at(-1) ?? null;
+  const snapshot = catalog.latestId(system) ?? null;
   const changes = driftOf(last, prerequisite);
   const drift = changes.map(({ what, name, after }) => `${what} ${name} ${after ?? 'removed'}`).join('; ');
   return {
@@ -33,7 +33,7 @@ export function stateOfSnapshots(
 
 /** Returns the evidence for a finding that adding or refreshing another system may resolve. */
 export function stateOfOthers(catalog: SnapshotCatalog): { other_snapshots: string } {
-  const ids = catalog.systems().map((system) => catalog.ids(system).at(-1));
+  const ids = catalog.systems().map((system) => catalog.latestId(system));
   return { other_snapshots: hash('sha256', ids.join()).slice(0, 16) };
 }
 

@@ -48,7 +48,9 @@ export function judgeFreshness(
   const age = `The snapshot last matched production ${formatAgo(since, now)}.`;
   const text = hasFailed ? `${age} The last refresh failed: ${toSentence(error)}` : age;
   const limit = Date.parse(since) + WARN_AFTER_DAYS[hasFailed ? 'failed' : 'otherwise'] * DAY_MS;
+  if (now >= limit && last?.outcome === 'stopped')
+    return [needsRefresh('warn', `${text} Start the stopped services, or exclude those that you no longer use.`)];
   if (now >= limit) return [needsRefresh('warn', text)];
-  const isRecent = !hasFailed && now - Date.parse(since) < SHOW_AGE_MS;
+  const isRecent = !hasFailed && last?.stopped === undefined && now - Date.parse(since) < SHOW_AGE_MS;
   return [passed(isRecent ? 'No drift.' : text, { holds_until: iso(limit) })];
 }

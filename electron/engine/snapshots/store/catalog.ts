@@ -17,6 +17,7 @@ import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { compactSightings, HostSighting, listStays, sightingsOf, withBackupNames } from './host-history.ts';
 import type { HostStay } from '../../backups/names/host-stays.ts';
 import type { SystemFile } from '../../../contract/system.ts';
+import { hasMainRoleStopped, RunningState, runsRole } from './stopped.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
@@ -34,6 +35,8 @@ const NOTES = {
 };
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
 const MAX_FITS = 1_000;
+/** Keyed by the folder of a snapshot, which is never modified. The start page asks on every refresh. */
+const RUNNING_STATES = new Map<string, RunningState | undefined>();
 
 export interface SnapshotHistory {
   last: RefreshResult | null;
@@ -100,9 +103,30 @@ export class SnapshotCatalog {
     return this.systems().flatMap((system) => this.list(system));
   }
 
+  /** Whether an earlier release stored it while the system was stopped. The last running state then takes its place. */
+  isStopped(system: string, id: string): boolean {
+    const own = this.#runningState(system, id);
+    if (own === undefined || own.rules !== undefined || runsRole(own.workloads, 'application')) return false;
+    return this.ids(system).some(
+      (other) => other < id && hasMainRoleStopped(this.#runningState(system, other)?.workloads ?? [], own.workloads),
+    );
+  }
+
+  #runningState(system: string, id: string): RunningState | undefined {
+    const folder = this.folderOf({ system, id });
+    if (!RUNNING_STATES.has(folder) && this.isIntact(system, id))
+      RUNNING_STATES.set(folder, RunningState.safeParse(parseJson(this.#manifestText(system, id))).data);
+    return RUNNING_STATES.get(folder);
+  }
+
+  /** Unlike `latest`, it may be of a corrupt snapshot. */
+  latestId(system: string): string | undefined {
+    return this.ids(system).findLast((id) => !this.isStopped(system, id));
+  }
+
   latest(system: string): Snapshot | null {
     for (const id of this.ids(system).toReversed()) {
-      const snapshot = this.find(system, id);
+      const snapshot = this.isStopped(system, id) ? null : this.find(system, id);
       if (snapshot !== null) return snapshot;
     }
     return null;
@@ -113,12 +137,13 @@ export class SnapshotCatalog {
     return pairSnapshots(this.dated(system), madeAt, suspicions).flatMap(({ id }) => this.find(system, id) ?? []);
   }
 
-  /** Oldest first, including corrupt snapshots, but none that the next one completes. */
+  /** Oldest first, including corrupt snapshots, but none that is stopped or that the next one completes. */
   dated(system: string): DatedSnapshot[] {
     const { confirmed } = this.history(system);
     const started = this.startTimes(system);
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
-    const stored = this.ids(system).map((id) => {
+    const running = this.ids(system).filter((id) => !this.isStopped(system, id));
+    const stored = running.map((id) => {
       const taken = iso(timeOfSnapshotId(id));
       const software = Software.safeParse(parseJson(this.#manifestText(system, id))).data;
       return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, software };

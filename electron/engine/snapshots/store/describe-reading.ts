@@ -11,6 +11,9 @@ import { digestReading, sortedByPath } from './digest-reading.ts';
 import { saltPath, snapshotsFolder } from './paths.ts';
 import type { ConfigFile, Reading } from './source.ts';
 
+/** See `SnapshotManifest.rules`. */
+const RULES = 2;
+
 /** The part of a manifest that depends only on the state of production. */
 export const ProductionState = SnapshotManifest.omit({
   format: true,
@@ -32,7 +35,12 @@ export async function describeReading(
 ): Promise<ProductionState> {
   requireInstallable(sortedByPath(reading.files));
   const digests = await digestReading(reading, readSalt(dataDir), latest);
-  const parsed = ProductionState.safeParse({ ...reading.deployment, ...digests, engines: DatabaseId.options });
+  const parsed = ProductionState.safeParse({
+    ...reading.deployment,
+    ...digests,
+    engines: DatabaseId.options,
+    rules: RULES,
+  });
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw refusal(`its ${issue?.path.slice(0, 3).join('.') ?? 'description'} is not valid (${issue?.message ?? ''})`);

@@ -19,7 +19,7 @@ export function findUnneededSnapshots(store: SnapshotStore, system: string, olde
   const ids = store.ids(system);
   const kept = [store.history(system).accepted, store.latest(system)?.id, ...store.fittingSince(system, oldestBackup)];
   return ids.filter((id, index) => {
-    const next = ids[index + 1];
+    const next = ids.slice(index + 1).find((later) => !store.isStopped(system, later));
     return next !== undefined && timeOfSnapshotId(next) <= oldestBackup && !kept.includes(id);
   });
 }

@@ -41,7 +41,9 @@ function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: Prerequisi
       </Notice>
     );
   return refreshed === null ? null : (
-    <Notice tone={refreshed.error === null ? 'green' : 'amber'}>{describeRefresh(refreshed)}</Notice>
+    <Notice tone={refreshed.error === null && refreshed.stopped === undefined ? 'green' : 'amber'}>
+      {describeRefresh(refreshed)}
+    </Notice>
   );
 }
 

@@ -28,6 +28,7 @@ import {
   type SampleReading,
   sampleWorkload,
   standInSource,
+  storeSnapshot,
   tarOf,
 } from '../../../support/snapshots.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
@@ -424,5 +425,48 @@ describe('a layer that `docker save` omits', async () => {
     expect(await take(await sampleReading({ images: { web, proxy } }))).toMatchObject({ outcome: 'stored' });
     expect(latest()).toMatchObject({ gaps: [], images: [{ id: web.id }, { id: proxy.id }] });
     expect(store.forBackup(latest().system, backupTime)[0]?.id).toBe(latest().id);
+  });
+});
+
+describe('a stopped system', () => {
+  async function shopWithout(...stopped: string[]): Promise<SampleReading> {
+    const web = await webAt('1');
+    const workloads = ['web', 'admin', 'db'].map((name) =>
+      sampleWorkload(name, web, {
+        role: name === 'db' ? 'database' : 'application',
+        is_running: !stopped.includes(name),
+      }),
+    );
+    return sampleReading({ images: { web }, deployment: { workloads } });
+  }
+
+  it('keeps its last running state, and says since when', async () => {
+    const { snapshot } = await take(await shopWithout());
+    const first = await take(await shopWithout('web', 'admin', 'db'));
+    expect(first).toMatchObject({ outcome: 'stopped', snapshot });
+    clock.jump(DAY_MS);
+    expect(await take(await shopWithout('db'))).toMatchObject({
+      snapshot,
+      stopped: { since: first.at, workloads: ['db'] },
+    });
+    expect(await take(await shopWithout())).toMatchObject({ outcome: 'unchanged' });
+    expect(store.history('shop').last?.stopped).toBeUndefined();
+    expect(await take(await shopWithout('admin'))).toMatchObject({ outcome: 'stored' });
+  });
+
+  it('is not rebuilt from the snapshot that an earlier release took of it', async () => {
+    const storeAt = async (days: number, ...stopped: string[]) =>
+      storeSnapshot(store.dataDir, await shopWithout(...stopped), {
+        now: clock.now() - days * DAY_MS,
+        isOfEarlierRelease: true,
+      });
+    const running = await storeAt(3);
+    const stopped = await storeAt(2, 'web', 'admin');
+    const backupAt = clock.now() - 2 * DAY_MS + HOUR_MS;
+    expect(store.latestId('shop')).toBe(running.id);
+    expect(selectSnapshot(store, 'shop', '', backupAt).id).toBe(running.id);
+    expect(selectSnapshot(store, 'shop', stopped.id, backupAt).id).toBe(stopped.id);
+    await take(await shopAt('2'));
+    expect(await pruneSnapshots(folder, 'shop', backupAt)).toEqual([]);
   });
 });
