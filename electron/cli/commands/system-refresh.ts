@@ -5,7 +5,7 @@ import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/sna
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
 import { readSystems } from '../../engine/data-folder/open/systems-reader.ts';
-import { acceptSnapshot } from '../../engine/features/refresh/keep-snapshots.ts';
+import { acceptSnapshot, removeUnencrypted } from '../../engine/features/refresh/keep-snapshots.ts';
 import { type SharedReads, withSharedReads } from '../../engine/backups/core/shared-reads.ts';
 import { recheckSnapshot } from '../../engine/features/status/recheck-snapshot.ts';
 import { refreshSystem } from '../../engine/features/refresh/refresh-system.ts';
@@ -24,6 +24,11 @@ import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { readSuspicions } from '../../engine/data-folder/open/read-suspicions.ts';
 import { modelOf } from '../../engine/runbooks/system-file/platforms/models.ts';
 import { refreshInventories } from '../../engine/features/servers/refresh-inventory.ts';
+import {
+  describeUnencryptedData,
+  ERASE_KITS,
+  findUnencryptedData,
+} from '../../engine/snapshots/store/unencrypted-data.ts';
 
 const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -89,11 +94,16 @@ export function snapshotsCommand(): CliCommand {
     .description('list the snapshots of a system, and what changed in each')
     .argument('<system>', 'system name')
     .option('--accept', 'record that you have reviewed the changes up to the latest snapshot')
+    .option('--remove-unencrypted', 'delete the snapshots in which an earlier release stored data as a program')
     .option(...BY_OPTION)
     .example('blackstart system snapshots shop')
-    .handle((session, name: string, options: { accept?: boolean; by?: string }) => {
+    .handle(async (session, name: string, options: { accept?: boolean; removeUnencrypted?: boolean; by?: string }) => {
       const { terminal } = session;
       const { system } = requireOwnSystem(session.reader().library, name).definition;
+      if (options.removeUnencrypted === true) {
+        const { length } = await removeUnencrypted(session.writer(), system, actorName(options.by));
+        terminal.line(`Removed ${pluralize(length, 'snapshot', 'snapshots')}.`, ...(length > 0 ? [ERASE_KITS] : []));
+      }
       const catalog = new SnapshotCatalog(session.dataDir);
       const all = catalog.list(system);
       const latest = catalog.latest(system);
@@ -128,6 +138,8 @@ export function snapshotsCommand(): CliCommand {
         printChanges(terminal, changes);
       }
       for (const id of corrupt) terminal.line(terminal.paint('red', `${id}  corrupt`));
+      const unencrypted = findUnencryptedData(catalog, system);
+      if (unencrypted !== null) terminal.line(terminal.paint('amber', describeUnencryptedData(system, unencrypted)));
       if (accepted !== latest.id)
         terminal.line(`To accept these changes, run: ${session.command(['system', 'snapshots', system, '--accept'])}`);
     });

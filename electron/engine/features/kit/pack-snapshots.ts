@@ -13,6 +13,11 @@ import { hexOf, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../snapshot
 import { formatImageIndex } from '../../snapshots/store/retention.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { KitDraft } from './kit-draft.ts';
+import {
+  describeUnencryptedData,
+  findUnencryptedData,
+  type UnencryptedData,
+} from '../../snapshots/store/unencrypted-data.ts';
 
 export async function addSnapshots(
   draft: KitDraft,
@@ -34,7 +39,10 @@ export async function addSnapshots(
         ...(id === store.latestId(system) ? { missing: `a complete snapshot of ${system}` } : {}),
       });
     if (needsSnapshot && ids.length === 0) report(`${system} has no snapshot yet, so the kit cannot rebuild it.`);
-    for (const id of ids) {
+    const unencrypted = findUnencryptedData(store, system);
+    if (unencrypted !== null) gaps.push(reportUnencrypted(system, unencrypted));
+    const withheld = unencrypted?.isInLatest === false ? unencrypted.ids : [];
+    for (const id of ids.filter((one) => !withheld.includes(one))) {
       const snapshot = store.find(system, id);
       if (snapshot === null || !store.hasIntactFiles(snapshot)) {
         report(`Snapshot ${id} of ${system} is corrupt, and is not in the kit.`, id);
@@ -55,6 +63,12 @@ export async function addSnapshots(
     for (const [name, text] of Object.entries(formatImageIndex(store, snapshots)))
       draft.written.set(`${KIT_PATHS.images}/${name}`, text);
   return { snapshots, gaps };
+}
+
+function reportUnencrypted(system: string, found: UnencryptedData): KitGap {
+  const effect = found.isInLatest ? 'This kit has the same unencrypted files.' : 'This kit leaves those snapshots out.';
+  const command = found.isInLatest ? ['system', 'refresh', system] : null;
+  return { kind: 'snapshot', system, text: `${describeUnencryptedData(system, found)} ${effect}`, command };
 }
 
 function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot): void {

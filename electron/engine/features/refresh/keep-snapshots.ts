@@ -4,6 +4,8 @@ import { findUnneededSnapshots, removeSnapshots } from '../../snapshots/store/re
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { actorOf, type SnapshotFolder } from './take-snapshot.ts';
 import { findServedSystem } from '../../snapshots/image-server/live-state.ts';
+import { findUnencryptedData } from '../../snapshots/store/unencrypted-data.ts';
+import { EngineError } from '../../../contract/errors.ts';
 
 /** @throws EngineError `not-found` */
 export function acceptSnapshot({ dataDir, journal }: SnapshotFolder, system: string, id: string, by: string): void {
@@ -26,10 +28,26 @@ export async function pruneSnapshots(folder: SnapshotFolder, system: string, old
       (id) => id !== findServedSystem(folder.dataDir, system)?.snapshot,
     );
   if (findUnneeded().length === 0) return [];
+  return folder.exclusively(() => remove(folder, system, findUnneeded(), 'engine'));
+}
+
+/**
+ * @returns the ids of the removed snapshots
+ * @throws EngineError `refused` if that would remove the latest snapshot
+ */
+export async function removeUnencrypted(folder: SnapshotFolder, system: string, by: string): Promise<string[]> {
   return folder.exclusively(() => {
-    const ids = findUnneeded();
-    folder.journal.append({ type: 'snapshot.removing', run: null, actor: 'engine', data: { system, ids } });
-    withDiskErrors('removing old snapshots', () => removeSnapshots(store, system, ids));
-    return ids;
+    const found = findUnencryptedData(new SnapshotStore(folder.dataDir), system);
+    if (found === null) return [];
+    if (!found.isInLatest) return remove(folder, system, found.ids, actorOf(by));
+    throw new EngineError('refused', `A rebuild of ${system} needs its latest snapshot, so nothing was removed.`, {
+      hint: `To replace it, run: blackstart system refresh ${system}`,
+    });
   });
+}
+
+function remove({ dataDir, journal }: SnapshotFolder, system: string, ids: string[], actor: string): string[] {
+  journal.append({ type: 'snapshot.removing', run: null, actor, data: { system, ids } });
+  withDiskErrors('removing old snapshots', () => removeSnapshots(new SnapshotStore(dataDir), system, ids));
+  return ids;
 }

@@ -60,8 +60,14 @@ export function currentResultsIn(dataDir: string, journal: JournalReader): Revis
     const mayBeFixed = evidence['is_fixed_by_refresh'] === true && evidence['confirmed_at'] !== confirmedAt;
     const mayBeProvided =
       'other_snapshots' in evidence && evidence['other_snapshots'] !== stateOfOthers(store).other_snapshots;
+    const mayBeRemoved = 'snapshot_count' in evidence && evidence['snapshot_count'] !== store.ids(system).length;
     const isCurrent =
-      !hasLapsed && !mayBeFixed && !mayBeProvided && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
+      !hasLapsed &&
+      !mayBeFixed &&
+      !mayBeProvided &&
+      !mayBeRemoved &&
+      evidence['snapshot'] === snapshot &&
+      evidence['drift'] === drift;
     if (isCurrent && result.outcome === 'fail') return result;
     const corruption = snapshot === null ? [] : findKnownCorruption(store, system, snapshot, prerequisite);
     if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));

@@ -4,6 +4,7 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { SnapshotStore } from '../store/store.ts';
 import { guardRoot } from './comparison/guard-root.ts';
 import { failed, type Finding, summarize } from './finding.ts';
+import { judgeUnencrypted } from './judge-unencrypted.ts';
 
 /** Recorded with each result. Those of earlier releases have none. */
 export const CHECK_RULES = 2;
@@ -13,6 +14,7 @@ const FINDINGS = new Map<string, Finding[]>();
 
 function findOverlooked(store: SnapshotStore, probe: ProbeOf<'snapshot'>): Finding[] {
   const { system, prerequisite, restores = [] } = probe;
+  if (prerequisite === 'images') return judgeUnencrypted(store, system);
   if (prerequisite !== 'backups') return [];
   const refusals = restores.flatMap(
     ({ into, backup }) => guardRoot(store.dataDir, system, into, backup)?.findProblem([]) ?? [],

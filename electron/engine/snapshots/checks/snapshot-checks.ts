@@ -50,6 +50,7 @@ import { findKeysInData } from './master-key/stray-keys.ts';
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { BaselineStore } from '../../baselines/store.ts';
 import { CHECK_RULES } from './earlier-rules.ts';
+import { judgeUnencrypted } from './judge-unencrypted.ts';
 
 const IN_SETTINGS = 'In the window, use Exclusions in the system’s settings.';
 
@@ -298,6 +299,6 @@ export class SnapshotChecks implements SnapshotProber {
     const images = snapshot.images.filter((image) => !latest.images.some(({ id }) => id === image.id));
     const earlier = await this.#store.images.verify({ ...snapshot, images }, { signal: host.context.signal });
     const lost = earlier.map(({ text }) => failed(`${text} The latest backup needs it. Make a new backup.`));
-    return [...own, ...lost, ...data.problems, ...servers];
+    return [...own, ...judgeUnencrypted(this.#store, probe.system), ...lost, ...data.problems, ...servers];
   }
 }

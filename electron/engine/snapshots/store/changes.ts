@@ -6,6 +6,7 @@ import type { ProductionState } from './describe-reading.ts';
 import { isClusterWideFile, releasePaths } from './kubernetes-files.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { describeJob } from '../../../contract/host-jobs.ts';
+import { listDoubtfulPrograms } from './unencrypted-data.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
 type Fact = { name: string; shown: string; hidden?: unknown };
@@ -55,6 +56,8 @@ const lackedFields = ({ runtime }: ProductionState): string[] =>
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
   if (hasOtherLinks(reading, snapshot)) return true;
+  // Only a new snapshot records that these really are programs.
+  if (listDoubtfulPrograms(snapshot).length > 0) return true;
   const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
   const hasOtherGaps = JSON.stringify(reading.gaps) !== JSON.stringify(snapshot.gaps);
   const addsFields = lackedFields(reading).length < lackedFields(snapshot).length;

@@ -4,10 +4,14 @@ import { STANDARD_FOLDER } from '../../../snapshots/sources/config-files.ts';
 import { type HostEntry, isInside } from '../../../snapshots/sources/host-files.ts';
 import { CRON_FILE, HOST_FILE, VOLATILE } from './operating-system.ts';
 import type { Use } from './references.ts';
+import { isGroupFolder } from '../../../snapshots/store/unencrypted-data.ts';
 
-/** A `folder` is created empty, and a `package` is installed by the operator. */
+/**
+ * A `folder` is created empty, and a `package` is installed by the operator. Programs are stored unencrypted, so what is
+ * `doubtful` is data, unless it turns out to be inside a program.
+ */
 export interface Disposition {
-  as: 'config' | 'program' | 'data' | 'folder' | 'package';
+  as: 'config' | 'program' | 'data' | 'doubtful' | 'folder' | 'package';
   path: string;
 }
 
@@ -24,6 +28,8 @@ export const DATABASE_FILE = /\.(?:db|sqlite3?)(?:-wal|-shm|-journal)?$/u;
 const LOG_FILE = /\.(?:log|pid|lock)$/u;
 const SETTINGS = /^(?:\/usr\/local)?\/etc\//u;
 const CODE = /\.(?:[cm]?js|ts|py|rb|php|pl|jar|war|dll|sh)$/u;
+const PROJECT_FILE = /\/(?:package\.json|composer\.json|Gemfile|pyproject\.toml|requirements\.txt|go\.mod|mix\.exs)$/u;
+const SOFTWARE = /^\/usr\/(?:local\/)?(?:s?bin|lib(?:exec|64)?)\/|\.so(?:\.\d+)*$/u;
 const SHARED_BIN =
   /^(?:\/usr(?:\/local)?|\/opt|\/root|\/home\/[^/]+)?(?:\/\.local)?\/(?:s?bin|lib(?:exec|64)?(?:\/\w+-linux-\w+)?)$/u;
 const APPLICATION =
@@ -34,6 +40,8 @@ const SHARED =
 const LARGEST_CONFIG = 4 * 1024 ** 2;
 
 export const isShared = (folder: string): boolean => STANDARD_FOLDER.test(folder) || SHARED.test(folder);
+
+export const isCode = (path: string): boolean => CODE.test(path) || PROJECT_FILE.test(path);
 
 /** Returns the folder that holds the whole application, or the file itself if it stands alone. */
 export function applicationOf(file: string, cwd: string | null): string {
@@ -63,7 +71,10 @@ export function classifyPath(entry: HostEntry, use: Use, isPackaged: boolean, us
   if (use === 'written' || use === 'writable' || DATABASE_FILE.test(path)) return { as: 'data', path: folder };
   const isRun = use === 'program' || use === 'library' || (use === 'argument' && CODE.test(path));
   if (isRun) return { as: 'program', path: applicationOf(path, user.cwd) };
-  return { as: entry.size > LARGEST_CONFIG && use !== 'config' ? 'program' : 'config', path };
+  if (entry.size <= LARGEST_CONFIG || use === 'config') return { as: 'config', path };
+  const isSoftware = CODE.test(path) || SOFTWARE.test(path) || (path.startsWith('/opt/') && (entry.mode & 0o111) !== 0);
+  if (isSoftware) return { as: 'program', path };
+  return isShared(folder) ? { as: 'config', path } : { as: 'doubtful', path: folder };
 }
 
 function classifyFolder(entry: HostEntry, use: Use, isPackaged: boolean, user: PathUser): Disposition['as'] {
@@ -72,5 +83,6 @@ function classifyFolder(entry: HostEntry, use: Use, isPackaged: boolean, user: P
   if (LOGS.test(entry.path)) return 'folder';
   if (isPackaged && /^\/(?:usr|opt)\//u.test(entry.path)) return 'package';
   if (use === 'program') return 'program';
-  return use === 'writable' || isWritable(entry, user) ? 'data' : 'program';
+  if (use === 'writable' || isWritable(entry, user) || isGroupFolder(entry)) return 'data';
+  return SOFTWARE.test(entry.path) ? 'program' : 'doubtful';
 }

@@ -66,6 +66,7 @@ export class Footprint {
   readonly #excluded: readonly string[];
   readonly #seen = new Set<string>();
   readonly #declared = new Set<string>();
+  readonly #doubtful: { path: string; unit: string }[] = [];
   readonly #links = new Map<string, HostEntry>();
 
   /** @param excluded Files and folders that a person has left out. */
@@ -97,6 +98,16 @@ export class Footprint {
       for (const reference of fresh) next.push(...(await this.#take(subject, reference, traceOf(reference.path))));
       pending = next;
     }
+  }
+
+  /**
+   * Turns the folders in doubt into data. Call it once the programs that may contain them are known.
+   * @param included These are stored as config.
+   */
+  settleDoubts(included: readonly string[]): void {
+    const stored = [...this.programs.keys(), ...included];
+    for (const { path, unit } of this.#doubtful.splice(0))
+      if (!stored.some((root) => isInside(path, root))) merge(this.data, path, unit);
   }
 
   /** Stores the links and folders that lead to everything else. */
@@ -135,8 +146,8 @@ export class Footprint {
     }
     const isGuess = use === 'argument' || use === 'mention';
     const isForeign = subject.isScheduled || reference.namesFolders === false;
-    if (isGuess && isForeign && (found.as === 'data' || (found.as === 'program' && target.kind === 'folder')))
-      return [];
+    const isData = found.as === 'data' || found.as === 'doubtful';
+    if (isGuess && isForeign && (isData || (found.as === 'program' && target.kind === 'folder'))) return [];
     const links = trace.links.filter((link) => !SYSTEM_LINK.test(link.path) || trace.package === null);
     const own = links.filter((link) => found.as !== 'package' || !PACKAGE_LINK.test(link.path));
     for (const link of own) if (!/^\/(?:s?bin|lib\d*)$/u.test(link.path)) this.#links.set(link.path, link);
@@ -170,6 +181,9 @@ export class Footprint {
         return [];
       case 'data':
         this.#addData(subject, path, use, target);
+        return [];
+      case 'doubtful':
+        this.#doubtful.push({ path, unit: subject.name });
         return [];
       case 'config':
         // A file that the application keeps among its data comes back with the backup.

@@ -16,6 +16,7 @@ import { isDatabase, isProxy, isScheduled, roleOf, withRelatedUnits } from './re
 import { findServers } from './servers.ts';
 import { type Endpoint, parseListeners } from './sockets.ts';
 import { stemOf, type Unit } from './units.ts';
+import { isCode, isShared } from './classify-path.ts';
 
 export interface Selection {
   all: readonly Unit[];
@@ -60,7 +61,8 @@ export class ServiceWalk {
       { name: selected[0]?.name ?? '', uid: null, gids: [], cwd: null, isScheduled: false },
       included,
     );
-    for (const { path } of included) this.footprint.data.delete(path);
+    const includedPaths = included.map(({ path }) => path);
+    for (const path of includedPaths) this.footprint.data.delete(path);
     const before = new Set(this.config.all().map(({ path }) => path));
     const endpoints = this.services.flatMap((service) => (isDatabase(service) ? [] : service.endpoints));
     for (const proxy of all.filter((unit) => isProxy(unit) && unit.isActive && !selected.includes(unit))) {
@@ -68,6 +70,7 @@ export class ServiceWalk {
       const sites = findSites(stdout.toString(), endpoints, [facts.name, ...facts.ip_addresses]);
       if (sites.own.length > 0) await this.#add([proxy], sites);
     }
+    this.footprint.settleDoubts(includedPaths);
     // A site's root folder may hold the application, but the proxy's own settings say nothing about its databases.
     this.settingsText = await this.#collectSettings((path) => before.has(path) || !path.startsWith('/etc/'));
     await this.#add(findServers(all, this.services, this.settingsText));
@@ -138,19 +141,29 @@ export class ServiceWalk {
       isOwnFile: (path) => own?.includes(path) ?? true,
     };
     // A packaged interpreter, such as npm or python, runs the code in the working directory.
-    const isCode =
+    const mayRunCode =
+      !service.isScheduled &&
       service.package === null &&
       traceOf(service.commands[0]?.[0] ?? '/').package !== null &&
       !cwd?.startsWith('/var/lib/');
     const references = referencesOf(service).filter(({ use }) => use !== 'written' || service.role !== 'proxy');
     const at = references.findIndex(({ use }) => use === 'writable' || use === 'written' || use === 'mention');
-    if (cwd !== null)
-      references.splice(at, 0, { path: cwd, use: isCode && !service.isScheduled ? 'program' : 'argument' });
+    if (cwd !== null) {
+      const isProgram = mayRunCode && (await this.#hasCode(realOf(cwd)));
+      references.splice(at, 0, { path: cwd, use: isProgram ? 'program' : 'argument' });
+    }
     const storage = service.name === 'caddy.service' ? CADDY_STORAGE : [];
     await this.footprint.follow(subject, [
       ...references,
       ...storage.map((path): Reference => ({ path, use: 'config' })),
     ]);
+  }
+
+  /** A packaged file server also has a working directory. A folder that cannot be listed is reported as a program. */
+  async #hasCode(folder: string): Promise<boolean> {
+    if (isShared(folder)) return false;
+    const { entries, problem } = await this.files.list(folder, 1);
+    return problem !== null || entries.some(({ path }) => isCode(path));
   }
 
   /** The data directory comes back from the dumps, so only the server's package and settings are kept. */

@@ -1,0 +1,11 @@
+/** Warns while any snapshot of a system holds data in clear. */
+import type { SnapshotCatalog } from '../store/catalog.ts';
+import { describeUnencryptedData, findUnencryptedData } from '../store/unencrypted-data.ts';
+import { type Finding, needsRefresh, warned } from './finding.ts';
+
+export function judgeUnencrypted(catalog: SnapshotCatalog, system: string): Finding[] {
+  const found = findUnencryptedData(catalog, system);
+  if (found === null) return [];
+  const text = describeUnencryptedData(system, found);
+  return [found.isInLatest ? needsRefresh('warn', text) : warned(text, { snapshot_count: catalog.ids(system).length })];
+}
