@@ -97,3 +97,6 @@ export function prerequisiteOf({ kind, id }: { kind: string; id: string }): Prer
     ? Prerequisite.safeParse(id.split(SNAPSHOT_CHECK_PREFIX).at(-1)).data
     : PREREQUISITE_OF_KIND.get(kind);
 }
+
+/** The reason of a Backups check that waits for a person to name the system's data, or to state that there is none. */
+export const NO_DATA_FOUND = 'no-data-found';

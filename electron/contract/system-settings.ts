@@ -23,6 +23,8 @@ export const SystemSettings = z.object({
   data: z.array(
     ProposedData.pick({ id: true, name: true, type: true, restored_from: true }).extend({ is_excluded: z.boolean() }),
   ),
+  /** The folders that a person has named. Missing if the platform lists all data itself. */
+  data_folders: Names.optional(),
   /** Everything that can be excluded. The reason is empty if it is not. */
   exclusions: z.array(z.object({ id: z.string(), title: z.string(), reason: z.string() })),
   /** Timers and what they start are left out, because they are always paused. */
@@ -90,6 +92,8 @@ export const SystemEdit = z.object({
   depends_on: z.array(Text).max(100).optional(),
   /** Service names, which replace the current list. */
   paused: Names.max(100).optional(),
+  /** Paths on the server, which replace the current list. */
+  data_folders: Names.max(100).optional(),
   check: CheckSettings.optional(),
   check_token: Typed.optional(),
   locations: z.array(LocationEdit).optional(),
@@ -98,6 +102,9 @@ export const SystemEdit = z.object({
   sandbox_cluster: z.object({ context: Text, registry: Text }).optional(),
 });
 export type SystemEdit = z.infer<typeof SystemEdit>;
+
+/** A path may contain spaces, so only commas separate them. */
+export const splitPaths = (text: string): string[] => text.split(',').flatMap((path) => path.trim() || []);
 
 export const SavedEdit = z.object({ signed: z.boolean(), warnings: Names });
 export type SavedEdit = z.infer<typeof SavedEdit>;

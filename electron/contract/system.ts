@@ -151,7 +151,12 @@ export const SnapshotSettings = z.union([
     rootless: z.boolean().optional(),
     ...hostOptions,
   }),
-  z.strictObject({ systemd: z.array(Text).min(1).max(30), ...hostOptions }),
+  z.strictObject({
+    systemd: z.array(Text).min(1).max(30),
+    /** Data folders that the units and their config do not name. */
+    data: z.array(Text).max(100).optional(),
+    ...hostOptions,
+  }),
   z.strictObject({ jobs: z.literal('all'), ...hostOptions }),
   z.strictObject({
     /** The namespace. */

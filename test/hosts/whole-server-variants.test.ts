@@ -12,7 +12,12 @@ it.each(['nginx', 'caddy'] as const)('adds and recovers a server behind %s', SLO
   const admin = await OfficeAdmin.start(variant);
   onTestFinished(() => admin.close());
   const { server } = admin.office;
-  await admin.expectReady(await admin.add(server));
+  const shown = await admin.add(server);
+  // No data is found for a proxy that systemd runs.
+  for (const { system, source, prerequisites } of await admin.systems())
+    if (source === 'systemd' && prerequisites.backups.state === 'not-checked')
+      await admin.run('system', 'not-needed', system, 'backups', '--reason', 'It only forwards requests');
+  await admin.expectReady(shown);
   await server.destroy();
   await admin.recover(await admin.lab.startHost({ ...officeHost(variant), name: 'app2' }));
 });

@@ -1,7 +1,13 @@
 import { NO_CHECK } from '../../contract/check-settings.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { splitList } from '../../contract/system-answers.ts';
-import { describeSaved, type LocationEdit, SystemEdit, type SystemSettings } from '../../contract/system-settings.ts';
+import {
+  describeSaved,
+  type LocationEdit,
+  splitPaths,
+  SystemEdit,
+  type SystemSettings,
+} from '../../contract/system-settings.ts';
 import { changeSystem, requireStored } from '../../engine/features/system-settings/change-system.ts';
 import { viewSettings } from '../../engine/features/system-settings/view-settings.ts';
 import { contextOf } from '../add-system/context.ts';
@@ -30,6 +36,7 @@ interface Options extends CheckOptions, SourceOptions {
   sandboxCluster?: string;
   sandboxRegistry?: string;
   paused?: string;
+  data?: string;
   exclude: string[];
   contact: string[];
   by?: string;
@@ -55,6 +62,7 @@ export function systemSetCommand(): CliCommand {
     .repeatableOption('--location <backup=path>', 'new location of a backup; a folder keeps the file pattern')
     .repeatableOption('--second-location <backup=path>', 'location to use if the first is unreachable or empty')
     .option('--backup-for <data[=path]>', "test a backup, and restore this data from it (default: the system's own)")
+    .option('--data <paths>', 'comma-separated data folders of a systemd service that were not found')
     .option('--choice <id>', 'the backup to use if --backup-for finds no clear match')
     .option('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
@@ -112,6 +120,7 @@ function readGeneral(options: Options, settings: Settings): SystemEdit {
     drill_every: exerciseEvery && orEmpty(exerciseEvery),
     values: values && Object.fromEntries(values),
     depends_on: listOf(options.dependsOn),
+    data_folders: options.data === undefined ? undefined : splitPaths(orEmpty(options.data)),
     paused: listOf(options.paused),
     exclude: exclude && Object.fromEntries(exclude),
     sandbox_cluster: readSandbox(options, settings),

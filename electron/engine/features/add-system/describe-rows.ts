@@ -24,6 +24,7 @@ import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import { listOpenNeeds, type ServerLinks } from './row-links.ts';
 import { isSelected, mustBeRead, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
+import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 
 type Details = NonNullable<ProposedRow['details']>;
 
@@ -98,7 +99,8 @@ function describeData(row: SelectedRow, details: Details): ProposedRow['data'] {
   if (jobs !== undefined) return { state: 'none', text: `${listSome(jobs)}; paused after a rebuild` };
   const { length } = proposal.certificates;
   const certificates = length === 0 ? '' : `; ${pluralize(length, 'certificate', 'certificates')}`;
-  return { state: 'none', text: `${proposal.data.length > 0 ? 'Excluded' : 'No data'}${certificates}` };
+  const none = isDataUnknown(deployment, []) ? 'No data found' : 'No data';
+  return { state: 'none', text: `${proposal.data.length > 0 ? 'Excluded' : none}${certificates}` };
 }
 
 function listDecisions(row: SelectedRow, details: Details, { rows, links }: RowContext): Decision[] {

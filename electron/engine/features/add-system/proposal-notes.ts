@@ -11,6 +11,10 @@ import type { OfferedBackup } from '../system-plan/offer-backups.ts';
 import { describeDifferences } from '../../../contract/backup-comparison.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { describeSharedSource } from '../../snapshots/checks/judge-shared-sources.ts';
+import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
+
+const UNKNOWN_DATA =
+  'No data was found. The system is not Ready until you name its data folders in its settings, or state that it needs no backups.';
 
 function describeInnerJobs({ workloads }: Deployment): string[] {
   const main = workloads.filter(({ role, is_running }) => role === 'application' && is_running);
@@ -72,6 +76,7 @@ function describeVelero(covers: Covers): string[] {
 
 export function listNotes(reading: Reading, backups: readonly TestedBackup[], covers: Covers): string[] {
   return [
+    ...(isDataUnknown(reading.deployment, []) ? [UNKNOWN_DATA] : []),
     ...describeCovers(covers),
     ...describeVelero(covers),
     ...describeExports(reading.deployment, backups),

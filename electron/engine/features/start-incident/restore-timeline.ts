@@ -23,6 +23,7 @@ import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { iso } from '../../../contract/wording.ts';
 import { listBestCopies } from '../../recovery/point-selection/best-copies.ts';
+import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 
 /**
  * Lists all backup locations in parallel. One that cannot be listed becomes a track with a `problem`.
@@ -84,6 +85,8 @@ async function read(
     const snapshots = isRebuild(written) ? catalog.dated(front.system) : [];
     const latest = snapshots.length === 0 ? null : attempt(() => catalog.latest(front.system));
     const excluded = Object.keys(runbook.system?.definition.snapshot?.exclude ?? {});
+    const isStated = runbook.system?.definition.not_needed?.backups !== undefined;
+    const isKnown = latest !== null && (isStated || !isDataUnknown(latest, excluded));
     return {
       system: front.system,
       title: runbook.system?.title ?? front.title,
@@ -91,7 +94,7 @@ async function read(
       rpo_s: optionalSeconds(front.targets?.rpo),
       tracks,
       listed_at: iso(folder.options.clock.now()),
-      has_no_data: tracks.length === 0 && latest !== null && latest.data.every((item) => excluded.includes(item.id)),
+      has_no_data: tracks.length === 0 && isKnown && latest.data.every((item) => excluded.includes(item.id)),
       snapshots: snapshots.map((one) => ({ ...one, is_corrupt: !catalog.isIntact(front.system, one.id) })),
       suspicions: [...own],
     };

@@ -3,6 +3,7 @@ import { RANSOMWARE } from '../../../contract/comparison.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import {
   type Fix,
+  NO_DATA_FOUND,
   Prerequisite,
   PREREQUISITE_LABELS,
   type Prerequisites,
@@ -293,11 +294,14 @@ const addSandbox = (system: string): Fix => ({
   action: 'add-sandbox',
 });
 
-/** This laptop cannot read such a backup, so running the checks again would not help. */
+/** This laptop cannot find such data or read such a backup, so running the checks again would not help. */
 function findUntestable({ system, checks, lacksSandbox, sandboxObstacle }: VerdictFacts): Finding | null {
   const current = checks.filter(({ expired }) => !expired);
   const name = systemName(system);
   const verdict = 'not-checked';
+  const withoutData = current.find(({ evidence }) => evidence['reason'] === NO_DATA_FOUND);
+  if (withoutData !== undefined)
+    return { verdict, because: withoutData.summary, fix: { title: `Name the data of ${name}`, action: 'open' } };
   const ofProvider = current.find(({ evidence }) => evidence['reason'] === ONLY_PROVIDER_SNAPSHOT);
   if (ofProvider !== undefined)
     return {

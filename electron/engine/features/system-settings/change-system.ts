@@ -1,4 +1,5 @@
 /** Changes the settings of a system, for the window and the terminal. It reads backups, but never production. */
+import { posix } from 'node:path';
 import { registryProblem } from '../../../contract/add-system.ts';
 import { checkProblem } from '../../../contract/check-settings.ts';
 import type { SavedEdit, SystemEdit, SystemSettings } from '../../../contract/system-settings.ts';
@@ -26,6 +27,7 @@ import { setLocation } from './backup-location.ts';
 import { findTextDoubt, setHealthCheck } from './health-check.ts';
 import { readStoredSystem, requireScan, type StoredScan, type StoredSystem } from './stored-system.ts';
 import { viewSettings } from './view-settings.ts';
+import { canBeData } from '../../platforms/systemd/read/classify-path.ts';
 
 /** What the restore tests have found. */
 interface Tested {
@@ -40,8 +42,11 @@ export async function changeSystem(
   edit: SystemEdit,
   search: BackupSearch,
 ): Promise<SavedEdit> {
-  const { assign, check, locations, paused, sandbox_cluster, exclude, master_key } = edit;
-  if ((assign ?? check ?? locations ?? paused ?? sandbox_cluster ?? exclude ?? master_key ?? null) === null)
+  const { assign, check, locations, paused, sandbox_cluster, exclude, master_key, data_folders } = edit;
+  if (
+    (assign ?? check ?? locations ?? paused ?? sandbox_cluster ?? exclude ?? master_key ?? data_folders ?? null) ===
+    null
+  )
     return { signed: await folder.exclusively(() => editSystem(folder, system, edit, search.by)), warnings: [] };
   const backups = new FoundBackups(folder);
   try {
@@ -86,8 +91,23 @@ function requireValid(stored: StoredSystem, edit: SystemEdit): void {
   if (assign !== undefined) requireKnown('data', [assign.item], idsOf(requireScan(stored).reading.deployment.data));
   if (key != null && 'secret' in key) requireKnown('secret', [key.secret], settings.secrets);
   if (edit.check_token !== undefined) requireMaskable(edit.check_token);
+  if (edit.data_folders !== undefined) requireDataFolders(settings, edit.data_folders);
   const problem = healthProblem(settings, edit);
   if (problem !== null) throw invalid('The health check is invalid.', problem);
+}
+
+function requireDataFolders(settings: SystemSettings, paths: readonly string[]): void {
+  if (settings.data_folders === undefined)
+    throw invalid(
+      'Data folders can only be named for a systemd service.',
+      'For a container, mount the folder instead.',
+    );
+  const wrong = paths.find((path) => !path.startsWith('/') || !canBeData(posix.resolve(path)));
+  if (wrong !== undefined)
+    throw invalid(
+      `The path ${wrong} cannot be a data folder.`,
+      'Enter the absolute path of a folder that a restore may replace, such as /home/kim/Maildir instead of /home.',
+    );
 }
 
 function healthProblem(settings: SystemSettings, { check, check_token: token }: SystemEdit): string | null {
@@ -114,6 +134,7 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
   applyEdit(folder, files, edit);
   const warnings = locations.flatMap((location) => setLocation(files, location));
   if (paused !== undefined) setPaused(files, requireScan(stored), paused);
+  if (edit.data_folders !== undefined) setDataFolders(files, edit.data_folders);
   if (sandbox !== undefined) setSandboxCluster(folder, files, cluster, sandbox);
   if (check !== undefined) {
     const query_database = check.query_database || (sql_databases[0]?.id ?? '');
@@ -129,7 +150,7 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
 
 function listDoubts(
   { runbooks, scan }: StoredSystem,
-  { cover, doubt, check, exclude = {} }: SystemEdit & Tested,
+  { cover, doubt, check, exclude = {}, data_folders: folders }: SystemEdit & Tested,
 ): string[] {
   const isRun = runbooks.some(({ steps }) => steps.some((step) => step.health_check !== undefined));
   // Services and files are left out while production is read, unlike the data that the snapshot lists.
@@ -137,6 +158,7 @@ function listDoubts(
   return [
     Object.keys(exclude).some((id) => !data.includes(id)) &&
       'Refresh the snapshot. Until then, it reflects the previous exclusions.',
+    folders !== undefined && 'Refresh the snapshot, then select a backup for each new data folder.',
     cover?.offer.is_match === false &&
       `The backup could not be matched with ${cover.item}. It ${cover.offer.evidence}.`,
     doubt != null && `${doubt} This health check alone cannot make the system Ready.`,
@@ -145,6 +167,11 @@ function listDoubts(
       !isRun &&
       'No step runs the health check. Add one with "kind: check" and "check: works" to the runbook.',
   ].filter((line) => line !== false);
+}
+
+function setDataFolders(files: RunbookFileEditor, paths: string[]): void {
+  const data = paths.length === 0 ? undefined : paths;
+  editSystemFile(files, (text) => withMap(text, 'snapshot', (old) => ({ ...old, data })));
 }
 
 function setPaused(files: RunbookFileEditor, { reading }: StoredScan, paused: string[]): void {

@@ -20,9 +20,11 @@ import type { StoredScan, StoredSystem } from './stored-system.ts';
 
 export function viewSettings(stored: StoredSystem): SystemSettings {
   const { definition, runbooks, scan } = stored;
+  const { snapshot } = definition;
   return {
     backups: Object.entries(definition.backups ?? {}).map(([name, backup]) => ({ name, ...locationsOf(backup) })),
     ...(scan === null ? { data: [], services: [], paused: [], secrets: [] } : viewScan(scan)),
+    ...(snapshot !== undefined && 'systemd' in snapshot && { data_folders: snapshot.data ?? [] }),
     exclusions: viewExclusions(stored),
     master_key: definition.master_key ?? null,
     ...viewCheck(definition),

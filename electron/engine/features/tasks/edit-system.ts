@@ -40,7 +40,10 @@ export const noSystemFile = (system: string): EngineError =>
     hint: `To create one, run: blackstart system add ${system}`,
   });
 
-type PlainEdit = Omit<SystemEdit, 'assign' | 'check' | 'check_token' | 'locations' | 'paused' | 'sandbox_cluster'>;
+type PlainEdit = Omit<
+  SystemEdit,
+  'assign' | 'check' | 'check_token' | 'data_folders' | 'locations' | 'paused' | 'sandbox_cluster'
+>;
 
 /** Returns whether the system is signed after the edit. */
 export async function editSystem(folder: DataFolder, system: string, edit: PlainEdit, by: string): Promise<boolean> {

@@ -5,6 +5,7 @@ import type { SnapshotStore } from '../store/store.ts';
 import { guardRoot } from './comparison/guard-root.ts';
 import { failed, type Finding, summarize } from './finding.ts';
 import { judgeUnencrypted } from './judge-unencrypted.ts';
+import { judgeUnknownData } from './judge-unknown-data.ts';
 
 /** Recorded with each result. Those of earlier releases have none. */
 export const CHECK_RULES = 2;
@@ -16,6 +17,8 @@ function findOverlooked(store: SnapshotStore, probe: ProbeOf<'snapshot'>): Findi
   const { system, prerequisite, restores = [] } = probe;
   if (prerequisite === 'images') return judgeUnencrypted(store, system);
   if (prerequisite !== 'backups') return [];
+  const snapshot = restores.length === 0 ? store.latest(system) : null;
+  if (snapshot !== null) return judgeUnknownData(snapshot, probe);
   const refusals = restores.flatMap(
     ({ into, backup }) => guardRoot(store.dataDir, system, into, backup)?.findProblem([]) ?? [],
   );

@@ -1,6 +1,7 @@
 /** A check consists of several findings, and the worst one decides its outcome. */
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { NO_DATA_FOUND } from '../../../contract/prerequisites.ts';
 
 export interface Finding {
   outcome: ProbeResult['outcome'];
@@ -52,8 +53,9 @@ export function summarize(findings: readonly Finding[]): ProbeResult {
   const reasons = new Set(
     sorted.filter((one) => one.outcome !== 'pass').map((one) => one.evidence?.['reason'] ?? one.outcome),
   );
-  // A rehearsal in a sandbox can complete the check, unless something else is open too.
-  if (reasons.has('not-restored') || reasons.has('no-proof')) evidence['open_reasons'] = [...reasons];
+  // A rehearsal in a sandbox or a person can complete the check, unless something else is open too.
+  if (reasons.has('not-restored') || reasons.has('no-proof') || reasons.has(NO_DATA_FOUND))
+    evidence['open_reasons'] = [...reasons];
   const all = sorted.slice(0, MAX_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
   return { outcome, summary: [...shown, ...more].join(' '), evidence: { ...evidence, findings: all } };
 }

@@ -51,6 +51,7 @@ import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { BaselineStore } from '../../baselines/store.ts';
 import { CHECK_RULES } from './earlier-rules.ts';
 import { judgeUnencrypted } from './judge-unencrypted.ts';
+import { judgeUnknownData } from './judge-unknown-data.ts';
 
 const IN_SETTINGS = 'In the window, use Exclusions in the system’s settings.';
 
@@ -190,7 +191,9 @@ export class SnapshotChecks implements SnapshotProber {
     };
     const shared = host.links.covered.flatMap(({ need, text }) => (need.kind === 'database' ? text : []));
     switch (probe.prerequisite) {
-      case 'backups':
+      case 'backups': {
+        const unknown = judgeUnknownData(snapshot, probe);
+        if (unknown.length > 0) return unknown;
         if (shared.length > 0 && snapshot.data.length + targets.length === 0) return shared.map(notNeeded);
         return [
           judgeWithProviderSnapshots(snapshot, probe),
@@ -203,6 +206,7 @@ export class SnapshotChecks implements SnapshotProber {
           ...(await judgeInstallerSettings(snapshot, probe, list)),
           ...(await judgeUndeclared(snapshot, probe, list)),
         ];
+      }
       case 'keys':
         return this.#judgeKeys(probe, snapshot, host);
       case 'tls':

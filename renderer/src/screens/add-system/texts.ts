@@ -137,7 +137,7 @@ export const SERVICES = {
 export const DATA = {
   title: 'Databases and volumes',
   columns: ['Name', 'Type', 'Backup', { numeric: 'Size' }, { hidden: 'Actions' }],
-  none: 'The services store no data.',
+  none: 'No data was found.',
   backups: 'Backups',
   where: {
     label: 'Backup folder, repository or S3 URL',

@@ -41,6 +41,10 @@ const LARGEST_CONFIG = 4 * 1024 ** 2;
 
 export const isShared = (folder: string): boolean => STANDARD_FOLDER.test(folder) || SHARED.test(folder);
 
+/** A restore replaces all of a data folder, which must not take the new host's own files or logins with it. */
+export const canBeData = (folder: string): boolean =>
+  ![STANDARD_FOLDER, VOLATILE, HOST_FILE, CRON_FILE].some((pattern) => pattern.test(folder));
+
 export const isCode = (path: string): boolean => CODE.test(path) || PROJECT_FILE.test(path);
 
 /** Returns the folder that holds the whole application, or the file itself if it stands alone. */

@@ -14,6 +14,7 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { textsOf } from '../../../snapshots/sources/text-files.ts';
 import {
   applicationOf,
+  canBeData,
   classifyPath,
   DATABASE_FILE,
   type Disposition,
@@ -97,6 +98,26 @@ export class Footprint {
       const next: Pending[] = [];
       for (const reference of fresh) next.push(...(await this.#take(subject, reference, traceOf(reference.path))));
       pending = next;
+    }
+  }
+
+  /** Adds the folders that a person has named. */
+  async addNamedData(unit: string, named: readonly string[]): Promise<void> {
+    const paths = named.map((path) => posix.resolve('/', path));
+    const traceOf = await this.tracer.trace(paths);
+    for (const path of paths) {
+      const { target, links } = traceOf(path);
+      if ('fault' in target) this.gaps.push(unreadableGap(path, target, 'backups'));
+      else if (target.kind !== 'folder' || !canBeData(target.path))
+        this.gaps.push(
+          gap('backups', 'fail', `${path} is not a folder that a restore can replace. Name another data folder.`),
+        );
+      else {
+        merge(this.data, target.path, unit);
+        // Its backup brings it back, so it need not be stored in clear.
+        this.programs.delete(target.path);
+        for (const link of links) this.#links.set(link.path, link);
+      }
     }
   }
 

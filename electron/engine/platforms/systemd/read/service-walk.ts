@@ -24,6 +24,7 @@ export interface Selection {
   /** They belong to the system even while they are disabled, as they are after a rebuild. */
   paused: readonly string[];
   include: readonly string[];
+  data: readonly string[];
   excluded: readonly string[];
 }
 
@@ -49,7 +50,7 @@ export class ServiceWalk {
   }
 
   async run(facts: SnapshotHost): Promise<void> {
-    const { all, selected, paused, include } = this.#selection;
+    const { all, selected, paused, include, data } = this.#selection;
     this.#listeners = parseListeners((await this.#host.ask('sockets')).stdout.toString());
     await this.#add([...selected, ...all.filter(({ name }) => paused.includes(name))]);
     const included = include.map((path): Reference => ({
@@ -63,6 +64,7 @@ export class ServiceWalk {
     );
     const includedPaths = included.map(({ path }) => path);
     for (const path of includedPaths) this.footprint.data.delete(path);
+    await this.footprint.addNamedData(selected[0]?.name ?? '', data);
     const before = new Set(this.config.all().map(({ path }) => path));
     const endpoints = this.services.flatMap((service) => (isDatabase(service) ? [] : service.endpoints));
     for (const proxy of all.filter((unit) => isProxy(unit) && unit.isActive && !selected.includes(unit))) {

@@ -77,6 +77,7 @@ async function readServices(
     paused,
     excluded,
     include: settings.include ?? [],
+    data: settings.data ?? [],
   });
   await walk.run(facts);
   const services = walk.services.toSorted((a, b) => compareCodeUnits(a.name, b.name));

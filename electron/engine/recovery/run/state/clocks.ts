@@ -120,9 +120,10 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
 
 /** A system without backups may have had data. Only a comparison with production shows that none is missing. */
 function hasNoData(run: RunState): boolean {
-  const { backups = {}, snapshot } = run.plan.snapshot.root.runbook.system?.definition ?? {};
+  const { backups = {}, snapshot, not_needed: notNeeded } = run.plan.snapshot.root.runbook.system?.definition ?? {};
   if (Object.keys(backups).length > 0) return false;
   if (modelOf(snapshot)?.hasOnlyJobs) return true;
+  if (modelOf(snapshot)?.searchesForData && notNeeded?.backups === undefined) return false;
   const compared = comparisonOf(run);
   if (compared === undefined || compared.not_ready.length > 0) return false;
   return !compared.uncompared.some((part) => part === 'files' || part === 'databases');

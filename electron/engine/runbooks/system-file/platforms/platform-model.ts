@@ -67,6 +67,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   keepsOwners: boolean;
   /** True if a workload can have host names that a snapshot does not list. */
   hasAliases: boolean;
+  /** Its workloads can write anywhere on the host, so the snapshot may not list their data. */
+  searchesForData?: true;
   /** Such a system has neither data nor users. */
   hasOnlyJobs?: true;
   /** True if a running workload without an image is a fault. Otherwise it needs none, or the source reports a gap. */

@@ -4,7 +4,7 @@ import type { SystemRow } from '../../../../../electron/contract/home.ts';
 import { formatLinkSpeed } from '../../../../../electron/contract/link-speed.ts';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../../../../electron/contract/prerequisites.ts';
 import { dependenciesOf, DEPENDS_ON, findCycleThrough } from '../../../../../electron/contract/recovery-order.ts';
-import type { SystemSettings } from '../../../../../electron/contract/system-settings.ts';
+import { splitPaths, type SystemSettings } from '../../../../../electron/contract/system-settings.ts';
 import type { SystemView } from '../../../../../electron/contract/system-view.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Flag } from '../../../components/StatusLabels.tsx';
@@ -114,6 +114,15 @@ export function DataRow({ view: { comparisons }, settings }: Props) {
     <AssignForm {...props} title={BACKUPS.selectTitle} settings={settings} first={first.id} />
   );
   return <SettingRow name={ROWS.data} lines={lines} empty={BACKUPS.allExcluded} forms={{ [BACKUPS.select]: form }} />;
+}
+
+export function DataFoldersRow({ settings: { data_folders: folders } }: Pick<Props, 'settings'>) {
+  if (folders === undefined) return null;
+  const fields = [{ name: 'paths', ...EDIT.dataFolders, value: folders.join(', ') }];
+  const form: Form = (props) => (
+    <TextsForm {...props} fields={fields} toEdit={({ paths = '' }) => ({ data_folders: splitPaths(paths) })} />
+  );
+  return <SettingRow name={ROWS.dataFolders} lines={folders} forms={editWith(form)} />;
 }
 
 export function DependenciesRow({ row, systems }: { row: SystemRow; systems: readonly SystemRow[] }) {

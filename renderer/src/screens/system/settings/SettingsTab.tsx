@@ -11,6 +11,7 @@ import { EditContext, type Form, SettingRow } from './SettingRow.tsx';
 import {
   BackupsRow,
   ContactsRow,
+  DataFoldersRow,
   DataRow,
   DependenciesRow,
   HealthCheckRow,
@@ -61,6 +62,7 @@ export function SettingsTab({ view, systems, onChanged }: Props) {
           <>
             <BackupsRow settings={settings} />
             <DataRow view={view} settings={settings} />
+            <DataFoldersRow settings={settings} />
             <DependenciesRow row={view.row} systems={systems} />
             {source !== null && <MasterKeyRow settings={settings} />}
             <HealthCheckRow settings={settings} />

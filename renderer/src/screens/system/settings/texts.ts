@@ -10,6 +10,7 @@ export const ROWS = {
   targets: 'Targets',
   backups: 'Backups',
   data: 'Data',
+  dataFolders: 'Extra data folders',
   masterKey: 'Master key',
   check: 'Health check',
   extraCheck: 'Extra health check',
@@ -127,6 +128,10 @@ export const EDIT = {
   every: {
     label: 'Rehearse every',
     hint: 'For example, 2 weeks, 3 months or 1 year. The due date is shown under Exercises.',
+  },
+  dataFolders: {
+    label: 'Folders',
+    hint: 'Paths on the server that Blackstart did not find, separated by commas, such as /var/mail.',
   },
   paused: 'These services stay stopped after a rebuild until you release them. Timers are always paused.',
   exclude:

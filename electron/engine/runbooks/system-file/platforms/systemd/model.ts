@@ -10,6 +10,7 @@ export const SYSTEMD_MODEL: PlatformModel<SettingsOf<'systemd'>, SystemdServices
   hasContainers: false,
   keepsOwners: false,
   hasAliases: false,
+  searchesForData: true,
   requiresImages: false,
   nameOf: ({ systemd }) => systemd.join(', '),
   requirementsOf: ({ version, packages, other_packages: others }) => ({
