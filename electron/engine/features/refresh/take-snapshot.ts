@@ -123,20 +123,18 @@ export async function trySnapshot(
     return record({ ...resultOf(outcome, snapshot), ...measured, stored_bytes: newBytes }, reading.started);
   } catch (thrown) {
     const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
-    // Drift that an earlier refresh found is still there, as far as anyone knows.
-    const { last } = store.history(system);
-    if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
+    if (changes.length === 0) changes = knownDrift(store.history(system).last);
     const error = describeError(cause).slice(0, 4_000);
-    const result = {
-      ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest),
-      error,
-      ...(last?.stopped && { stopped: last.stopped }),
-    };
+    const result = { ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest), error };
     // On a full disk the failure cannot be recorded either, and that must not hide the cause.
     if (!signal.aborted && latest !== null) attempt(() => record(result));
     return { result, cause };
   }
 }
+
+/** Drift that an earlier refresh found is still there, as far as anyone knows. */
+const knownDrift = (last: RefreshResult | null): RefreshResult['changes'] =>
+  last === null || last.outcome === 'stored' ? [] : last.changes;
 
 function findStopped(latest: Snapshot | null, { deployment }: Reading, settings: TakeOptions['settings']): string[] {
   // A local file does not say what production runs.

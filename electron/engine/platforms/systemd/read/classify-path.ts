@@ -75,8 +75,12 @@ export function classifyPath(entry: HostEntry, use: Use, isPackaged: boolean, us
   if (use === 'written' || use === 'writable' || DATABASE_FILE.test(path)) return { as: 'data', path: folder };
   const isRun = use === 'program' || use === 'library' || (use === 'argument' && CODE.test(path));
   if (isRun) return { as: 'program', path: applicationOf(path, user.cwd) };
-  if (entry.size <= LARGEST_CONFIG || use === 'config') return { as: 'config', path };
-  const isSoftware = CODE.test(path) || SOFTWARE.test(path) || (path.startsWith('/opt/') && (entry.mode & 0o111) !== 0);
+  return entry.size <= LARGEST_CONFIG || use === 'config' ? { as: 'config', path } : classifyLargeFile(entry);
+}
+
+function classifyLargeFile({ path, mode }: HostEntry): Disposition {
+  const folder = posix.dirname(path);
+  const isSoftware = CODE.test(path) || SOFTWARE.test(path) || (path.startsWith('/opt/') && (mode & 0o111) !== 0);
   if (isSoftware) return { as: 'program', path };
   return isShared(folder) ? { as: 'config', path } : { as: 'doubtful', path: folder };
 }

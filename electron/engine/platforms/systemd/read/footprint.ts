@@ -167,7 +167,7 @@ export class Footprint {
     }
     const isGuess = use === 'argument' || use === 'mention';
     const isForeign = subject.isScheduled || reference.namesFolders === false;
-    const isData = found.as === 'data' || found.as === 'doubtful';
+    const isData = ['data', 'doubtful'].includes(found.as);
     if (isGuess && isForeign && (isData || (found.as === 'program' && target.kind === 'folder'))) return [];
     const links = trace.links.filter((link) => !SYSTEM_LINK.test(link.path) || trace.package === null);
     const own = links.filter((link) => found.as !== 'package' || !PACKAGE_LINK.test(link.path));

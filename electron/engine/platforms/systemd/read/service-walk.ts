@@ -144,10 +144,7 @@ export class ServiceWalk {
     };
     // A packaged interpreter, such as npm or python, runs the code in the working directory.
     const mayRunCode =
-      !service.isScheduled &&
-      service.package === null &&
-      traceOf(service.commands[0]?.[0] ?? '/').package !== null &&
-      !cwd?.startsWith('/var/lib/');
+      !service.isScheduled && service.package === null && traceOf(service.commands[0]?.[0] ?? '/').package !== null;
     const references = referencesOf(service).filter(({ use }) => use !== 'written' || service.role !== 'proxy');
     const at = references.findIndex(({ use }) => use === 'writable' || use === 'written' || use === 'mention');
     if (cwd !== null) {
@@ -163,7 +160,7 @@ export class ServiceWalk {
 
   /** A packaged file server also has a working directory. A folder that cannot be listed is reported as a program. */
   async #hasCode(folder: string): Promise<boolean> {
-    if (isShared(folder)) return false;
+    if (isShared(folder) || folder.startsWith('/var/lib/')) return false;
     const { entries, problem } = await this.files.list(folder, 1);
     return problem !== null || entries.some(({ path }) => isCode(path));
   }
