@@ -1,7 +1,7 @@
 // @needs ssss
 /** What can go wrong with a kit: it is incomplete, corrupt or outdated, its signer is unknown, or the backups moved. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, renameSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, renameSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
@@ -11,6 +11,7 @@ import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
 import { CONTENTS, DRIVE, HEADLINE, KIT, PACK, STATES } from '../../renderer/src/screens/kit/texts.ts';
 import { FROM_KIT, NEEDS, SIGNER } from '../../renderer/src/screens/recover-from-kit/texts.ts';
 import { LOCATE } from '../../renderer/src/screens/start/texts.ts';
+import { NOTES } from '../../renderer/src/screens/start/timeline/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { sampleShop, sampleShopFiles } from '../engine/rebuild/sample-shop.ts';
 import { commandFolder } from '../support/command-folder.ts';
@@ -156,4 +157,14 @@ it('imports the kit, opens it with sheets without a fingerprint, and locates mov
   await backups.getByText(`found at ${join(second.folder, 'moved')}`).waitFor();
   expect(await wholePage(page)).not.toContain(linesOf(sheets[0])[0]?.slice(0, 14));
   expect([...filesWith(second.data, SAMPLE_KEY), ...filesWith(second.data, VAULT), ...opened.complaints]).toEqual([]);
+});
+
+it('returns to the copy in the kit when the located backup fails its test', SLOW, async () => {
+  truncateSync(join(second.folder, 'moved', 'volume-2026-03-01.tar'), 515);
+  await button(NOTES.find).click();
+  await page.getByText(NOTES.failed).waitFor();
+  await button(NOTES.stop).waitFor({ state: 'detached' });
+  await page.getByRole('region', { name: LOCATE.title }).getByText(`found at ${drive}`).waitFor();
+  await page.getByText(NOTES.failed).scrollIntoViewIfNeeded();
+  await look('2-failed-copy');
 });
