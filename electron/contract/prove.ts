@@ -61,7 +61,7 @@ export const DatedRestorePoint = z.object({
   made_at: Timestamp,
   /** Full path or URL. Absent for a snapshot or a backup set. */
   at: z.string().optional(),
-  /** Changes when it is overwritten. Absent for a snapshot, and for a folder that grows continuously. */
+  /** Changes when it is overwritten. Absent for a snapshot, and for any folder but a local mirror. */
   revision: z.string().optional(),
 });
 export type DatedRestorePoint = z.infer<typeof DatedRestorePoint>;

@@ -34,7 +34,7 @@ import type { BackupLocation } from '../sources/location.ts';
 import { withPlace, normalizeAddress } from '../restore-points/with-place.ts';
 import { refuseCertificate } from './refuse-certificate.ts';
 import { recogniseRepository } from './recognise-repository.ts';
-import { backupName, isPattern } from '../names/series.ts';
+import { backupName, isPattern, isDated } from '../names/series.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { FORMATS, KINDS_READ } from '../formats/formats.ts';
 import { warnOfMissingCopies, warnOfStoppedJob } from '../restore-points/missing-copies.ts';
@@ -43,7 +43,6 @@ import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
 import { followHosts } from './follow-hosts.ts';
-import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MAX_OPENED = 500;
@@ -274,13 +273,15 @@ async function recogniseSeries(
   const stated = own.madeMs === undefined ? undefined : { at: own.madeMs, by: 'the dump', local: true };
   const newestMs =
     stated === undefined ? newest.madeMs : dateBackup({ name: newest.name, fileMs: newest.mtimeMs, stated }).at;
-  const isContinuous = kind.engine === 'litestream' || hasWalArchive(kind.engine, source.wal);
+  // Of all folders, only a local mirror is always measured in full. Other sizes depend on the depth of the listing.
+  const isExact = ({ folder, at }: FoundRestorePoint): boolean =>
+    folder === undefined || (kind.engine === 'folder' && place.isLocal && !isDated(at.slice(at.lastIndexOf('/') + 1)));
   const copies = series.copies.map((copy, index) => ({
     name: copy.name,
     at: copy.at,
     size: copy.size,
     made_at: new Date(index === 0 ? newestMs : copy.madeMs).toISOString(),
-    ...(isContinuous && copy.folder !== undefined ? {} : { revision: revisionOf(copy) }),
+    ...(isExact(copy) ? { revision: revisionOf(copy) } : {}),
   }));
   const { engine, version, layers, cipher, needs = null, fault } = kind;
   const line = describeBackup(own.title, copies, context.clock.now());
