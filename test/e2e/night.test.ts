@@ -111,7 +111,6 @@ async function resume(opened: LaunchedConsole): Promise<void> {
   await enterToShow(page, dialog);
   await look(opened, 'looked');
   await sendDialog(opened);
-  await pressEnter(page, NEXT_ACTION.run(3));
   await expectPrimary(opened, NEXT_ACTION.tryAgain);
 }
 
@@ -351,7 +350,6 @@ it.runIf(isLongRun)(
     await handOverToSomeoneElse(opened);
     await night.ask('CREATE ROLE shop_web LOGIN; GRANT SELECT ON orders TO shop_web');
     await night.finishSlowStep();
-    await pressEnter(page, NEXT_ACTION.run(3));
     await expectPrimary(opened, END.close);
 
     // Saving the new port must not also sign changes that someone else has made in the folder.
