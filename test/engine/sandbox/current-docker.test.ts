@@ -2,11 +2,14 @@
 /** Starts the sandbox with the programs of Debian sid, which has Docker 28 or later. */
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import type { SystemdServices } from '../../../electron/contract/snapshot.ts';
+import { installStandIns } from '../../../electron/engine/sandbox/stand-ins.ts';
 import { ALLOW_SANDBOX } from '../../support/hosts/allow-sandbox.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
 import type { Host } from '../../support/hosts/host.ts';
 import { imageArchive } from '../../support/hosts/images.ts';
 import { quote, retried } from '../../support/hosts/shell.ts';
+import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { ADD_USER, leftOn, sandboxOn } from './sandbox-on.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
@@ -54,6 +57,25 @@ it("gives the daemon's own reason for not starting", SLOW, async () => {
   onTestFinished(async () => void (await server.run('rm /usr/local/bin/dockerd')));
   await expect(startAs('kim')).rejects.toThrow(/Docker: failed to start daemon: .*absent0/u);
   expect(await leftOn(server)).toBe('');
+});
+
+it("advises a sandbox server with production's distribution for a package of another release", SLOW, async () => {
+  const { machine, dataDir } = await sandboxOn(lab, server, 'root', 'plain');
+  const runtime: SystemdServices = {
+    kind: 'systemd',
+    version: '252',
+    units: [],
+    accounts: [],
+    groups: [],
+    package_manager: 'dpkg',
+    packages: [{ name: 'python3.11', version: '3.11.2-6' }],
+    other_packages: [],
+  };
+  const snapshot = await storeSnapshot(dataDir, await sampleReading({ deployment: { runtime } }));
+  const host = await machine.start({ kind: 'plain', mounts: [] });
+  const need = await installStandIns(snapshot, (script) => machine.shell(host, script), { where: 'spare', env: {} });
+  await host.stop();
+  expect(need).toMatch(/^A sandbox server with Debian 12, .*sid\): python3\.11\./u);
 });
 
 it('keeps /usr/sbin if it is a link, and names the package of a missing pivot_root', SLOW, async () => {

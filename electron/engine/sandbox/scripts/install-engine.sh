@@ -26,6 +26,11 @@ compose=/usr/local/lib/docker/cli-plugins/docker-compose
 if grep -q $compose programs; then
   offer podman-compose "DOCKER_HOST=unix:///run/docker.sock exec $compose \"\$@\""
 fi
+# A command that enters the host can be in a cgroup outside it, and Podman 5 fails if it cannot find its own.
+offer podman '
+  set -- "$(PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin command -v podman)" "$@"
+  grep -q "^0::/[.][.]" /proc/self/cgroup || exec "$@"
+  exec unshare --cgroup "$@"'
 offer docker '
   [ "$1" = compose ] || exec podman "$@"
   shift
