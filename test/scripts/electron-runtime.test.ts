@@ -16,7 +16,7 @@ const project = mkdtempSync(join(tmpdir(), 'blackstart-no-electron-'));
 function runTests(words: string[], ci?: string): { status: number | null; lines: string[] } {
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(project, 'scripts', 'test.mjs'), ...words], {
     encoding: 'utf8',
-    env: { ...process.env, CI: ci, BLACKSTART_PACKAGES: join(project, 'packages') },
+    env: { ...process.env, CI: ci, BLACKSTART_RECORD_COSTS: undefined, BLACKSTART_PACKAGES: join(project, 'packages') },
   });
   expect(stderr).toContain('pinned SHA-256');
   return { status, lines: stdout.trim().split('\n') };
@@ -28,7 +28,7 @@ describe.runIf(hasPinnedNode)('without Electron', () => {
   beforeAll(() => {
     for (const folder of ['.cache', 'node_modules', 'packages', 'test', 'test/e2e']) mkdirSync(join(project, folder));
     writeFileSync(join(project, 'test/e2e/any.test.ts'), '');
-    for (const part of ['scripts', 'package.json', 'package-lock.json'])
+    for (const part of ['scripts', 'package.json', 'package-lock.json', 'test/costs.json'])
       cpSync(join(ROOT, part), join(project, part), { recursive: true });
     symlinkSync(join(ROOT, 'electron'), join(project, 'electron'));
     for (const name of readdirSync(MODULES))
