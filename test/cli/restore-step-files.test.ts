@@ -142,8 +142,17 @@ describe('a folder', () => {
     sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday backups/*');
     sh('mkdir live; echo old > live/old');
     write({ or_at: bench.at('second.tar') }, { folder: bench.at('live') });
-    expect((await bench.run('live')).events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
+    const run = await bench.run('live', '--restore-point', 'latest');
+    expect(run.events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
     expect(sh('find live*')).toBe('live\nlive/old');
+  });
+
+  it('is restored from the second location by default if the first fails its test, and both are named', async () => {
+    sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday second.tar');
+    write({ or_at: bench.at('second.tar') }, { folder: bench.at('live') });
+    const run = await bench.run('live');
+    expect(run.events('backup.restored'), run.why).toMatchObject([{ source: bench.at('second.tar') }]);
+    expect(run.why).toMatch(/up-1\.tar[^]*truncated[^]*is restored from \S+second\.tar/u);
   });
 
   it('is restored from the second location if the first is empty or marked as down', async () => {
