@@ -27,9 +27,9 @@ it('runs a command in its working folder, or not at all', () => {
     expect(run(withPlainSettings({ ...command, cwd }).argv)).toMatchObject({ status: 125, stdout: '' });
 });
 
-it("lints only the author's command", () => {
+it('hides the shell that changes the folder from the linter', () => {
   const { argv } = withPlainSettings({ argv: ['dropdb', 'shop'], env: {}, cwd: '/srv' });
-  expect(programsStartedBy(argv)).toMatchObject([{ program: 'dropdb', args: ['shop'] }]);
+  expect(programsStartedBy(argv)).toMatchObject([{ program: 'env' }, { program: 'dropdb', args: ['shop'] }]);
 });
 
 it('reads the disks and mounts of a target', () => {

@@ -34,8 +34,11 @@ export function withOptions(
   return [...argv.slice(0, 1), ...added, ...argv.slice(1)];
 }
 
-/** BusyBox has no `env -C`. The exit status is that of `env`, so that a step does not take it for its program's. */
-const IN_FOLDER = ['sh', '-c', 'cd -P -- "$0" && [ "$0" ] || exit 125; exec "$@"'];
+/**
+ * BusyBox has no `env -C`. This still starts with `env`, which existing sudoers rules permit. It also fails with the
+ * status of `env`, so that a step does not take that for its program's.
+ */
+const IN_FOLDER = ['env', 'sh', '-c', 'cd -P -- "$0" && [ "$0" ] || exit 125; exec "$@"'];
 
 /** Returns the index after the prefix that sets the working directory, or null if none starts at `index`. */
 export function skipFolderPrefix(argv: readonly string[], index: number): number | null {

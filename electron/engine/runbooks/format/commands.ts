@@ -109,9 +109,6 @@ function commandsOf(script: string): readonly ShellCommand[] {
 function collect(argv: readonly string[], index: number, inside: readonly string[], input?: string): StartedProgram[] {
   const word = argv[index];
   if (word === undefined || inside.length > 8) return [];
-  // The compiler adds this shell, which interprets none of the author's words.
-  const inFolder = skipFolderPrefix(argv, index);
-  if (inFolder !== null) return collect(argv, inFolder, [...inside, 'exec'], input);
   const program = programBaseName(word);
   const args = argv.slice(index + 1);
   const here: StartedProgram = { program, args, index, inside, ...(input === undefined ? {} : { input }) };
@@ -129,7 +126,8 @@ function collect(argv: readonly string[], index: number, inside: readonly string
       : [];
     return [here, ...started.map((inner) => ({ ...inner, index })), ...handedOn];
   }
-  const inner = innerIndex(program, argv, index);
+  // The shell of the folder prefix interprets none of the author's words.
+  const inner = skipFolderPrefix(argv, index) ?? innerIndex(program, argv, index);
   if (inner === null) return [here];
   const name =
     program === 'kubectl' || program === 'docker' || program === 'podman' ? `${program} ${firstWord(args)}` : program;

@@ -49,8 +49,8 @@ describe('a command on a target', () => {
     const step = { kind: 'run', on: 'files', cwd: '/srv/other', run: ['ls'], verify: [{ run: ['pwd'] }] };
     const { steps } = sound([step], { places: { files: { folder: '/srv/files' } } });
     expect(filled(steps[0]?.block).map((argv) => argv.join(' '))).toEqual([
-      `sh -c ${CD} /srv/other ls`,
-      `sh -c ${CD} /srv/other pwd`,
+      `env sh -c ${CD} /srv/other ls`,
+      `env sh -c ${CD} /srv/other pwd`,
     ]);
   });
 
@@ -88,7 +88,7 @@ describe('a command on a target', () => {
       'jump.example.com',
       '--',
       'root@shop.example.com',
-      `sh -c '${CD}' /srv/shop docker compose exec -T web ls 'a b'`,
+      `env sh -c '${CD}' /srv/shop docker compose exec -T web ls 'a b'`,
     ]);
   });
 
