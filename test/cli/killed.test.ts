@@ -1,12 +1,15 @@
 // @integration
 /** Tests what happens when the process that the user started receives SIGKILL. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { livingProcesses, readProcess } from '../../electron/engine/base/tool/process-table.ts';
 import { BLACKSTART, ROOT, RunAnswer } from '../integration/command-line.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+import { RestoreBench } from '../support/restore-step.ts';
 
 const LIKE_NODE_20 = [process.execPath, '--import', 'data:text/javascript,delete process.execve'];
 const PATIENCE = { timeout: 30_000 };
@@ -46,6 +49,40 @@ it.each([
 
   expect(await cli.run('resume', 'last', '--retry', '--operator', 'Kim')).toMatchObject({ status: 0 });
   expect(existsSync(join(cli.folder, 'second'))).toBe(true);
+});
+
+it.each([
+  ['tar', 'new', true],
+  ['mv', 'before', false],
+])('says whether a restore that is killed in %s has changed the live folder', async (program, into, isUnchanged) => {
+  const bench = new RestoreBench();
+  const { cli } = bench;
+  onTestFinished(cli.remove);
+  execFileSync('sh', ['-ec', 'mkdir live bin; echo old >live/page; tar -cf site.tar -C live .'], { cwd: cli.folder });
+  const hangingStandIn = `#!/bin/sh
+    case "$*" in *.blackstart-${into}*) ;; *) PATH=\${PATH#*:} exec ${program} "$@" ;; esac
+    touch ${bench.at('begun')}; while [ -e ${bench.at('begun')} ]; do sleep 0.1; done`;
+  writeFileSync(bench.at(`bin/${program}`), hangingStandIn, { mode: 0o755 });
+  const system = { backups: { site: { at: bench.at('site.tar') } }, places: { live: { folder: bench.at('live') } } };
+  bench.write(system, [{ backup: 'site', on: 'live' }]);
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
+  const common = ['--runbooks', bench.runbooks, '--operator', 'Kim'];
+  const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
+  const args = ['run', 'whole', '--mode', 'live', ...common, ...reasons, '--answers', bench.at('answers.yaml')];
+  const env = { PATH: `${bench.at('bin')}:${process.env['PATH'] ?? ''}` };
+  const started = spawn(BLACKSTART, [...args, '--data-dir', cli.data], { env, stdio: 'ignore' });
+  await expect.poll(() => existsSync(bench.at('begun'))).toBe(true);
+  const children = livingProcesses().filter(({ pid }) => isBelow(pid, started.pid));
+  started.kill('SIGKILL');
+  await once(started, 'exit');
+  await expect.poll(() => livingProcesses().filter(({ pid }) => children.some((one) => one.pid === pid))).toEqual([]);
+
+  const place = { cwd: cli.folder, env: { PATH: process.env['PATH'] ?? '' }, patienceMs: 90_000 };
+  const terminal = spawnInTerminal(['resume', 'last', ...common, '--data-dir', cli.data], place);
+  await terminal.at('Passphrase for Kim', 'a long passphrase of kim');
+  await terminal.at('The step was interrupted at');
+  const claim = 'Live data was not modified';
+  expect(await terminal.atAny([claim, 'may be incomplete'])).toBe(isUnchanged ? claim : 'may be incomplete');
 });
 
 it.each([['status'], ['prove', '--list']])('removes the data of a killed process in %s', async (...command) => {

@@ -71,8 +71,6 @@ export interface ClientSetting {
 }
 
 interface Loading<T> {
-  /** False if an interrupted `replace` can leave the live data incomplete. */
-  isAtomic: boolean;
   /** Returns true if the target only takes the mode `all-databases`, and so never replaces data. */
   onlyAdds?(target: T): boolean;
   /** It cannot rename a database, so a replacement is loaded as a test first. */

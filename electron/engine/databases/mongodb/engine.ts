@@ -66,7 +66,6 @@ export const mongodb = {
   staging: MONGODB_STAGING,
   loading: {
     loadsTwice: true,
-    isAtomic: false,
     onlyAdds: ({ database }) => database === undefined,
     describeInput: () => ({
       data: "the archive, or a tar archive of the dump folder's contents,",

@@ -90,7 +90,6 @@ export const mysql = {
   staging: MYSQL_STAGING,
   loading: {
     loadsTwice: true,
-    isAtomic: false,
     optionFile: '.my.cnf',
     programOf: mysqlProgram,
     describeInput: (isAll) =>

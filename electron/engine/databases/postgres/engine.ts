@@ -79,7 +79,6 @@ export const postgres = {
   measuring: POSTGRES_MEASURING,
   staging: POSTGRES_STAGING,
   loading: {
-    isAtomic: true,
     passwordFile: '.pgpass',
     describeInput: (isAll) => ({
       data: isAll ? 'the whole dump' : 'the dump',

@@ -64,6 +64,6 @@ export const redis = {
   describePutBack,
   measuring: REDIS_MEASURING,
   staging: REDIS_STAGING,
-  loading: { isAtomic: false, describeInput: () => ({ data: 'the snapshot', others: [] }) },
+  loading: { describeInput: () => ({ data: 'the snapshot', others: [] }) },
   server,
 } satisfies DatabaseEngine<DatabaseTarget<'redis'>>;

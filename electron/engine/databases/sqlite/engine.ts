@@ -18,7 +18,6 @@ export const sqlite = {
   measuring: SQLITE_MEASURING,
   staging: SQLITE_STAGING,
   loading: {
-    isAtomic: true,
     describeInput: () => ({ data: 'the database file', others: [] }),
     withoutOwner:
       'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',

@@ -3,22 +3,21 @@
  * pass.
  */
 import { describeError } from '../../../../contract/errors.ts';
-import { engineOfKind } from '../../../databases/registry.ts';
 import type { StepState } from '../state/state.ts';
 import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
-import { PREVIOUS } from '../../../../contract/stage-request.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { describeResumable, isTransferring, OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
-import { fillForDisplay } from '../rules/template-variables.ts';
+import { listStagingActions } from '../rules/joint-restores.ts';
+import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
 import { findAssertionSecrets } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { describeFailures } from './step-result.ts';
-import { isLeftOut, rowStepsOf } from './row-steps.ts';
+import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
 
 interface Inspection {
@@ -64,18 +63,22 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   };
 }
 
-/** Live data is unchanged until the action that swaps in the restored data. For pg_cron, that precedes the load. */
+/** The action that receives a streamed backup is never marked as done, so the last completed one shows the progress. */
+function listRemainingRows(step: StepState, names: TemplateVariables): RowStep[] {
+  const rows = rowStepsOf(step, names);
+  const hasReadBackup = rows.some(({ action, isDone }) => action?.stage !== undefined && isDone);
+  if (!hasReadBackup) return rows.filter(({ isDone }) => !isDone);
+  return rows.slice(rows.findLastIndex(({ isDone }) => isDone) + 1);
+}
+
+/** Live data is only known to be unchanged while the step stages its backup. */
 function inspectProgress(context: RunContext, step: StepState): Inspection {
   const names = context.templateVariables(step.plan.scope);
-  const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
+  const [next, ...later] = listRemainingRows(step, names).filter((row) => !isLeftOut(row, names));
   if (next === undefined)
     return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
   const order = stageRequestOf(step.plan.block);
-  const isAtomic = engineOfKind(order?.into)?.loading.isAtomic ?? true;
-  const isSwapping = next.action?.capture?.[`${order?.prefix}_${PREVIOUS}`] !== undefined;
-  const isBeforeSwap = later.length > 0 && !isSwapping && names.values[`${order?.prefix}_cron`] !== 'true';
-  const isUntouched =
-    isTransferring(step) || (order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap);
+  const isUntouched = isTransferring(step) || listStagingActions(step).some(({ title }) => title === next.key);
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const isStreaming = order !== undefined && next.action?.stage !== undefined && step.rowsDone.includes(OPENED_ROW);
   const action = isStreaming ? actionsOf(step.plan.block).find((one) => readsData(one, order)) : next.action;
