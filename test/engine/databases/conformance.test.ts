@@ -72,7 +72,8 @@ describe.each(ENGINES)('$id', (engine) => {
       bench.write({ backups: { shop: { at } }, places: { db: database.target }, env_pass }, [
         { backup: 'shop', on: 'db' },
       ]);
-      writeFileSync(at, dump.subarray(0, -100));
+      // Redis's dump has about 100 bytes, and must keep the header that identifies it.
+      writeFileSync(at, dump.subarray(0, Math.max(dump.length - 100, 50)));
       const refused = await bench.run('live');
       expect(refused.steps[0]?.state, refused.why).toBe('failed');
       expect(Number(await database.count())).toBe(2);
