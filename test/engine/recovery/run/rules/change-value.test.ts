@@ -48,8 +48,10 @@ describe('in a rebuild', () => {
   it('the backup of a failed restore changes while other steps run, and nothing is repeated', () => {
     const run = rebuild({ 'restore-uploads': 'fails', 'restore-db': 'runs', 'load-images': 'runs' });
     expect(change(run, 'copy_of_volume')).toEqual([]);
+    // The target is not known to be empty, so the next restore has waited for the failed one.
+    expect(requireStep(run.runState, 'restore-media').attempts).toBe(0);
     run.does({ do: 'retry', step: 'restore-uploads' });
-    expect(advance(run)).toEqual(['restore-uploads']);
+    expect(advance(run)).toEqual(['restore-uploads', 'restore-media']);
   });
 
   it('another backup of files keeps the images and the database', () => {
