@@ -1,5 +1,6 @@
 /** The result of comparing a backup or a rebuilt system with production. Every screen, report and command shows these rows. */
 import { z } from 'zod';
+import { Acceptance, Finding } from './findings.ts';
 import { Sha256 } from './scalars.ts';
 
 export const COMPARISON_LIMITS = { rows: 300, text: 500, logLines: 20 } as const;
@@ -17,9 +18,6 @@ export const RESULT_LABELS: Readonly<Record<ComparisonResult, string>> = {
   'not-compared': 'Not compared',
 };
 
-export const Acceptance = z.object({ by: Text, at: Time, reason: Text });
-export type Acceptance = z.infer<typeof Acceptance>;
-
 export const Difference = z.object({
   /**
    * Identifies the item and what is wrong with it. It is the same in both comparisons, and does not change with daily
@@ -32,6 +30,8 @@ export const Difference = z.object({
   data_item: z.string().max(4096).optional(),
   /** The last lines of the service's log, with secrets masked. */
   log: z.array(Text).max(COMPARISON_LIMITS.logLines).optional(),
+  /** It is a fact about a backup that several systems use, so one decision holds for all. */
+  is_shared: Finding.shape.is_shared,
   accepted: Acceptance.optional(),
 });
 export type Difference = z.infer<typeof Difference>;
@@ -49,6 +49,8 @@ export const ComparisonRow = z.object({
   reason: Text.optional(),
   /** Set exactly if the result is `different`. */
   difference: Difference.optional(),
+  /** Makes a row that is not a difference a finding. */
+  raises: Finding.pick({ code: true, level: true }).optional(),
 });
 export type ComparisonRow = z.infer<typeof ComparisonRow>;
 

@@ -1,8 +1,8 @@
 /** A person can accept a difference with a reason. That holds until the difference changes, and with it its id. */
 import { z } from 'zod';
 import { EngineError } from '../../contract/errors.ts';
+import type { Acceptance } from '../../contract/findings.ts';
 import {
-  type Acceptance,
   COMPARISON_LIMITS,
   type ComparisonRow,
   describeDifference,
