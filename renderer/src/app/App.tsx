@@ -19,6 +19,7 @@ import { openingRoute } from './route-to-work.ts';
 import { entryOf, SCREENS } from './screens.tsx';
 import { SHORTCUTS } from './texts.ts';
 import { ImageServerContext } from './ImageServerButton.tsx';
+import { HomeContext } from './home-context.ts';
 
 const KeysOverlay = lazyScreen(async () => (await import('./ShortcutsOverlay.tsx')).ShortcutsOverlay);
 const Palette = lazyScreen(async () => (await import('./CommandPalette.tsx')).CommandPalette);
@@ -135,7 +136,9 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
             <TabsContext
               value={entry === undefined || part === undefined ? null : { parts: entry.parts, current: part }}
             >
-              <Screen name={at.screen} route={at} home={home.result} />
+              <HomeContext value={home.result}>
+                <Screen name={at.screen} route={at} home={home.result} />
+              </HomeContext>
             </TabsContext>
           </Suspense>
         </Boundary>

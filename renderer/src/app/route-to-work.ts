@@ -1,8 +1,11 @@
-/** Pure functions that pick the route for open incidents, open runs and incident reports. */
+/** Pure functions that pick the route for open incidents, open runs, incident reports and findings. */
 import { mostUrgentWork, type HomeView } from '../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../electron/contract/incident-view.ts';
 import type { RunSummary } from '../../../electron/contract/run/summary.ts';
-import type { Route } from './route.ts';
+import type { Route, StartRequest } from './route.ts';
+import { isCluster } from '../../../electron/contract/cluster-address.ts';
+import type { Finding } from '../../../electron/contract/findings.ts';
+import { OPEN_KIT } from '../screens/kit/kit-routes.ts';
 
 /** The run of an open incident is shown on the incident's screen. */
 export function routeToRun({ id, incident }: RunSummary, { incidents = [] }: HomeView): Route {
@@ -35,4 +38,18 @@ export function openingRoute(home: HomeView): Route {
 /** An incident has no report until a run has started. */
 export function routeToReport({ id, report_run: run }: Pick<IncidentView, 'id' | 'report_run'>): Route {
   return run === undefined ? { screen: 'incident', id } : { screen: 'report', run };
+}
+
+/** Returns null if the finding has no action, or its owner is not on this laptop. */
+export function routeToFix({ action: fix, systems, server }: Finding, home: HomeView): Route | StartRequest | null {
+  if (fix === null) return null;
+  if (fix.action === 'open-kit') return OPEN_KIT;
+  const row = [...home.systems, ...home.examples.systems].find(({ system }) => system === systems[0]);
+  if (row === undefined) {
+    const status = home.servers?.find((one) => one.server === server);
+    if (status === undefined) return null;
+    return { screen: 'add-system', source: isCluster(status.server) ? 'kubernetes' : 'ssh', login: status.login };
+  }
+  if (fix.action === 'rehearse') return { runbook: row.main_runbook, mode: 'rehearsal' };
+  return { screen: 'system', runbook: row.main_runbook, fix: fix.action };
 }

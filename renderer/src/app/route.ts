@@ -4,6 +4,7 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 import type { PeriodRequest } from '../../../electron/contract/year.ts';
+import type { Fix } from '../../../electron/contract/prerequisites.ts';
 
 export const SYSTEM_TABS = ['overview', 'comparison', 'runbooks', 'history', 'settings'] as const;
 export type SystemTab = (typeof SYSTEM_TABS)[number];
@@ -12,7 +13,8 @@ export type SystemTab = (typeof SYSTEM_TABS)[number];
 export interface ScreenParams {
   home: { show?: 'nightly' | 'examples' };
   demo: { example: Example };
-  system: { runbook: string; tab?: SystemTab }; // Shows the system that owns this runbook, with that runbook selected.
+  /** Shows the system that owns this runbook, with that runbook selected. `fix` is started on arrival. */
+  system: { runbook: string; tab?: SystemTab; fix?: Fix['action'] };
   'add-system': {
     source?: 'ssh' | 'kubernetes' | 'file';
     test?: string; // The id of a restore test to add without a source.

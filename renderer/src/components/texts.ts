@@ -7,6 +7,7 @@ import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
 import { systemName } from '../../../electron/contract/wording.ts';
+import type { Fix, Verdict } from '../../../electron/contract/prerequisites.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -192,4 +193,51 @@ export const PUBLIC_KEY = {
       'Add it in your provider’s console, or to ~/.ssh/authorized_keys on the server.',
       ...(created === null ? [] : [`The key was created as ${created}, without a passphrase.`]),
     ].join(' '),
+};
+
+export const VERDICT_LOOKS: Readonly<Record<Verdict, Omit<StatusLabel, 'word'>>> = {
+  down: { shape: 'failed', tone: 'red' },
+  'not-ready': { shape: 'failed', tone: 'red' },
+  'at-risk': { shape: 'needs', tone: 'amber' },
+  'not-checked': { shape: 'unknown', tone: 'amber' },
+  'data-only': { shape: 'half', tone: 'grey' },
+  'not-rehearsed': { shape: 'pending', tone: 'grey' },
+  ready: { shape: 'sensed', tone: 'green' },
+};
+
+export const FINDING_LOOKS = {
+  ...VERDICT_LOOKS,
+  note: { shape: 'alive', tone: 'grey' },
+  accepted: { shape: 'overridden', tone: 'grey' },
+} as const;
+
+export const FINDINGS = {
+  title: 'Findings',
+  since: (time: string) => `Since ${time}`,
+  buttonFor: (button: string, subject: string) => `${button} (${subject})`,
+  actions: {
+    open: 'View details',
+    check: 'Run checks',
+    refresh: 'Refresh snapshot',
+    rehearse: 'Rehearse…',
+    add: 'Scan and add…',
+    'add-backup': 'Select backup…',
+    'add-sandbox': 'Set up sandbox…',
+    'choose-sandbox': 'Set up sandbox…',
+    'open-kit': 'Open kit…',
+    compare: 'View comparison',
+  } satisfies Record<Fix['action'], string>,
+  accept: {
+    button: 'Accept…',
+    title: 'Accept this finding',
+    label: 'Accept finding',
+    effect: 'It no longer affects the verdict, until it changes. The audit log records your name and the reason.',
+  },
+  withdraw: {
+    button: 'Withdraw…',
+    title: 'Withdraw this acceptance',
+    label: 'Withdraw acceptance',
+    effect: 'The finding is open again. The audit log records your name.',
+  },
+  reason: { label: 'Reason', hint: 'Why this loss or risk is acceptable' },
 };

@@ -16,7 +16,8 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { formatMinutes, systemName } from '../../wording.ts';
 import { MarkUpButton } from './MarkUpButton.tsx';
-import { PREREQUISITE_LOOKS, SYSTEMS, VERDICT_LOOKS } from './texts.ts';
+import { PREREQUISITE_LOOKS, SYSTEMS } from './texts.ts';
+import { VERDICT_LOOKS } from '../../components/texts.ts';
 
 interface FigureProps {
   text: string | null;

@@ -5,7 +5,6 @@ import {
   PREREQUISITE_LABELS,
   type PrerequisiteState,
   STATE_LABELS,
-  type Verdict,
 } from '../../../../electron/contract/prerequisites.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../../../../electron/contract/unloaded-words.ts';
 import { formatDuration, formatMeasured, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
@@ -152,16 +151,6 @@ export const MARK_UP = {
   title: (system: string) => `Mark ${named(system)} as up`,
   consequence: 'Confirm that the system is working again. Your name and the time are recorded in the audit log.',
   submit: 'Mark as up',
-};
-
-export const VERDICT_LOOKS: Readonly<Record<Verdict, Omit<StatusLabel, 'word'>>> = {
-  down: { shape: 'failed', tone: 'red' },
-  'not-ready': { shape: 'failed', tone: 'red' },
-  'at-risk': { shape: 'needs', tone: 'amber' },
-  'not-checked': { shape: 'unknown', tone: 'amber' },
-  'data-only': { shape: 'half', tone: 'grey' },
-  'not-rehearsed': { shape: 'pending', tone: 'grey' },
-  ready: { shape: 'sensed', tone: 'green' },
 };
 
 export const PREREQUISITE_LOOKS: Readonly<Record<PrerequisiteState, StatusLabel>> = {
