@@ -1,6 +1,6 @@
 /** Normalises all tests recorded on this laptop to one format. */
 import type { RunView } from '../../../contract/run.ts';
-import { isDataUnverified } from '../../../contract/run/outcome.ts';
+import { hasFailedCheck, isDataUnverified, isRecoveryVerified } from '../../../contract/run/outcome.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RecordedTest, TestKind } from '../../../contract/year.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -61,15 +61,27 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
 
 type Judgement = Pick<RecordedTest, 'result' | 'detail'>;
 
-function judgeRecovery({ state, rto, steps, coverage }: RunView, { results, execution }: Report): Judgement {
+/** The result is never better than the run's own verdict. */
+export function judgeRecovery(
+  view: RunView,
+  {
+    results,
+    execution,
+  }: { results: Pick<Report['results'], 'met' | 'verdict'>; execution: Pick<Report['execution'][number], 'verdict'>[] },
+): Judgement {
+  const { state, rto, steps, coverage } = view;
+  // A rehearsal of the data starts no service, and only counts as a restore test.
+  const isVerified = coverage?.scope === 'data' || isRecoveryVerified(view);
   const isChecked = steps.some(({ verb }) => verb === 'health-check') || !isDataUnverified(coverage);
   const isCarriedOut =
     state === 'succeeded' &&
     isChecked &&
+    isVerified &&
     rto.achieved_s !== null &&
     execution.some(({ verdict }) => verdict === 'pass') &&
     execution.every(({ verdict }) => verdict !== 'fail');
-  const hasFailed = results.met === false || (steps.some((step) => step.state === 'failed') && state !== 'succeeded');
+  const isStuck = state !== 'succeeded' && steps.some((step) => step.state === 'failed');
+  const hasFailed = results.met === false || isStuck || hasFailedCheck(view);
   return { result: hasFailed ? 'failed' : isCarriedOut ? 'passed' : 'inconclusive', detail: results.verdict };
 }
 
