@@ -11,6 +11,7 @@ import {
   type TransferForecast,
 } from './transfer-forecast.ts';
 import { formatLinkSpeed, speedToSend } from './link-speed.ts';
+import type { Runbook } from './runbook.ts';
 
 /** How much of a real recovery a run carried out. */
 export const RunCoverage = z.object({
@@ -56,6 +57,16 @@ export function recoveryTimeOf({ rto, coverage }: MeasuredRun): RecoveryTime | n
 }
 
 export const isComplete = ({ scope }: RunCoverage): boolean => scope === 'live' || scope === 'full';
+
+/** True if the runbook still does what the run has tested. */
+export function hasProcedure(
+  { system }: Pick<Runbook, 'system'>,
+  { procedure, depends_on: rehearsed }: RunCoverage,
+): boolean {
+  if (procedure === undefined || ![system?.procedure, system?.addressed_procedure].includes(procedure)) return false;
+  const declared = system?.definition.depends_on ?? [];
+  return (rehearsed ?? declared).toSorted().join() === declared.toSorted().join();
+}
 
 /** Such a rehearsal has failed although all of its steps succeeded. A live recovery never fails because of a difference. */
 export function hasFailedComparison(coverage: RunCoverage | undefined): boolean {

@@ -2,6 +2,7 @@
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import {
   hasFailedComparison,
+  hasProcedure,
   isComplete,
   type RecoveryTime,
   recoveryTimeOf,
@@ -57,11 +58,6 @@ export function listAttempts(
   return [...ofRuns, ...ofNights]
     .map((one): Attempt => (isOutdated(one) ? { ...one, result: 'outdated' } : one))
     .toSorted((a, b) => compareCodeUnits(b.at, a.at));
-}
-
-function hasProcedure({ system }: Pick<Runbook, 'system'>, { procedure, depends_on: rehearsed }: RunCoverage): boolean {
-  const declared = system?.definition.depends_on ?? [];
-  return system?.procedure === procedure && (rehearsed ?? declared).toSorted().join() === declared.toSorted().join();
 }
 
 /** Returns the ids of the differences that nobody has accepted. */

@@ -119,7 +119,7 @@ export class SystemJoiner {
         files: listTargetFiles(definition),
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
-        ...(canPass ? { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) } : {}),
+        ...(canPass ? digestProcedure(definition, steps, defaultsOf(runbook.front)) : {}),
         rehearsal: { pins: (hosted ?? resolver).pins(), scratch },
       },
     };

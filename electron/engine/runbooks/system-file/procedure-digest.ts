@@ -1,7 +1,8 @@
 /** Identifies what a rehearsal tests, so that its result stops counting when that changes. */
 import { hash } from 'node:crypto';
-import { type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
+import { isOnCluster, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
+import { listOutsideDatabases } from './platforms/kubernetes/outside-databases.ts';
 
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);
 const WITHOUT_EFFECT = { title: undefined, budget: undefined };
@@ -15,7 +16,7 @@ function affectsResult(step: WrittenStep): boolean {
  * Leaves out wording, objectives and thresholds. It also leaves out SSH addresses, because a rebuild changes those.
  * @param defaults The default values of the parameters.
  */
-export function digestProcedure(
+function digest(
   { works, application, backups = {}, places = {}, snapshot, imports = {} }: SystemFile,
   steps: readonly WrittenStep[],
   defaults: Readonly<Record<string, string>>,
@@ -33,4 +34,21 @@ export function digestProcedure(
   ]);
   const used = Object.entries(defaults).filter(([name]) => text.includes(`{{${name}}}`));
   return hash('sha256', JSON.stringify([text, used])).slice(0, 16);
+}
+
+/** A rebuild on another cluster changes these addresses, but not what a rehearsal has tested. */
+function withoutClusterAddresses(system: SystemFile): SystemFile {
+  if (!isOnCluster(system.snapshot)) return system;
+  const { [system.snapshot.on]: _cluster, ...places } = system.places ?? {};
+  for (const { holder } of listOutsideDatabases(system)) {
+    const place = places[holder];
+    if (typeof place === 'object' && 'host' in place) places[holder] = { ...place, host: '' };
+  }
+  return { ...system, places };
+}
+
+export function digestProcedure(...[system, steps, defaults]: Parameters<typeof digest>) {
+  const procedure = digest(withoutClusterAddresses(system), steps, defaults);
+  if (!isOnCluster(system.snapshot)) return { procedure };
+  return { procedure, addressed_procedure: digest(system, steps, defaults) };
 }

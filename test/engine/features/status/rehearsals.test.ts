@@ -17,6 +17,9 @@ import { REBUILT } from '../../../support/system-row.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
 import { RESERVE } from '../../../../electron/contract/disk-space.ts';
 import { estimateSizes } from '../../../../electron/engine/rebuild/restored-sizes.ts';
+import { findRehearsedMs } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
+import { rebuildFiles } from '../../../support/rebuild-files.ts';
+import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
 
 const { deployment } = await sampleShop();
 const FILE = 'shop-rebuild.runbook.md';
@@ -49,6 +52,36 @@ describe('a rehearsal', () => {
     const edited = rebuildWith({}, (text) => text.replace(before, after));
     expect(edited).not.toEqual(original);
     expect(edited.system?.procedure === original.system?.procedure).toBe(counts);
+  });
+
+  const nightOf = (procedure = '', seconds = 1, at = '') =>
+    ({ system: 'shop', at, outcome: 'pass', seconds, coverage: { ...REBUILT, procedure } }) as const;
+
+  it('still counts after a rebuild on another cluster, and if an earlier release recorded it', async () => {
+    const namespace = (await sampleKubernetesReading()).deployment;
+    const rebuildOn = (context: string, paused: string[] = []): Runbook => {
+      const cluster = { kubernetes: context, namespace: 'shop' };
+      const places = { cluster, books: { postgres: 'books', host: `db.${context}.example.com` } };
+      const snapshot = { kubernetes: 'shop', on: 'cluster', paused };
+      const files = rebuildFiles(namespace, { system: 'shop', places, snapshot }, []);
+      const read = (file: string): Buffer => Buffer.from(files[file] ?? '');
+      const { runbook, findings } = parseRunbook(read(FILE), `/shop/${FILE}`, read);
+      return runbook ?? expect.fail(JSON.stringify(findings));
+    };
+    const resultOf = (recorded: string | undefined, runbook: Runbook) =>
+      listAttempts([], [nightOf(recorded)], true, [runbook])[0]?.result;
+    const before = rebuildOn('prod');
+    expect(resultOf(before.system?.procedure, rebuildOn('spare'))).toBe('passed');
+    expect(resultOf(before.system?.procedure, rebuildOn('spare', ['cronjob/report']))).toBe('outdated');
+    expect(resultOf(before.system?.addressed_procedure, before)).toBe('passed');
+  });
+
+  it('gives the estimate of a recovery, unless its procedure has changed', () => {
+    const own = original.system?.procedure;
+    const other = nightOf('other', 5, '2026-03-03');
+    const nights = [nightOf(own, 90, '2026-03-01'), nightOf(own, 140, '2026-03-02'), other];
+    expect(findRehearsedMs(original, [], nights)).toBe(140_000);
+    expect(findRehearsedMs(original, [], [other])).toBeNull();
   });
 
   it('no longer counts with other dependencies, unless an earlier release recorded none', () => {

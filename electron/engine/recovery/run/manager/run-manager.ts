@@ -32,7 +32,7 @@ import type { ExerciseState } from '../state/tabletop/state.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestPath } from '../rules/longest-path.ts';
-import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
+import { estimateRecoveryMs, findRehearsedMs } from '../rules/estimate-recovery.ts';
 import { removeLeftoverSecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import { startTimeOf } from '../../../base/tool/process-table.ts';
@@ -202,6 +202,8 @@ export class RunManager {
   expectedRecoveryMs(idOrPath: string, mode: Mode): number | null {
     const { runbook } = this.#deps.findRunbook(idOrPath);
     if (unreviewedSteps(runbook).length > 0) return null;
+    const rehearsed = findRehearsedMs(runbook, this.latestSummaries(), readNightlyRehearsals(this.#deps.journal));
+    if (rehearsed !== null && mode !== 'tabletop') return rehearsed;
     const snapshot = createRunSnapshot(this.#sources(), runbook, { mode, runDir: '' }, this.measuredDurations());
     return estimateRecoveryMs(snapshot, mode);
   }
