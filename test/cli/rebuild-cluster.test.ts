@@ -309,7 +309,6 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       'cronjob/reminders',
       'deployment/worker',
       'horizontalpodautoscaler/worker',
-      'external-dns for ingress/shop',
       'WAL archiving and backup sidecars of statefulset/db',
     ]);
     expect(action_items?.join('\n')).toMatch(/were renamed to .*registry login.*fast → disk, nginx → traefik/su);
@@ -341,11 +340,8 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expect(lab.mail.messages).toHaveLength(mails);
     await expectPrintedPodToBeAdmitted();
 
-    expect(await inShop('get', 'ingress/shop', '--output=json')).toContain(
-      'external-dns.alpha.kubernetes.io/controller',
-    );
     expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
-    expect(await inShop('get', 'ingress/shop', '--output=json')).not.toContain('external-dns');
+    expect(await inShop('get', 'ingresses,secrets', '--output=json')).not.toContain('blackstart-held');
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
     expect(
       await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {.items[*].spec.suspend}'),

@@ -72,6 +72,11 @@ export function isJob(service: ServiceSigns, others: readonly ServiceSigns[] = [
 export const isBackupJob = (name: string, image: string): boolean =>
   [name, baseNameOf(image)].some((text) => BACKUP_NAME.test(text));
 
+export function writesBackups({ name, image, command }: Pick<ServiceSigns, 'name' | 'image' | 'command'>): boolean {
+  const line = command.join(' ');
+  return isBackupJob(name, image) || BACKUP_COMMAND.test(line) || /(?:backup|dump)[\w-]*\.sh\b/u.test(line);
+}
+
 function servesRequests({ name, command, hasPorts, isContacted = false }: ServiceSigns): boolean {
   if (hasPorts || isContacted || command.length === 0) return true;
   return SERVER_NAME.test(name) || SERVER_COMMAND.test(command.join(' '));

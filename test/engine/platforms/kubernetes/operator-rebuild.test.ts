@@ -180,6 +180,7 @@ it('creates only what the cluster lacks, and holds back the monitor until its CR
 
   await define(MONITOR_DEFINITION);
   for (const { release } of (await KUBERNETES.handOver(context)).paused) await inShell(release);
+  expect(await get('secrets', '{.items[*].metadata.name}')).not.toContain('blackstart-held');
   expect(await get('servicemonitors', '{.items[*].metadata.name}')).toBe('manager');
 });
 

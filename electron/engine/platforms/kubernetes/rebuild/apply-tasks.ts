@@ -8,7 +8,7 @@ import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
 import { Cluster } from './cluster.ts';
 import { databasePodObjects, listDatabasePods } from './database-pods.ts';
-import { withoutDns } from './external-dns.ts';
+import { holdDns, withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
 import { isStoredImage, nameInCluster } from './images.ts';
 import { keepReplacedObjects } from './kept-objects.ts';
@@ -52,7 +52,8 @@ async function listNewClaims(context: TaskContext, claims: readonly PlannedObjec
 
 async function applyAndList(context: TaskContext, objects: readonly Fields[]): Promise<void> {
   if (objects.length === 0) return;
-  await apply(context, objects.map(withoutDns));
+  const held = context.isLive ? await holdDns(new Cluster(context), objects) : objects.map(withoutDns);
+  await apply(context, held);
   const kinds = [...Map.groupBy(objects, (one) => textAt(one, 'kind'))].map(
     ([kind, { length }]) => `${kind}: ${length}`,
   );
@@ -173,7 +174,7 @@ export const startWorkloads: RebuildTask = async (context) => {
     paused.includes(id) ? asStopped(content) : content,
   );
   await addHostAliases(context, workloads);
-  const held = context.isLive ? heldSecrets(original, quietDatabases(context, original)) : [];
+  const held = context.isLive ? heldSecrets(context, original, quietDatabases(context, original)) : [];
   const waiting = inPhase(original, 'held').map(({ id }) => id);
   const wanted = inPhase(planned, 'custom').filter(({ id }) => !waiting.includes(id));
   const custom = contentsOf(await withoutExisting(context, wanted));

@@ -1,6 +1,7 @@
 /** Keeps external-dns in the new cluster from moving DNS records before the cutover. */
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { type Fields, fieldsAt, removeFields } from './objects.ts';
+import { type Fields, fieldsAt, idOf, removeFields } from './objects.ts';
+import type { Cluster } from './cluster.ts';
 
 /** Version 0.22 changed the prefix. */
 const PREFIXES = ['external-dns.alpha.kubernetes.io/', 'external-dns.kubernetes.io/'];
@@ -40,4 +41,22 @@ export function releaseDns(object: Fields): string[] {
     ...[...own].map(([key, value]) => `${key}=${String(value)}`),
     ...CONTROLLER_KEYS.flatMap((key) => (own.has(key) ? [] : `${key}-`)),
   ];
+}
+
+/**
+ * Holds only annotated objects if the cluster is known to run no external-dns. Their annotations show that production
+ * had one, which may be installed later.
+ */
+export async function holdDns(cluster: Cluster, objects: readonly Fields[]): Promise<Fields[]> {
+  if (!objects.some(isPublished)) return [...objects];
+  const { stdout, problem } = await cluster.ask(['get', '--all-namespaces', '--output=wide', 'deployments,pods']);
+  const mayRun = problem !== null || /external-?dns/u.test(stdout);
+  return objects.map((one) => (mayRun || ownAnnotationsOf(one).length > 0 ? withoutDns(one) : one));
+}
+
+/** Returns the ids of the published objects that the cluster has without the hold. */
+export async function listUnheld(cluster: Cluster, objects: readonly Fields[]): Promise<string[]> {
+  const found = (await cluster.tryGet(objects.filter(isPublished).map(idOf))) ?? [];
+  const isHeld = (one: Fields): boolean => entriesAt(one, 'metadata', 'annotations').some(([, by]) => by === HELD_BY);
+  return found.filter((one) => !isHeld(one)).map(idOf);
 }

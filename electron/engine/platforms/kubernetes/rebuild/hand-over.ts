@@ -14,7 +14,7 @@ import { matchesHost } from './routes.ts';
 import { registryOf, renamedRegistries } from './images.ts';
 import { listKeptObjects } from './kept-objects.ts';
 import { outsideDatabasesOf } from './outside-servers.ts';
-import { listOfOldManager, listPaused } from './paused.ts';
+import { listPaused } from './paused.ts';
 import { classMapOf, inPhase, LOGIN_SECRET, planObjects, pullsWithLogin } from './planned-objects.ts';
 import { withHeldBack } from './held-back.ts';
 import { describeUnenforced } from './webhooks.ts';
@@ -122,8 +122,7 @@ export async function handOverCluster(context: TaskContext): Promise<SiteHandove
   // The cutover comes next, and the run may end before it updates the system file.
   if (context.isLive) store.recordRebuilt(system.system, clock.now(), await new Cluster(context).id());
   const planned = await withHeldBack(context, await planObjects(context));
-  const databases = quietDatabases(context, planned);
-  const paused = listPaused(context, planned, databases, await listOfOldManager(new Cluster(context), databases));
+  const paused = await listPaused(context, planned, quietDatabases(context, planned));
   const kept = await listKeptObjects(context);
   const sites = await listSites(context);
   const action_items = [

@@ -1,7 +1,7 @@
 /** Stops workloads, keeps back the objects that the operator releases, and says how to release each. */
 import { shellWord } from '../../../../contract/quoting.ts';
 import { type PausedJob, type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
-import { entriesAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
@@ -10,14 +10,15 @@ import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import type { QuietDatabase } from './archiving.ts';
 import { Cluster } from './cluster.ts';
-import { releaseDns } from './external-dns.ts';
+import { listUnheld, releaseDns } from './external-dns.ts';
 import { type Fields, fieldsAt, idOf, listOf, recordsAt, removeFields, replicasOf } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
-import { podSpecOf } from '../pod-spec.ts';
+import { containersOf, podSpecOf } from '../pod-spec.ts';
 import { heldName } from './held-back.ts';
 import { isMonitoring, typeOfId } from '../../../../contract/cluster-needs.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PlannedObject } from './phases.ts';
+import { writesBackups } from '../../../snapshots/inventory/jobs.ts';
 
 /** No node has this label, so a DaemonSet that selects it has no pods. */
 export const NO_NODE = 'blackstart/paused';
@@ -68,12 +69,29 @@ export const printHeld = ({ commandLine }: Cluster, id: string, key: string): st
 export const applyHeld = (cluster: Cluster, id: string, key = 'original'): string =>
   `${printHeld(cluster, id, key)} | ${cluster.commandLine} ${APPLY.slice(1).join(' ')}`;
 
-export function heldSecrets(planned: readonly PlannedObject[], databases: readonly QuietDatabase[]): Fields[] {
+/** The other databases have nothing to release. */
+function selectArchiving(
+  { system, values, snapshot }: TaskContext,
+  databases: readonly QuietDatabase[],
+): QuietDatabase[] {
+  const archiving = Object.keys(system.places ?? {})
+    .filter((name) => values[archivingCapture(name)] === 'true')
+    .map((name) => findServer(snapshot(), system, name)?.id);
+  return databases.filter(({ id, wasArchiving }) => wasArchiving || archiving.includes(id));
+}
+
+export function heldSecrets(
+  context: TaskContext,
+  planned: readonly PlannedObject[],
+  databases: readonly QuietDatabase[],
+): Fields[] {
   const originals = ({ replacements }: QuietDatabase): Fields[] =>
     planned.filter(({ id }) => replacements.has(id)).map(({ content }) => content);
   return [
     ...inPhase(planned, 'held').map(({ id, content }) => heldSecret(id, { original: [content] })),
-    ...databases.map((database) => heldSecret(database.id, { original: originals(database) })),
+    ...selectArchiving(context, databases).map((database) =>
+      heldSecret(database.id, { original: originals(database) }),
+    ),
   ];
 }
 
@@ -86,22 +104,36 @@ function effectOf({ id, api_version: version }: PlannedObject): Pick<PausedJob, 
 const OLD_MANAGER = 'blackstart';
 
 /** @throws EngineError `bad` */
-export async function listOfOldManager(cluster: Cluster, databases: readonly QuietDatabase[]): Promise<string[]> {
+async function listOfOldManager(cluster: Cluster, databases: readonly QuietDatabase[]): Promise<string[]> {
   const ids = databases.map(({ id }) => id);
   const found = await cluster.get(ids, ['--show-managed-fields']);
   const isOld = ({ manager, operation }: Fields): boolean => manager === OLD_MANAGER && operation === 'Apply';
   return found.filter((one) => recordsAt(one, 'metadata', 'managedFields').some(isOld)).map(idOf);
 }
 
-export function listPaused(
+function backupOf({ name, content }: PlannedObject): Pick<PausedJob, 'backup'> {
+  const isBackup = containersOf(content).some((container) => {
+    const command = [...listAt(container, 'command'), ...listAt(container, 'args')].map(String);
+    return writesBackups({ name, image: textAt(container, 'image') ?? '', command });
+  });
+  return isBackup ? { backup: { destination: null } } : {};
+}
+
+const SECRET_IS_GONE = 'blackstart: Its Secret cannot be read. If it was released before, confirm this item instead.';
+
+export async function listPaused(
   context: TaskContext,
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
-  ofOldManager: readonly string[] = [],
-): SiteHandover['paused'] {
+): Promise<SiteHandover['paused']> {
   const cluster = new Cluster(context);
   const snapshot = context.snapshot();
-  const { system, values } = context;
+  const ofOldManager = await listOfOldManager(cluster, databases);
+  const applied = inPhase(planned, 'config', 'workload', 'custom', 'expose');
+  const unheld = await listUnheld(
+    cluster,
+    applied.map(({ content }) => content),
+  );
   const kubectl = (...args: string[]): string => `${cluster.commandLine} ${args.map(shellWord).join(' ')}`;
   const patch = (id: string, spec: object): string => kubectl('patch', id, `--patch=${JSON.stringify({ spec })}`);
   const paused = pausedServices(snapshot, context.settings).filter((id) =>
@@ -112,19 +144,24 @@ export function listPaused(
     if (kind === 'DaemonSet') return patch(id, { template: { spec: { nodeSelector: { [NO_NODE]: null } } } });
     return kubectl('scale', id, `--replicas=${replicasOf(content)}`);
   };
+  const usingSecret = (id: string, ...steps: string[]): string => {
+    const secret = `secret/${heldName(id)}`;
+    const guard = `{ ${kubectl('get', secret)} || { echo '${SECRET_IS_GONE}' >&2; false; }; }`;
+    return [guard, ...steps, kubectl('delete', secret)].join(' && ');
+  };
   const releaseHeld = ({ id, is_cluster_wide: isShared }: PlannedObject): string =>
     isShared
       ? `found=$(${kubectl('get', id, '--ignore-not-found', '--output=name')}) && { [ -n "$found" ] || ${applyHeld(cluster, id)}; }`
       : applyHeld(cluster, id);
-  const hasArchiveCommand = (id: string): boolean =>
-    Object.keys(system.places ?? {}).some(
-      (name) => values[archivingCapture(name)] === 'true' && findServer(snapshot, system, name)?.id === id,
-    );
   return [
     ...inPhase(planned, 'workload')
       .filter(({ id }) => paused.includes(id))
-      .map((one) => ({ name: one.id, release: release(one) })),
-    ...inPhase(planned, 'held').map((one) => ({ name: one.id, ...effectOf(one), release: releaseHeld(one) })),
+      .map((one) => ({ name: one.id, ...backupOf(one), release: release(one) })),
+    ...inPhase(planned, 'held').map((one) => ({
+      name: one.id,
+      ...effectOf(one),
+      release: usingSecret(one.id, releaseHeld(one)),
+    })),
     ...inPhase(planned, 'expose').flatMap((one) => {
       const words = acmeAnnotationsOf(one).map(([key, value]) => `${key}=${String(value)}`);
       return words.length === 0
@@ -135,8 +172,8 @@ export function listPaused(
             release: kubectl('annotate', one.id, ...words),
           };
     }),
-    ...inPhase(planned, 'config', 'workload', 'custom', 'expose').flatMap(({ id, content }) => {
-      const words = releaseDns(content);
+    ...applied.flatMap(({ id, content }) => {
+      const words = unheld.includes(id) ? [] : releaseDns(content);
       return words.length === 0
         ? []
         : {
@@ -145,16 +182,15 @@ export function listPaused(
             release: kubectl('annotate', '--overwrite', id, ...words),
           };
     }),
-    ...databases
-      .filter(({ id, wasArchiving }) => wasArchiving || hasArchiveCommand(id))
-      .map(({ id }) => ({
-        name: `WAL archiving and backup sidecars of ${id}`,
-        backup: WAL_ARCHIVE,
-        release: [
-          ...(ofOldManager.includes(id) ? [`${applyHeld(cluster, id)} --field-manager=${OLD_MANAGER}`] : []),
-          applyHeld(cluster, id),
-          kubectl('rollout', 'restart', id),
-        ].join(' && '),
-      })),
+    ...selectArchiving(context, databases).map(({ id }) => ({
+      name: `WAL archiving and backup sidecars of ${id}`,
+      backup: WAL_ARCHIVE,
+      release: usingSecret(
+        id,
+        ...(ofOldManager.includes(id) ? [`${applyHeld(cluster, id)} --field-manager=${OLD_MANAGER}`] : []),
+        applyHeld(cluster, id),
+        kubectl('rollout', 'restart', id),
+      ),
+    })),
   ];
 }

@@ -5,16 +5,11 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { Journal } from '../../../../../electron/engine/audit-log/journal/journal.ts';
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
-import { Cluster } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
 import { samplesOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/images.ts';
 import { judgePresence } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
 import { switchWorkloads } from '../../../../../electron/engine/platforms/kubernetes/rebuild/move-images.ts';
 import { type Fields, idOf, nameOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
-import {
-  asStopped,
-  listOfOldManager,
-  listPaused,
-} from '../../../../../electron/engine/platforms/kubernetes/rebuild/paused.ts';
+import { asStopped, listPaused } from '../../../../../electron/engine/platforms/kubernetes/rebuild/paused.ts';
 import { planObjects } from '../../../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
 import { waitForImageServer } from '../../../../../electron/engine/platforms/kubernetes/rebuild/wait-for-nodes.ts';
 import { waitForPods } from '../../../../../electron/engine/platforms/kubernetes/rebuild/wait-for-pods.ts';
@@ -73,7 +68,7 @@ it("undoes or reports what an earlier release's field manager has paused", async
   const releaseAfter = async (manager: string) => {
     const metadata = { name: 'db', managedFields: [{ manager, operation: 'Apply' }] };
     answerWith([sampleObject('apps/v1', 'StatefulSet', 'db', { metadata })]);
-    return listPaused(context, [], databases, await listOfOldManager(new Cluster(context), databases))[0]?.release;
+    return (await listPaused(context, [], databases))[0]?.release;
   };
   expect(await releaseAfter('blackstart')).toContain('--field-manager=blackstart &&');
   expect(await releaseAfter('kubectl')).not.toContain('--field-manager=blackstart');

@@ -113,14 +113,15 @@ describe('the objects of a rebuild', () => {
   it("hold back GitOps, ACME and an operator's database", async () => {
     const planned = await planObjects(contextOf());
     expect(planned.find(({ id }) => id === OPERATED)?.phase).toBe('database');
-    expect(listPaused(contextOf(), planned, []).map(({ name }) => name)).toEqual([
+    const paused = await listPaused(contextOf({ env: { PATH: home } }), planned, []);
+    expect(paused.map(({ name }) => name)).toEqual([
       'cronjob/report',
       'helmrelease.helm.toolkit.fluxcd.io/shop',
       'certificate.cert-manager.io/shop',
       'external-dns for service/edge',
       'external-dns for ingress/shop',
     ]);
-    const effects = listPaused(contextOf(), planned, []).map(({ effect }) => effect);
+    const effects = paused.map(({ effect }) => effect);
     expect(effects).toEqual([undefined, 'object', 'object', 'dns', 'dns']);
   });
 

@@ -15,6 +15,8 @@ import { parseObjects } from '../../../../../electron/engine/snapshots/store/kub
 import { sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { rebuildOf } from './stand-in-cluster.ts';
+import { handOverCluster } from '../../../../../electron/engine/platforms/kubernetes/rebuild/hand-over.ts';
+import { listPaused } from '../../../../../electron/engine/platforms/kubernetes/rebuild/paused.ts';
 
 useCheapScryptStandIn();
 
@@ -98,13 +100,26 @@ describe('external-dns', () => {
   const service = sampleObject('v1', 'Service', 'edge', { metadata: { name: 'edge', annotations } });
 
   it('is told to ignore the Services and Ingresses that a rebuild applies', async () => {
-    const { context, state } = await rebuildOf([service]);
+    const { context, state, answerWith } = await rebuildOf([service]);
+    answerWith([sampleObject('apps/v1', 'Deployment', 'external-dns')], 'deployments,pods');
     for (const task of ['cluster-config', 'cluster-expose']) {
       await runTask(task, context);
       expect(state.applied.match(/external-dns[^"]*":"[^"]*/gu)).toEqual(
         [OLD, NEW].map((prefix) => `${prefix}/controller":"blackstart-held`),
       );
     }
+  });
+
+  it('is only held for annotated objects in a cluster without it', async () => {
+    const { context, state, answerWith } = await rebuildOf([service]);
+    const applied: object[] = [];
+    for (const task of ['cluster-config', 'cluster-expose'] as const) {
+      await runTask(task, context);
+      applied.push(...(parseObjects(state.applied) ?? []));
+    }
+    answerWith(applied);
+    const { paused } = await handOverCluster(context);
+    expect(paused.filter(({ effect }) => effect === 'dns')).toMatchObject([{ name: 'external-dns for service/edge' }]);
   });
 
   it("gets production's annotations back at the hand-over", () => {
@@ -116,6 +131,29 @@ describe('external-dns', () => {
     const unreleased = withoutDns(sampleObject('networking.k8s.io/v1', 'Ingress', 'shop'));
     expect(releaseDns(unreleased)).toEqual([`${OLD}/controller-`, `${NEW}/controller-`]);
   });
+});
+
+it.each([
+  ['backup', 'true', true],
+  ['nightly', 'pg_dump books >/out/books.sql', true],
+  ['nightly', '/scripts/dump-all.sh', true],
+  ['nightly', 'send-invoices', false],
+])('the CronJob %s that runs "%s" is released as a backup job: %s', async (name, line, isBackup) => {
+  const { context } = await rebuildOf();
+  const job = (await planObjects(context)).find(({ kind }) => kind === 'CronJob') ?? expect.fail();
+  const template = { spec: { containers: [{ image: 'postgres:16', command: ['sh', '-c'], args: [line] }] } };
+  const content = sampleObject('batch/v1', 'CronJob', name, { spec: { jobTemplate: { spec: { template } } } });
+  const paused = await listPaused(context, [{ ...job, name, content }], []);
+  expect(paused.map(({ backup }) => backup !== undefined)).toEqual([isBackup]);
+});
+
+it('only creates the temporary Secrets that a release deletes', async () => {
+  const { context, state } = await rebuildOf([sampleObject('cert-manager.io/v1', 'Certificate', 'www')]);
+  await runTask('cluster-start', context);
+  const created = state.applied.match(/blackstart-held-[\w-]+/gu);
+  const { paused } = await handOverCluster(context);
+  expect(created).toHaveLength(1);
+  expect(paused.flatMap(({ release }) => /delete secret\/(\S+)$/u.exec(release)?.[1] ?? [])).toEqual(created);
 });
 
 it('the cluster of a live rebuild is not a sandbox until a refresh finds production elsewhere', async () => {
