@@ -1,4 +1,5 @@
 /** Commands that finish a system's setup. `status` prints them, and must not load the schemas for adding a system. */
+import { shellWord } from './quoting.ts';
 
 export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
 
@@ -23,3 +24,6 @@ export const chooseSandboxArgs = (system: string): string[] => ['system', 'sandb
 
 export const howToChooseSandbox = (system = 'SYSTEM'): string =>
   `To choose a sandbox server, open the system's page or run "blackstart ${chooseSandboxArgs(system).join(' ')}".`;
+
+export const howToExclude = (system: string, key: string): string =>
+  `Use Exclusions in the system’s settings, or run "blackstart system set ${system} --exclude ${shellWord(key)}=REASON".`;

@@ -29,6 +29,8 @@ export interface CheckEvidence {
   scan: Scan;
   /** The key of the system in `backups`. */
   row: string;
+  /** The proposed exclusions, if they differ from those of the scan. */
+  exclude?: Record<string, string>;
   site: LiveSite;
   offers: readonly OfferedBackup[];
   backups: FoundBackups;
@@ -45,8 +47,10 @@ const COMPARED = 'Every rehearsal is compared with production, so a health check
 const NOT_COMPARED =
   'This system is not compared with production. To become Ready, it needs a health check that finds stored data.';
 
-const isMeasured = ({ measured, reading, source }: Scan): boolean =>
-  measured !== null && listBaselineGaps(measured.measurement, reading.deployment, source.settings).length === 0;
+function isMeasured({ scan: { measured, reading, source }, exclude }: CheckEvidence): boolean {
+  const settings = { ...source.settings, exclude: exclude ?? source.settings.exclude };
+  return measured !== null && listBaselineGaps(measured.measurement, reading.deployment, settings).length === 0;
+}
 
 export function listCheckKinds({ existing, reading: { deployment } }: Scan): CheckKind[] {
   const isPossible: Record<CheckKind, boolean> = {
@@ -69,7 +73,7 @@ export async function proposeCheck(evidence: CheckEvidence, search: BackupSearch
     settings: checkSettingsOf(definition.works),
     note: 'The system already has this health check.',
   };
-  if (isMeasured(scan)) return own ?? { settings: { ...NO_CHECK, url: siteUrlOf(scan) }, note: COMPARED };
+  if (isMeasured(evidence)) return own ?? { settings: { ...NO_CHECK, url: siteUrlOf(scan) }, note: COMPARED };
   if (definition !== undefined && own !== undefined && (own.settings.text !== '' || expectsContent(definition)))
     return own;
   const { url, text, note } = await findPage(evidence, search);
@@ -115,7 +119,7 @@ export async function findDoubt(
   if (weakness === null) return null;
   return {
     text: `${weakness} With this health check, the system cannot become Ready.`,
-    needsConsent: !isMeasured(evidence.scan),
+    needsConsent: !isMeasured(evidence),
   };
 }
 

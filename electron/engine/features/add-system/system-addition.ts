@@ -279,7 +279,7 @@ export class SystemAddition {
     const scan = this.#scan;
     const site = { access: scan.access, deployment: scan.reading.deployment, env: this.#folder.options.env };
     const offers = chosenOffers(this.#offers, covers).map(({ offer }) => offer);
-    return { scan, row: this.#row, site, offers, backups: this.#backups };
+    return { scan, row: this.#row, site, offers, exclude: this.settings.exclude, backups: this.#backups };
   }
 
   /** Returns the URL for an expected text that was given without one. */

@@ -52,8 +52,7 @@ import { BaselineStore } from '../../baselines/store.ts';
 import { CHECK_RULES } from './earlier-rules.ts';
 import { judgeUnencrypted } from './judge-unencrypted.ts';
 import { judgeUnknownData } from './judge-unknown-data.ts';
-
-const IN_SETTINGS = 'In the window, use Exclusions in the system’s settings.';
+import { howToExclude } from '../../../contract/setup-commands.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -155,7 +154,9 @@ export class SnapshotChecks implements SnapshotProber {
         : [needsRefresh('fail', `All snapshots of ${system} are corrupt.`)];
     const gaps = snapshot.gaps
       .filter((gap) => gap.prerequisite === prerequisite)
-      .map((gap) => (gap.exclusion === undefined ? gap : { ...gap, text: `${gap.text} ${IN_SETTINGS}` }))
+      .map((gap) =>
+        gap.exclusion === undefined ? gap : { ...gap, text: `${gap.text} ${howToExclude(system, gap.exclusion)}` },
+      )
       .map(({ severity, text }) =>
         severity === 'unknown' ? notChecked('not-read', text) : { outcome: severity, text },
       );

@@ -13,11 +13,14 @@ import { disposableReason } from '../../../../electron/engine/snapshots/inventor
 
 const image = 'example/ledger:2';
 
-function read(services: object, variables = '') {
+function read(services: object | string, variables = '') {
   const folder = mkdtempSync(join(tmpdir(), 'proposal-rules-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'compose.yaml');
-  writeFileSync(file, stringify({ services }, { aliasDuplicateObjects: false }));
+  writeFileSync(
+    file,
+    typeof services === 'string' ? services : stringify({ services }, { aliasDuplicateObjects: false }),
+  );
   writeFileSync(join(folder, '.env'), variables);
   return readLocalProject({ file, folder: '/srv/ledger' }, { compose: 'ledger', on: 'server' }, async () => []);
 }
@@ -146,4 +149,10 @@ it('takes a volume for backup output only if nothing but a job writes to it', ()
   expect(reasonIf(true)).toBe('Output of a backup job');
   expect(reasonIf(false)).toBeNull();
   expect(disposableReason({ name: '/srv/backup/keys', users: [job] })).toBeNull();
+});
+
+it('names the local file that cannot be parsed', async () => {
+  await expect(read(`services: ${'['.repeat(5000)}`)).rejects.toThrow(
+    /proposal-rules-\w+.compose\.yaml cannot be parsed/u,
+  );
 });

@@ -38,7 +38,7 @@ export async function readExternalNetwork(
     ...pools.map((pool) => `--ip-range=${textAt(pool, 'IPRange') ?? ''}`),
   ];
   const isCreated = ['bridge', 'host', 'null'].includes(driver) || isExcluded(`network:${name}`);
-  const text = `The network ${name} has the driver ${driver}, and a rebuild would create a bridge instead. Add a step that creates it before "install", then add "network:${name}" to "snapshot.exclude".`;
+  const text = `The network ${name} has the driver ${driver}, and a rebuild would create a bridge instead. Add a step that creates it before "install", then exclude "network:${name}".`;
   return {
     network: {
       name,

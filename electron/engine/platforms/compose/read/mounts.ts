@@ -77,7 +77,7 @@ export async function sortMounts(context: MountContext, services: readonly Roled
 function writtenHomeFolder({ isExcluded }: MountContext, { kind, source, is_read_only, service }: Use): SnapshotGap[] {
   if (kind !== 'bind' || is_read_only || !['/home', '/root'].includes(source) || isExcluded(`folder:${source}`))
     return [];
-  const text = `The service ${service.name} can write to ${source}, which a rebuild does not restore. Mount only the folders that hold its data, or add "folder:${source}" to "snapshot.exclude".`;
+  const text = `The service ${service.name} can write to ${source}, which a rebuild does not restore. Mount only the folders that hold its data, or exclude "folder:${source}".`;
   return [gap('backups', 'unknown', text, `folder:${source}`)];
 }
 
@@ -191,7 +191,7 @@ function judgeFile({ config, gaps }: MountContext, file: HostEntry, isWritable: 
     return false;
   }
   if (!isWritable || (!DATABASE_FILE.test(path) && size <= MAX_CONFIG.bytes)) return true;
-  const text = `${path} is data that is mounted as a single file, which a rebuild cannot restore. Mount its folder instead, or add "file:${path}" to "snapshot.exclude".`;
+  const text = `${path} is data that is mounted as a single file, which a rebuild cannot restore. Mount its folder instead, or exclude "file:${path}".`;
   gaps.push(gap('backups', 'fail', text, `file:${path}`));
   return false;
 }

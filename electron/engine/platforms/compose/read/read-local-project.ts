@@ -1,5 +1,5 @@
 /** Reads a Compose project from a copy of its files. The user's own environment plays no part. */
-import { basename, dirname, join, posix } from 'node:path';
+import { basename, dirname, join, posix, sep } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
@@ -46,7 +46,10 @@ export async function openLocalProject({ file, folder }: LocalCopy, settings: Co
   const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
   const names = listed.includes(`${folder}/${basename(file)}`) ? listed : beside;
   const location = { project: settings.compose, folder, files: names, envFiles: [] };
-  const files = await readProjectFiles(config, location, { shell: new Map(), isExcluded: isExcludedBy(settings) });
+  const project = await readProjectFiles(config, location, { shell: new Map(), isExcluded: isExcludedBy(settings) });
+  // The user fixes the copy on this laptop.
+  const localise = (text: string): string => text.replace(`${folder}/`, () => join(dirname(file), sep));
+  const files = { ...project, gaps: project.gaps.map((one) => ({ ...one, text: localise(one.text) })) };
   if (files.model.services.size === 0)
     throw new EngineError('refused', files.gaps[0]?.text ?? `${file} defines no services.`, { hint });
   return { hostFiles, config, files, ...selectProfiles(files, null) };

@@ -198,7 +198,7 @@ async function queryDatabase(host: ProductionHost, service: RoledService): Promi
 }
 
 function gapsOf({ model }: ProjectFiles, { name, image, imageName, container }: Service): SnapshotGap[] {
-  const orExclude = `or add "${name}" to "snapshot.exclude".`;
+  const orExclude = `or exclude "${name}".`;
   const gaps: SnapshotGap[] = [];
   if (model.services.size > 0 && !model.services.has(name))
     gaps.push(
@@ -206,6 +206,7 @@ function gapsOf({ model }: ProjectFiles, { name, image, imageName, container }: 
         'config',
         'fail',
         `The service ${name} is running, but is not in the Compose files. Add it there, remove its container, ${orExclude}`,
+        name,
       ),
     );
   if (image === null && container === null)
@@ -214,6 +215,7 @@ function gapsOf({ model }: ProjectFiles, { name, image, imageName, container }: 
         'images',
         'fail',
         `The service ${name} has no container, and its image ${imageName} was not found on the host. Start the service, ${orExclude}`,
+        name,
       ),
     );
   if (image === null && container !== null)
@@ -222,6 +224,7 @@ function gapsOf({ model }: ProjectFiles, { name, image, imageName, container }: 
         'images',
         'fail',
         `The image that ${name} runs has been deleted from the host. Recreate the service from an image that exists, ${orExclude}`,
+        name,
       ),
     );
   return gaps;

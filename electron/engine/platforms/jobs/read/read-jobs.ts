@@ -183,13 +183,13 @@ function gapsOfModules({ name, programs }: HostJob): SnapshotGap[] {
   const modules = programs.flatMap((program) => (program.package === null ? (moduleAt(program.name) ?? []) : []));
   if (modules.length === 0) return [];
   const id = `modules:${name}`;
-  const text = `The job ${name} uses globally installed modules, which are not stored: ${modules.join(', ')}. Install them in the script's own virtual environment or node_modules. If you can install them after a rebuild, add "${id}" to "snapshot.exclude".`;
+  const text = `The job ${name} uses globally installed modules, which are not stored: ${modules.join(', ')}. Install them in the script's own virtual environment or node_modules. If you can install them after a rebuild, exclude "${id}".`;
   return [gap('config', 'warn', text, id)];
 }
 
 function gapsOfWalk({ name, walk }: Walked): SnapshotGap[] {
   const id = `computed-paths:${name}`;
-  const fix = `Add what it needs to "snapshot.include", then add "${id}" to "snapshot.exclude".`;
+  const fix = `Add what it needs to "snapshot.include", then exclude "${id}".`;
   const [file] = walk.unresolved;
   if (walk.isTruncated) return [gap('config', 'warn', `The job ${name} names too many files to follow. ${fix}`, id)];
   if (file === undefined) return [];
@@ -208,7 +208,7 @@ async function findUserTimers(host: ProductionHost, isExcluded: (path: string) =
   return (stdout.toString().match(/^\/.+$/gmu) ?? [])
     .filter((path) => !isExcluded(path))
     .map((path) => {
-      const fix = `Convert it to a system timer, or add "file:${path}" to "snapshot.exclude".`;
+      const fix = `Convert it to a system timer, or exclude "file:${path}".`;
       return gap('config', 'warn', `The user timer ${posix.basename(path)} is not stored. ${fix}`, `file:${path}`);
     });
 }

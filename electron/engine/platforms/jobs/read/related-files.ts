@@ -37,7 +37,7 @@ export async function addRelatedCode(
     const answer = await on.host.ask('job_code', [root, ...(CODE[family] ?? []), ...SETTINGS]);
     const entries = parseEntries(answer.stdout).filter(({ path }) => isInside(path, root));
     if (entries.length > MAX_CODE_FILES) {
-      const fix = `If another system restores it, add "file:${root}" to "snapshot.exclude".`;
+      const fix = `If another system restores it, exclude "file:${root}".`;
       gaps.push(
         gap(
           'config',

@@ -192,8 +192,8 @@ function connectClients(servers: Server[], scope: DatabaseScope): { gaps: Snapsh
       return [];
     }
     // The host's name is not shown, because an unusual password can end up in it.
-    const text = `${setting} of ${id} points to a database that could not be identified. If it has a host variable, set the port beside it, such as DB_PORT. Otherwise add a backup for it, and add "database:${setting}" to "snapshot.exclude".`;
-    return [gap('backups', 'unknown', text)];
+    const text = `${setting} of ${id} points to a database that could not be identified. If it has a host variable, set the port beside it, such as DB_PORT. Otherwise add a backup for it, and exclude "database:${setting}".`;
+    return [gap('backups', 'unknown', text, `database:${setting}`)];
   });
   return { gaps, needs };
 }

@@ -71,7 +71,7 @@ function describe(
   const isElsewhere = rendered.some(
     (one) => (textAt(one, 'metadata', 'namespace') ?? namespace) !== namespace && !isStored(one),
   );
-  const elsewhere = `The Helm release ${name} also installs objects in another namespace, which were not read. Add that namespace as a system of its own, then add "release:${name}" to "snapshot.exclude".`;
+  const elsewhere = `The Helm release ${name} also installs objects in another namespace, which were not read. Add that namespace as a system of its own, then exclude "release:${name}".`;
   return {
     summary: {
       name,
@@ -84,7 +84,7 @@ function describe(
     images: [...ofHooks, ...rendered.filter((one) => textAt(one, 'kind') === 'Job')]
       .flatMap(containersOf)
       .flatMap((container) => textAt(container, 'image') ?? []),
-    gaps: isElsewhere ? [gap('config', 'warn', elsewhere)] : [],
+    gaps: isElsewhere ? [gap('config', 'warn', elsewhere, `release:${name}`)] : [],
   };
 }
 

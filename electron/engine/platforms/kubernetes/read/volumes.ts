@@ -56,8 +56,8 @@ export function findOutsideMounts(workload: LiveWorkload, isExcluded: (id: strin
   const isWritten = (path: string): boolean =>
     containers.some(({ mounts }) => mounts.some(({ source, is_read_only }) => source === path && !is_read_only));
   const secrets = (from: string): SnapshotGap[] => {
-    const text = `${id} gets secrets from ${from}, so they are not in the snapshot. Keep them available without production, then add "secrets:${id}" to "snapshot.exclude".`;
-    return isExcluded(`secrets:${id}`) ? [] : [gap('keys', 'unknown', text)];
+    const text = `${id} gets secrets from ${from}, so they are not in the snapshot. Keep them available without production, then exclude "secrets:${id}".`;
+    return isExcluded(`secrets:${id}`) ? [] : [gap('keys', 'unknown', text, `secrets:${id}`)];
   };
   const ofVolumes = volumesOf(object).flatMap((volume) => {
     const type = outsideTypeOf(volume);
@@ -66,8 +66,8 @@ export function findOutsideMounts(workload: LiveWorkload, isExcluded: (id: strin
     const own = `volume:${id}/${textAt(volume, 'name') ?? ''}`;
     if (type === undefined || valueAt(volume, type, 'readOnly') === true || isExcluded(own)) return [];
     if (path !== undefined && (NODE_FILES.test(path) || !isWritten(path))) return [];
-    const text = `${id} writes to a ${type} volume, which a rebuild cannot fill. Move the data to a claim, or add "${own}" to "snapshot.exclude".`;
-    return [gap('backups', 'fail', text)];
+    const text = `${id} writes to a ${type} volume, which a rebuild cannot fill. Move the data to a claim, or exclude "${own}".`;
+    return [gap('backups', 'fail', text, own)];
   });
   const annotations = valueAt(object, 'spec', 'template', 'metadata', 'annotations');
   const usesVault = textAt(annotations, 'vault.hashicorp.com/agent-inject') === 'true';

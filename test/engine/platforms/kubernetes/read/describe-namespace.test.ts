@@ -248,6 +248,8 @@ describe('gaps', () => {
       'keys unknown',
     ]);
     const exclude = { 'volume:deployment/api/media': 'On the NAS', 'secrets:deployment/api': 'In Vault' };
+    const { gaps } = (await readCaptured({ items })).reading.deployment;
+    expect(gaps.map(({ exclusion }) => exclusion)).toEqual(Object.keys(exclude));
     expect((await readCaptured({ items }, { exclude })).gaps).toEqual([]);
   });
 });

@@ -51,11 +51,11 @@ export async function deriveDefinition(running: RunningProject, missing: string 
 }
 
 function lostSettingGap({ service, setting }: DerivedFile['lost'][number]): SnapshotGap {
-  const text = `The container ${service} has the setting ${setting}, which a rebuild cannot apply. Run it from a Compose file, or add "setting:${setting}" to "snapshot.exclude".`;
+  const text = `The container ${service} has the setting ${setting}, which a rebuild cannot apply. Run it from a Compose file, or exclude "setting:${setting}".`;
   return gap('config', setting === 'NetworkMode' ? 'fail' : 'warn', text, `setting:${setting}`);
 }
 
 function missingFileGap(path: string): SnapshotGap {
-  const text = `${path} is neither on the host nor in a container's mounts, so a rebuild uses a Compose file that is derived from the containers. Restore the file. If a manager such as Coolify generates it, add "${WITHOUT_FILES}" to "snapshot.exclude".`;
+  const text = `${path} is neither on the host nor in a container's mounts, so a rebuild uses a Compose file that is derived from the containers. Restore the file. If a manager such as Coolify generates it, exclude "${WITHOUT_FILES}".`;
   return gap('config', 'warn', text, WITHOUT_FILES);
 }
