@@ -7,6 +7,7 @@
 const LAYERS = [
   ['base', 'platform signed-note files secrets document shell tool assertion'],
   ['audit-log', 'verify journal people credentials service-status witnesses action-items'],
+  ['findings', ''],
   ['applications', ''],
   ['databases', ''],
   // A runbook and its system file are parsed together.

@@ -1,11 +1,10 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
-import { addSandboxArgs, chooseSandboxArgs } from '../contract/setup-commands.ts';
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { withParts } from '../engine/audit-log/action-items/runbook-parts.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../contract/unloaded-words.ts';
-import { formatDuration, systemName } from '../contract/wording.ts';
+import { formatDuration, pluralize, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
@@ -23,16 +22,17 @@ import {
   STATE_LABELS,
   type Verdict,
 } from '../contract/prerequisites.ts';
-import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
-import { SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
+import { expectedSeconds, formatRecoveryTime, isComplete, isWithinRto } from '../contract/recovery-time.ts';
+import { toSinglePoints } from '../contract/single-points.ts';
 import { printKitStatus } from './print-kit-status.ts';
-import { combineSinglePoints } from '../engine/features/status/single-points.ts';
 import { toSystemJson } from './system-json.ts';
-import { printUnprotected } from './print-unprotected.ts';
+import { printFindings } from './print-findings.ts';
 import { findClusterRequirements, findRequirements } from '../engine/features/status/requirements.ts';
 import { describeTransfer } from '../contract/transfer-forecast.ts';
 import { describeLaptopNeeds } from '../contract/disk-space.ts';
 import { printRequirements } from './print-requirements.ts';
+import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.ts';
+import { formatColumns } from './format-columns.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -62,18 +62,27 @@ export function paintAnswer(terminal: Terminal, { verdict, answer }: SystemRow):
   return paintState(terminal, verdict, answer);
 }
 
-export function printPrerequisites(terminal: Terminal, prerequisites: Prerequisites): void {
+/** @param listed Findings that are printed too, so their text is not repeated. */
+export function printPrerequisites(
+  terminal: Terminal,
+  prerequisites: Prerequisites,
+  listed: readonly Finding[] = [],
+): void {
   for (const prerequisite of Prerequisite.options) {
     const { state, summary } = prerequisites[prerequisite];
     const label = paintState(terminal, state, STATE_LABELS[state].padEnd(11));
-    terminal.line(`  ${PREREQUISITE_LABELS[prerequisite].padEnd(7)}  ${label}  ${summary}`);
+    const count = listed.filter((finding) => finding.prerequisite === prerequisite && isOpen(finding)).length;
+    const detail = count === 0 ? summary : pluralize(count, 'finding', 'findings');
+    terminal.line(`  ${PREREQUISITE_LABELS[prerequisite].padEnd(7)}  ${label}  ${detail}`);
   }
 }
 
-export function printRow(terminal: Terminal, row: SystemRow): void {
+export function printRow(terminal: Terminal, row: SystemRow, listed: readonly Finding[] = []): void {
   const { recovery_time: time, lost_s: lost } = row;
-  terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
-  printPrerequisites(terminal, row.prerequisites);
+  const isListed =
+    row.verdict !== 'down' && listed.some((finding) => isOpen(finding) && finding.systems.includes(row.system));
+  terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}.${isListed ? '' : ` ${row.because}`}`);
+  printPrerequisites(terminal, row.prerequisites, isListed ? row.findings : []);
   const isOver = time !== null && isWithinRto(time) === false;
   terminal.line(
     `  Recovery time: ${formatRecoveryTime(time)}${objective(isOver ? 'exceeds the RTO of' : 'RTO', row.rto_s)}`,
@@ -88,29 +97,47 @@ export function printRow(terminal: Terminal, row: SystemRow): void {
   if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
 }
 
-export function printSinglePoints(terminal: Terminal, points: readonly SinglePoint[]): void {
-  if (points.length > 0) terminal.line('', `${SINGLE_POINTS}:`);
-  for (const { text, fix } of points) terminal.line(`  ${terminal.paint('amber', `! ${text}`)}`, `    ${fix}`);
+const SIGNS: Readonly<Record<PrerequisiteState, string>> = {
+  failed: '✗',
+  warning: '!',
+  'not-checked': '?',
+  ok: '✓',
+  'not-needed': '–',
+};
+
+function describeBudget(seconds: number | null, limit: number | null): string {
+  if (seconds === null) return '?';
+  return `${roundedDuration(seconds)}${limit === null ? '' : ` of ${formatDuration(limit)}`}`;
 }
 
-function printFix({ terminal, command }: Output, { system, fix, main_runbook: runbook }: SystemRow): void {
-  const commands = {
-    check: ['ready', runbook],
-    refresh: ['system', 'refresh', system],
-    rehearse: ['rehearse', runbook],
-    add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
-    'add-backup': ['system', 'add', system, '--backups', 'PATH'],
-    'add-sandbox': addSandboxArgs(system),
-    'choose-sandbox': chooseSandboxArgs(system),
-    'open-kit': ['kit', 'open'],
-    compare: ['system', 'comparison', system],
-  };
-  if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
+function toCells(row: SystemRow): string[] {
+  const { recovery_time: time, prerequisites } = row;
+  const scope = time === null || isComplete(time) ? '' : ' (partial)';
+  const hasNoData = row.lost_s === null && prerequisites.backups.state === 'not-needed';
+  return [
+    systemName(row.system),
+    row.answer,
+    ...Prerequisite.options.map((one) => SIGNS[prerequisites[one].state]),
+    `${describeBudget(time && expectedSeconds(time), row.rto_s)}${scope}`,
+    hasNoData ? '–' : describeBudget(row.lost_s, row.rpo_s),
+  ];
+}
+
+function printTable({ terminal, command }: Output, systems: readonly SystemRow[]): void {
+  const [worst] = systems;
+  if (worst === undefined) return;
+  const titles = ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'];
+  const [head = '', ...lines] = formatColumns([titles, ...systems.map(toCells)]);
+  const sites = Map.groupBy(systems, ({ site }) => site);
+  terminal.line('', `  ${head}`);
+  for (const [site, rows] of sites) {
+    if (site !== null || sites.size > 1) terminal.line(terminal.paint('bold', site ?? 'Other systems'));
+    for (const row of rows) terminal.line(`  ${paintState(terminal, row.verdict, lines[systems.indexOf(row)] ?? '')}`);
+  }
+  terminal.line('', `For the details of a system, run: ${command(['status', worst.system])}`);
 }
 
 function printNextSteps({ terminal, command }: Output, systems: readonly SystemRow[]): void {
-  for (const id of systems.flatMap(({ ransomware }) => ransomware?.accept_id ?? []))
-    terminal.line('\nIf the changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
   for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
     terminal.line(
       `\nIf ${systemName(system)} is working again, run:`,
@@ -142,16 +169,15 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     wrong_clock: home.wrong_clock,
   });
   printWrongClock(terminal, home);
-  printRow(terminal, system);
+  printRow(terminal, system, system.findings);
   if (system.disk_space !== undefined) terminal.line(`  Laptop disk:   ${describeLaptopNeeds(system.disk_space)}`);
-  printSinglePoints(terminal, system.single_points);
+  printFindings(output, findingsFor('status', system.findings), home);
   if (provided !== null) printRequirements(terminal, provided.site, provided.requirements);
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
   for (const entry of named.entries)
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
   printNextSteps(output, [system]);
   printOpenRuns(output, open);
-  printFix(output, system);
   return system.ransomware === undefined ? EXIT.good : EXIT.bad;
 }
 
@@ -204,7 +230,6 @@ export function printSystems(
   { dataDir, library }: Pick<DataFolder, 'dataDir' | 'library'>,
 ): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
-  const single_points = combineSinglePoints(systems);
   const namespaces = systems.flatMap(({ system, source }) => (source === 'kubernetes' ? system : []));
   const clusters = findClusterRequirements(
     dataDir,
@@ -216,7 +241,8 @@ export function printSystems(
     systems: systems.map(toSystemJson),
     servers: home.servers,
     clusters: clusters.length === 0 ? undefined : clusters,
-    single_points,
+    findings: home.all_findings,
+    single_points: toSinglePoints(home.all_findings),
     incidents,
     normal: home.normal,
     open_runs: open,
@@ -239,23 +265,18 @@ export function printSystems(
       '',
     );
   terminal.line(terminal.paint('bold', headline));
-  if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
+  if (detail !== '') terminal.line(detail);
   printOpenNormalLists({ terminal, command }, home.normal);
   printMissingPaths({ terminal, command }, home.missing_paths);
   printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);
-  for (const row of systems) {
-    terminal.line('');
-    printRow(terminal, row);
-  }
-  printUnprotected({ terminal, command }, home.servers ?? []);
+  printFindings({ terminal, command }, home.all_findings.filter(isToDo), { ...home, title: 'To do' });
+  printTable({ terminal, command }, systems);
   for (const { cluster, requirements } of clusters)
     printRequirements(terminal, `cluster in place of ${cluster}`, requirements);
-  printSinglePoints(terminal, single_points);
   printKitStatus({ terminal, command }, home.kit_status);
   printOutdatedPlan({ terminal, command }, home.plan);
   printNextSteps({ terminal, command }, systems);
   printOpenRuns({ terminal, command }, open);
-  if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
   if (systems.length === 0) printFirstSteps({ terminal, command }, home);

@@ -33,7 +33,7 @@ export function withComparison(result: ProbeResult, comparison: ProductionCompar
 }
 
 /** Only a refresh measures production, so data may have been deleted on purpose since then. */
-function adviseRefresh({ measured_at: measured, backup_at: made }: ProductionComparison): string {
+export function adviseRefresh({ measured_at: measured, backup_at: made }: ProductionComparison): string {
   if (measured === null || made === null || Date.parse(measured) >= Date.parse(made)) return '';
   return ' Production was last measured before this backup. If it has changed, refresh the snapshot and run the checks again.';
 }

@@ -1,7 +1,6 @@
 /** The order and the wording of a comparison, which the window, the terminal, the nightly result and reports share. */
 import type { SystemRow } from './home.ts';
 import {
-  type Acceptance,
   type ComparisonRow,
   type DifferentRow,
   isOpenDifference,
@@ -10,6 +9,7 @@ import {
   type SystemComparisons,
 } from './production-comparison.ts';
 import { capitalize, formatUtcDateTime, joinWithAnd, pluralize, systemName } from './wording.ts';
+import type { Acceptance } from './findings.ts';
 
 export const COMPARISON_TITLE = 'Comparison with production';
 

@@ -103,7 +103,9 @@ export const Finding = z.object({
   prerequisite: Prerequisite.optional(),
   /** What a recovery would lose or depend on, in full sentences that name no command. */
   text: z.string(),
-  /** How that is known, unless the text says it. */
+  /** Replaces the text in messages that leave this laptop, if the text can quote data. */
+  brief: z.string().optional(),
+  /** How that is known, unless the text says it. It stays on this laptop. */
   evidence: z.string().optional(),
   since: z.string().nullable(),
   action: Fix.nullable(),

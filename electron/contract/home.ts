@@ -14,6 +14,7 @@ import { SinglePoint } from './single-points.ts';
 import { KitStatus } from './kit.ts';
 import { TransferForecast } from './transfer-forecast.ts';
 import { DiskSpace } from './disk-space.ts';
+import { Finding } from './findings.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -35,6 +36,12 @@ export const SystemRow = z.object({
   source: SourceKind.nullable(),
   /** The systems that must be running before it is recovered, as its system file lists them. */
   depends_on: z.array(z.string()),
+  /** Its server or cluster. */
+  site: z.string().nullable(),
+  /** When a full rehearsal or a live rebuild last passed. */
+  rehearsed_at: z.string().nullable(),
+  /** Worst first. The verdict and the prerequisites follow from them. */
+  findings: z.array(Finding),
   verdict: Verdict,
   prerequisites: Prerequisites,
   /** Worst first. They do not affect the verdict. */
@@ -109,6 +116,8 @@ export const HomeView = z.object({
   }),
   kit_status: KitStatus.optional(),
   systems: z.array(SystemRow), // the user's own systems, without the examples
+  /** The findings of those systems and their servers, with each cause once. `findings` has the action items. */
+  all_findings: z.array(Finding),
   /** The scanned servers of those systems, with what else runs there. */
   servers: z.array(ServerStatus).optional(),
   /** Whether the printed recovery plan is current. */

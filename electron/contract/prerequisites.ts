@@ -15,6 +15,14 @@ export const PREREQUISITE_LABELS: Readonly<Record<Prerequisite, string>> = {
   config: 'Config',
 };
 
+export const PREREQUISITE_NOUNS: Readonly<Record<Prerequisite, string>> = {
+  backups: 'backups',
+  keys: 'keys',
+  tls: 'TLS certificate',
+  images: 'images',
+  config: 'config',
+};
+
 /** Worst first. */
 export const PrerequisiteState = z.enum(['failed', 'warning', 'not-checked', 'ok', 'not-needed']);
 export type PrerequisiteState = z.infer<typeof PrerequisiteState>;

@@ -1,13 +1,8 @@
-/** Single points of failure: what a recovery cannot do without, and one event can destroy. They never change a verdict. */
+/** Single points of failure are findings. This is their form in the released JSON field `single_points`. */
 import { z } from 'zod';
+import { describeFinding, type Finding, mergeFindings, SINGLE_POINT_CODES } from './findings.ts';
 
-/** Worst first. */
-export const SinglePointCode = z.enum([
-  'backups-on-production-host',
-  'key-on-laptop',
-  'backups-on-laptop',
-  'backups-in-one-place',
-]);
+export const SinglePointCode = z.enum(SINGLE_POINT_CODES);
 export type SinglePointCode = z.infer<typeof SinglePointCode>;
 
 export const SinglePoint = z.object({
@@ -21,3 +16,18 @@ export const SinglePoint = z.object({
 export type SinglePoint = z.infer<typeof SinglePoint>;
 
 export const SINGLE_POINTS = 'Single points of failure';
+
+export function toSinglePoints(findings: readonly Finding[]): SinglePoint[] {
+  const merged = mergeFindings(findings).toSorted((a, b) => b.systems.length - a.systems.length);
+  return SINGLE_POINT_CODES.flatMap((code) =>
+    merged
+      .filter((finding) => finding.code === code)
+      .map((finding) => ({
+        code,
+        systems: finding.systems.toSorted(),
+        place: finding.subject,
+        text: describeFinding(finding),
+        fix: `${finding.action?.title ?? ''}.`,
+      })),
+  );
+}

@@ -8,6 +8,7 @@ import { SignatureState } from './runbook.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { RefreshResult, SnapshotCertificate, SnapshotChange, SnapshotFile, SnapshotImage } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
+import { FindingDecision } from './findings.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightlyRunState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
@@ -97,17 +98,6 @@ export const SystemView = z.object({
 });
 export type SystemView = z.infer<typeof SystemView>;
 
-const Text = z.string().trim().max(200);
-
-export const DifferenceDecision = z.strictObject({
-  system: z.string(),
-  ids: z.array(z.string()).min(1),
-  /** Null withdraws the acceptance. */
-  reason: z.string().nullable(),
-  by: Text.min(1),
-});
-export type DifferenceDecision = z.infer<typeof DifferenceDecision>;
-
 export const SYSTEM_METHODS = {
   'system.view': { params: z.strictObject({ system: z.string() }), result: SystemView },
   'system.paper-alone': { params: z.strictObject({ system: z.string() }), result: PaperAlone },
@@ -126,5 +116,5 @@ export const SYSTEM_METHODS = {
     result: z.object({ result: RefreshResult.nullable() }),
   },
   'system.refresh.stop': { params: z.strictObject({ system: z.string() }), result: z.object({}) },
-  'system.decide-differences': { params: DifferenceDecision, result: z.object({}) },
+  'findings.decide': { params: FindingDecision, result: z.object({}) },
 } as const;

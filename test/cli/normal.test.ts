@@ -10,7 +10,7 @@ import { isOpenDifference } from '../../electron/contract/production-comparison.
 import { ReturnToNormal } from '../../electron/contract/return-to-normal.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import type { Journal } from '../../electron/engine/audit-log/journal/journal.ts';
-import { acceptDifference } from '../../electron/engine/baselines/acceptances.ts';
+import { recordDecision } from '../../electron/engine/findings/acceptances.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { recordNewSite, recordSiteEvent } from '../../electron/engine/recovery/incident/new-sites.ts';
@@ -143,7 +143,9 @@ it('does not take a backup from before the rebuild for the first new one', async
 });
 
 it('leaves the status when all is done, and starts again after another rebuild', async () => {
-  await record((journal) => acceptDifference(journal, { system: 'notes', row, by: 'Kim', reason: 'A cache' }));
+  await record((journal) =>
+    recordDecision(journal, { systems: ['notes'], id: row.difference.id }, { by: 'Kim', reason: 'A cache' }),
+  );
   const { stdout } = await cli.run('normal', 'confirm', 'refresh', '--by', 'Kim', '--reason', 'It is retired');
   expect(stdout).toMatch(/5 of 5 done.*by Kim, not verified: It is retired/su);
   expect((await cli.run('status')).stdout).not.toContain('Return to normal');

@@ -8,6 +8,7 @@ const HOME: HomeView = {
   headline: 'No runbook is here yet',
   detail: '',
   setup: {},
+  all_findings: [],
   demo: { stages: [], result: null },
   examples: { hidden: true, all: [], systems: [] },
   systems: [],

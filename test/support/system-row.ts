@@ -58,6 +58,9 @@ export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...stat
     next_due: null,
     depends_on: [],
     single_points: [],
+    findings: [],
+    site: null,
+    rehearsed_at: null,
     ...more,
   };
 }

@@ -6,12 +6,11 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd, pluralize, systemName } from '../../contract/wording.ts';
 import { loadHome } from '../../engine/features/status/collect-home.ts';
-import { combineSinglePoints } from '../../engine/features/status/single-points.ts';
 import type { JudgedSystem } from '../../engine/features/status/system-row.ts';
 import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
 import { printComparisons } from '../comparison-text.ts';
-import { paintAnswer, printRow, printSinglePoints } from '../print-systems.ts';
-import { printUnprotected } from '../print-unprotected.ts';
+import { paintAnswer, printRow } from '../print-systems.ts';
+import { printFindings } from '../print-findings.ts';
 import { offerSigning } from './offer-signing.ts';
 import { toSystemJson } from '../system-json.ts';
 import type { FinishContext } from './context.ts';
@@ -20,6 +19,7 @@ import { hasStopped, printNextSteps } from './next-steps.ts';
 import { scheduleNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { offerSandbox } from './ask-sandbox.ts';
 import { sandboxServerOf } from './options.ts';
+import { findingsFor } from '../../contract/findings.ts';
 
 /** The confirmation of a whole server says that it signs. The three files of one system are shown first. */
 async function sign({ session, options, dialog }: FinishContext, systems: readonly AddedSystem[]): Promise<boolean> {
@@ -93,7 +93,7 @@ function printResults({ session, options }: FinishContext, added: AddedServer, r
   for (const row of rows.filter((one) => !brief.includes(one))) {
     const { rehearsal, notes = [] } = added.systems.find(({ system }) => system === row.system) ?? {};
     terminal.line('');
-    printRow(terminal, row);
+    printRow(terminal, row, row.findings);
     if (rehearsal?.problem != null && rehearsal.differences === undefined)
       terminal.line(terminal.paint('amber', `  ${rehearsal.problem}`));
     for (const { tone, text } of notes) terminal.line(terminal.paint(tone, `  ${text}`));
@@ -103,7 +103,6 @@ function printResults({ session, options }: FinishContext, added: AddedServer, r
   }
   for (const { name, problem } of added.failed)
     terminal.line('', terminal.paint('red', `${name} was not added. ${problem}`));
-  printSinglePoints(terminal, combineSinglePoints(rows));
 }
 
 export type Finished = Awaited<ReturnType<typeof finishAdding>>;
@@ -136,7 +135,8 @@ export async function finishAdding(
   const names = [...added.systems.map(({ system }) => system), ...listChanged(added)];
   const rows = names.flatMap((system) => rowOf({ system }) ?? []);
   printResults(context, added, rows);
-  printUnprotected(session, servers);
+  const ofServer = home.all_findings.filter(({ server }) => server !== undefined && server === site);
+  printFindings(session, findingsFor('proposal', [...rows.flatMap((row) => row.findings), ...ofServer]), home);
   printNextSteps(context, draft?.selected ?? [], added, signed);
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
   const status: ExitStatus = isBad || !isPlaced || added.failed.length > 0 ? EXIT.bad : EXIT.good;

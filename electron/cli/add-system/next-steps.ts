@@ -3,7 +3,7 @@ import type { AddedServer } from '../../contract/add-server.ts';
 import { type AddedSystem, lacksSandbox, nightlyAccessOf } from '../../contract/add-system.ts';
 import { addSandboxArgs, SHARE_SNAPSHOT_KEY, shareSandboxArgs } from '../../contract/setup-commands.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
-import { addServerArgs } from '../print-unprotected.ts';
+import { addServerArgs } from '../print-findings.ts';
 import type { Session } from '../session.ts';
 import type { FinishContext } from './context.ts';
 import type { Draft } from './draft.ts';

@@ -1,16 +1,19 @@
 import { describeMissingComparison, listComparisons, listDifferences } from '../../contract/comparison-view.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { describeDifference, isOpenDifference } from '../../contract/production-comparison.ts';
-import { DifferenceDecision } from '../../contract/system-view.ts';
+import { isOpenDifference } from '../../contract/production-comparison.ts';
 import { systemName } from '../../contract/wording.ts';
-import { decideDifferences, readComparedSystem } from '../../engine/features/tasks/review-differences.ts';
+import { decideFindings, readComparedSystem } from '../../engine/features/status/decide-findings.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printComparisons } from '../comparison-text.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';
 import { paintAnswer } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
+import { FindingDecision } from '../../contract/findings.ts';
+import { readServers } from '../../engine/features/servers/server-status.ts';
+import { loadHome } from '../../engine/features/status/collect-home.ts';
+import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
 
 export function systemComparisonCommand(): CliCommand {
   return new CliCommand('comparison')
@@ -41,10 +44,10 @@ interface AcceptOptions {
 
 export function systemAcceptCommand(): CliCommand {
   return new CliCommand('accept')
-    .description('accept a difference from production, until that difference changes')
-    .argument('<system>', 'system name')
-    .argument('<difference...>', 'difference IDs, as listed by "system comparison"')
-    .option('--reason <text>', 'why the system can be recovered despite the difference')
+    .description('accept a finding, such as a difference from production, until it changes')
+    .argument('<system>', 'system or server name')
+    .argument('<difference...>', 'finding IDs, as listed by "status"')
+    .option('--reason <text>', 'why the system can be recovered despite the finding')
     .option('--undo', 'withdraw the acceptance')
     .option(...BY_OPTION)
     .example('blackstart system accept shop 3f9a1c07be42 --reason "Thumbnails are generated on demand"')
@@ -53,16 +56,18 @@ export function systemAcceptCommand(): CliCommand {
       const reason = options.reason?.trim() ?? null;
       if ((reason === null) !== (options.undo === true))
         throw new EngineError('usage', 'Exactly one of --reason and --undo is required.', {
-          hint: 'Say why the difference does no harm, for example: --reason "Thumbnails are generated on demand"',
+          hint: 'Say why the finding does no harm, for example: --reason "Thumbnails are generated on demand"',
         });
-      const by = parseValue(DifferenceDecision.shape.by, '--by', actorName(options.by));
+      const by = parseValue(FindingDecision.shape.by, '--by', actorName(options.by));
       const folder = session.writer();
-      const { id: system } = requireSystem(folder.library, name);
-      const decided = await decideDifferences(folder, { system, ids, reason, by });
-      const { row } = await readComparedSystem(folder.options, system);
-      terminal.document({ system, ids, reason, verdict: row.verdict });
-      for (const difference of decided)
-        terminal.line(`${reason === null ? 'No longer accepted' : 'Accepted'}: ${describeDifference(difference)}`);
-      terminal.line(`${systemName(system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
+      const { library } = folder;
+      const isServer = readServers(folder, ownRunbooksIn(library.list())).some(({ server }) => server === name);
+      const owner = isServer ? name : requireSystem(library, name).id;
+      const decided = await decideFindings(folder, { owner, ids, reason, by });
+      const { systems } = await loadHome(session.reader(), Date.now());
+      const row = systems.find(({ system }) => system === owner);
+      terminal.document({ system: owner, ids, reason, verdict: row?.verdict ?? null });
+      for (const { text } of decided) terminal.line(`${reason === null ? 'No longer accepted' : 'Accepted'}: ${text}`);
+      if (row !== undefined) terminal.line(`${systemName(owner)}: ${paintAnswer(terminal, row)}. ${row.because}`);
     });
 }

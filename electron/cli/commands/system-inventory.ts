@@ -2,8 +2,12 @@
 import { EngineError } from '../../contract/errors.ts';
 import { NOT_PROTECTED } from '../../contract/not-protected.ts';
 import { capitalize, formatUtcDateTime } from '../../contract/wording.ts';
-import { ignoreItem, requireItem } from '../../engine/features/servers/ignore-item.ts';
-import { type AccountedItem, readServers, readServerStatus } from '../../engine/features/servers/server-status.ts';
+import {
+  type AccountedItem,
+  readServers,
+  readServerStatus,
+  requireItem,
+} from '../../engine/features/servers/server-status.ts';
 import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
@@ -11,6 +15,7 @@ import { formatColumns } from '../format-columns.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Terminal } from '../terminal.ts';
 import { isCluster } from '../../contract/cluster-address.ts';
+import { recordDecision } from '../../engine/findings/acceptances.ts';
 
 interface IgnoreOptions {
   reason?: string;
@@ -88,7 +93,7 @@ export function ignoreCommand(): CliCommand {
       const servers = selectServers(readServerStatus(folder, ownRunbooksIn(folder.library.list())), options.server);
       const items = servers.flatMap((one) => [...one.not_protected, ...one.ignored]);
       const { server, id: item, title } = requireItem(items, name);
-      ignoreItem(folder, { server, item, reason, by: actorName(options.by) });
+      recordDecision(folder.journal, { server, id: item }, { reason, by: actorName(options.by) });
       session.terminal.document({ server, item, reason });
       session.terminal.line(`${capitalize(title)} on ${server} is ${reason === null ? 'not protected' : 'ignored'}.`);
     });

@@ -7,7 +7,7 @@ import {
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
 import { iso, pluralize, capitalize } from '../../contract/wording.ts';
-import { withAcceptances } from '../baselines/acceptances.ts';
+import { withAcceptances } from '../findings/acceptances.ts';
 import { arrangeRows, notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';

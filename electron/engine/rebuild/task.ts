@@ -12,7 +12,7 @@ import type { Suspicion } from '../../contract/suspicion.ts';
 import type { KeptItem, SiteHandover } from '../../contract/rebuild.ts';
 import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
-import type { Acceptances } from '../baselines/acceptances.ts';
+import type { Acceptances } from '../findings/acceptances.ts';
 import type { ComparisonSummary, ProductionComparison } from '../../contract/production-comparison.ts';
 import type { RunRestores } from './compare-data.ts';
 import type { RecoverySizes } from './restored-sizes.ts';

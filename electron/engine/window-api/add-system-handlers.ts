@@ -112,8 +112,12 @@ export class AddSystemHandlers {
       return {};
     },
     'server.ignore': async (request) => {
-      const { ignoreItem } = await import('../features/servers/ignore-item.ts');
-      ignoreItem(this.#folder, { ...request, by: request.by || accountName() });
+      const { recordDecision } = await import('../findings/acceptances.ts');
+      recordDecision(
+        this.#folder.journal,
+        { server: request.server, id: request.item },
+        { ...request, by: request.by || accountName() },
+      );
       this.#publisher.emit({ event: 'home.changed' });
       return {};
     },

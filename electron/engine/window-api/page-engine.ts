@@ -70,7 +70,7 @@ import { compareTitles } from '../runbooks/format/compare-titles.ts';
 import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { readDependencies } from '../data-folder/open/system-dependencies.ts';
-import { decideDifferences } from '../features/tasks/review-differences.ts';
+import { decideFindings } from '../features/status/decide-findings.ts';
 import { imageServerHandlers } from './image-server-handlers.ts';
 
 /** Throws the same errors as `openDataFolder`. */
@@ -261,8 +261,8 @@ export class ConsoleEngine implements PageEngine {
         changedHome();
         return {};
       },
-      'system.decide-differences': async (decision) => {
-        await decideDifferences(real, decision);
+      'findings.decide': async (decision) => {
+        await decideFindings(real, decision);
         changedHome();
         return {};
       },

@@ -486,6 +486,7 @@ const HOME: HomeView = {
   detail: 'Production runs web:1.5.0; this laptop has web:1.4.1.',
   dead: [],
   setup: {},
+  all_findings: [],
   demo: { stages: [], result: null },
   examples: { hidden: true, all: [], systems: [] },
   open_runs: [],

@@ -26,7 +26,7 @@ const BY_TOPIC = {
   credentials: ['placed', 'owned'],
   secret: ['kept'],
   proof: ['started', 'ended', 'accepted'],
-  nightly: ['untested'],
+  nightly: ['findings', 'untested'],
   restore: ['started', 'ended'],
   backups: ['located'],
   'ssh-key': ['creating'],

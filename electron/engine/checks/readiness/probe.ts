@@ -5,7 +5,7 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import type { Acceptances } from '../../baselines/acceptances.ts';
+import type { Acceptances } from '../../findings/acceptances.ts';
 
 /** A person's confirmation of an `attest` check. */
 export interface Attestation {

@@ -43,7 +43,7 @@ import type { LastClockReading, ProbeContext, SnapshotProber, SystemWork } from 
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { blameClock } from './blame-clock.ts';
 import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
-import { readAcceptances } from '../../baselines/acceptances.ts';
+import { readAcceptances } from '../../findings/acceptances.ts';
 import { findCoverageProbe, listOtherBackups } from './related-checks.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */

@@ -6,9 +6,10 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { addOtherDatabases } from '../../platforms/server/other-databases.ts';
 import type { ServerInventory } from '../../platforms/server/read-inventory.ts';
 import { findOwners, needsOwner, type ServerItem } from '../../platforms/server/server-item.ts';
-import { ignoreItem, readIgnored, requireItem, requireReason } from '../servers/ignore-item.ts';
+import { requireItem } from '../servers/server-status.ts';
 import { recordInventory } from '../servers/refresh-inventory.ts';
 import { listItemsOfRow, mustBeRead, type Row } from './server-rows.ts';
+import { readAcceptances, recordDecision, requireReason } from '../../findings/acceptances.ts';
 
 export class Leftovers {
   readonly #folder: DataFolder;
@@ -22,7 +23,9 @@ export class Leftovers {
     this.#folder = folder;
     this.#server = server;
     this.#inventory = inventory;
-    this.#reasons = earlier === undefined ? readIgnored(folder.journal, server) : earlier.#reasons;
+    const accepted = [...readAcceptances(folder.journal, server)];
+    this.#reasons =
+      earlier === undefined ? new Map(accepted.map(([id, { reason }]) => [id, reason])) : earlier.#reasons;
   }
 
   get #items(): ServerItem[] {
@@ -93,9 +96,10 @@ export class Leftovers {
     const server = this.#server;
     const place = row?.subject.host;
     if (this.#inventory === null || typeof place !== 'object' || !('ssh' in place || 'kubernetes' in place)) return;
-    const recorded = readIgnored(this.#folder.journal, server);
+    const recorded = readAcceptances(this.#folder.journal, server);
     for (const [item, reason] of this.#reasons)
-      if (reason !== (recorded.get(item) ?? null)) ignoreItem(this.#folder, { server, item, reason, by });
+      if (reason !== (recorded.get(item)?.reason ?? null))
+        recordDecision(this.#folder.journal, { server, id: item }, { reason, by });
     recordInventory(this.#folder, { server, place }, this.#inventory);
   }
 }

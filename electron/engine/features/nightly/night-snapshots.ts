@@ -30,7 +30,7 @@ import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unatten
 import { listChecksToRun } from '../status/prerequisite-checks.ts';
 import { inAllTiers } from '../../backups/names/rotation.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
-import { readAcceptances } from '../../baselines/acceptances.ts';
+import { readAcceptances } from '../../findings/acceptances.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';

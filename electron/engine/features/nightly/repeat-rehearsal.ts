@@ -1,6 +1,6 @@
 /** Decides whether the nightly run rehearses a snapshot again. No side effects. */
 import { DAY_MS } from '../../../contract/wording.ts';
-import { isCurrent } from '../status/judge-system.ts';
+import { isCurrent } from '../status/judge-rehearsals.ts';
 import { type Attempt, isFullyCompared } from '../status/rehearsals.ts';
 
 /** A rehearsal is repeated before it expires, because the laptop may miss some nights. */

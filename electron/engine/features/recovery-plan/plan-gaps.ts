@@ -9,7 +9,7 @@ import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { withoutLaptopPaths } from './safe-text.ts';
 import { isBackupInKit, listKeysOf, listKitFiles } from './shared-parts.ts';
-import { combineSinglePoints } from '../status/single-points.ts';
+import { toSinglePoints } from '../../../contract/single-points.ts';
 
 type Finding = Omit<PlanGap, 'systems'>;
 
@@ -259,7 +259,7 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
 export function listGaps(facts: PlanFacts): PlanGap[] {
   const gaps: PlanGap[] = [
     ...listSharedGaps(facts).map((gap) => ({ ...gap, systems: [] })),
-    ...combineSinglePoints([...facts.rows.values()])
+    ...toSinglePoints([...facts.rows.values()].flatMap((row) => row.findings))
       // Unlike this warning, the gaps of each system know which keys are in the kit.
       .filter(({ code }) => code !== 'key-on-laptop')
       .map(({ systems, text, fix }) => {

@@ -22,6 +22,7 @@ import {
   systemRow,
   withoutInputs,
 } from './system-row.ts';
+import { findingsFor } from '../../../contract/findings.ts';
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
@@ -60,6 +61,8 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents[0], open[0]);
   const [report] = own.flatMap(({ front }) => facts.readiness.get(front.id) ?? []);
+  const servers = facts.servers?.(own);
+  const ofServers = (servers ?? []).flatMap((server) => facts.serverFindings(server));
   return {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
@@ -71,7 +74,8 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     systems,
-    ...(facts.servers && { servers: facts.servers(own) }),
+    all_findings: findingsFor('status', [...systems.flatMap((row) => row.findings), ...ofServers]),
+    ...(servers && { servers }),
     ...unloaded,
     demo: viewDemo(facts),
     examples: {
@@ -210,20 +214,19 @@ function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headl
     const names = systems.flatMap(({ system, ransomware }) => (ransomware === undefined ? [] : [systemName(system)]));
     return { headline: `${RANSOMWARE} in the backups of ${joinWithAnd(names)}`, detail: describeCleanBackups(systems) };
   }
-  // A system that has its verdict from a dependency has no fix of its own.
-  const cause = systems.find(({ verdict, fix }) => verdict === worst.verdict && fix !== null);
-  if (cause?.fix) return { headline: cause.fix.title, detail: cause.because };
-  const others = systems.filter(({ verdict }) => verdict === worst.verdict).length - 1;
-  if (others === 0) return { headline: `${name} is ${worst.verdict}`, detail: worst.because };
-  return worst.verdict === 'ready'
-    ? {
-        headline: `All ${systems.length} systems are ready`,
-        detail: 'Each was started from its backups in the last 90 days.',
-      }
-    : {
-        headline: `${name} and ${pluralize(others, 'other system', 'other systems')} are down`,
-        detail: `${name}: ${worst.because}`,
-      };
+  if (worst.verdict === 'down') {
+    const down = systems.flatMap(({ system, verdict }) => (verdict === 'down' ? systemName(system) : []));
+    return { headline: `${nameOrCount(down)} ${down.length === 1 ? 'is' : 'are'} down`, detail: worst.because };
+  }
+  const ready = systems.filter(({ verdict }) => verdict === 'ready').length;
+  // The findings follow the headline, so it gives no reason.
+  if (ready < systems.length)
+    return { headline: `${ready} of ${pluralize(systems.length, 'system is', 'systems are')} ready`, detail: '' };
+  if (ready === 1) return { headline: `${name} is ready`, detail: worst.because };
+  return {
+    headline: `All ${ready} systems are ready`,
+    detail: 'Each was started from its backups in the last 90 days.',
+  };
 }
 
 function describeCleanBackups(systems: readonly SystemRow[]): string {

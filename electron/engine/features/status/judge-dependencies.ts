@@ -4,12 +4,13 @@ import type { SystemRow } from '../../../contract/home.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { exclusionOf } from '../../snapshots/links/describe-need.ts';
 import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
-
-type Finding = Pick<SystemRow, 'verdict' | 'because' | 'fix'>;
+import type { FindingLevel } from '../../../contract/findings.ts';
+import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
 
 export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' | 'because'> {
   /** Set if its runbooks, or some of them, could not be loaded. */
   isUnloaded?: true;
+  findings?: SystemRow['findings'];
   lost_s?: number | null;
   prerequisites?: Pick<SystemRow['prerequisites'], 'backups'>;
 }
@@ -54,33 +55,24 @@ export function listUnverifiedDatabases(
   });
 }
 
-/** A reason under `not_needed` does not waive these, and neither does an override. */
-export function withUnmetNeeds(
-  prerequisites: SystemRow['prerequisites'],
-  unmet: SystemLinks['unmet'],
-): SystemRow['prerequisites'] {
-  const result = { ...prerequisites };
-  for (const { prerequisite, outcome, text } of unmet) {
-    const { state } = result[prerequisite];
-    if (state === 'failed' || (state === 'warning' && outcome === 'unknown')) continue;
-    result[prerequisite] = { state: outcome === 'fail' ? 'failed' : 'not-checked', summary: text };
-  }
-  return result;
-}
-
 function findingOf(
-  { system, because, isUnloaded }: JudgedDependency,
-  verdict: Finding['verdict'],
+  { system, because, isUnloaded, findings }: JudgedDependency,
+  level: FindingLevel,
   state: string,
-): Finding {
-  // A dependency that was loaded has the fix in its own row.
-  const fix: Finding['fix'] = isUnloaded
-    ? { title: `Fix the dependency on ${systemName(system)}`, action: 'open' }
-    : null;
-  return { verdict, because: `It depends on ${systemName(system)}, which ${state}. ${because}`, fix };
+): FindingDraft {
+  return {
+    code: 'dependency',
+    level,
+    subject: systemName(system),
+    text: `It depends on ${systemName(system)}, which ${state}.`,
+    evidence: because,
+    // A dependency that was loaded has the action in its own finding.
+    action: isUnloaded ? actionFor(system, 'open', 'Fix the dependency on') : null,
+    ...(findings?.[0] && { cause: findings[0].id }),
+  };
 }
 
-export function findFailedDependency(dependencies: readonly JudgedDependency[]): Finding | null {
+export function findFailedDependency(dependencies: readonly JudgedDependency[]): FindingDraft | null {
   const failed = dependencies.find(({ verdict }) => verdict === 'not-ready');
   return failed === undefined ? null : findingOf(failed, 'not-ready', 'is not ready');
 }
@@ -90,15 +82,19 @@ export function findDoubtfulDependency(
   dependencies: readonly JudgedDependency[],
   covered: SystemLinks['covered'],
   rpoSeconds?: number | null,
-): Finding | null {
+): FindingDraft | null {
   for (const dependency of dependencies) {
     const kinds = covered.flatMap(({ system, need }) => (system === dependency.system ? need.kind : []));
     const { verdict, isUnloaded } = dependency;
-    if (isUnloaded) return findingOf(dependency, verdict, 'cannot be checked');
+    if (isUnloaded) return findingOf(dependency, 'not-checked', 'cannot be checked');
     const isTooOld = kinds.includes('database') && (dependency.lost_s ?? 0) > (rpoSeconds ?? Infinity);
     if (verdict === 'ready' && isTooOld) {
       const because = 'Back up the database more often, or change the RPO.';
-      return findingOf({ ...dependency, because }, 'at-risk', "has no verified backup within this system's RPO");
+      return findingOf(
+        { ...dependency, because, findings: [] },
+        'at-risk',
+        "has no verified backup within this system's RPO",
+      );
     }
     if (kinds.length === 0 || verdict === 'ready' || verdict === 'down') continue;
     // Most controllers cannot run in a sandbox cluster, so their clients are rehearsed without them.

@@ -1,19 +1,32 @@
-/** Derives the state of each prerequisite from the checks that count under it. No side effects. */
+/** Lists the findings about the five prerequisites, and derives the state of each from them. No side effects. */
 import { factsOf } from '../../../contract/backup-facts.ts';
 import {
   forEachPrerequisite,
   type Prerequisite,
   type PrerequisiteResult,
   type Prerequisites,
-  PrerequisiteState,
+  type PrerequisiteState,
   prerequisiteOf,
 } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import type { BackupTests } from './judge-backup-tests.ts';
+import {
+  describeFinding,
+  type Finding,
+  type FindingCode,
+  type FindingLevel,
+  isOpen,
+  worstFirst,
+} from '../../../contract/findings.ts';
+import { type Acceptances, applyAcceptances } from '../../findings/acceptances.ts';
+import { actionFor, createFinding } from '../../findings/create-finding.ts';
+import { aboutCheck, findingsOfCheck } from '../../findings/of-check.ts';
 
 export interface PrerequisiteFacts {
+  system: string;
+  comparisons: { acceptances: Acceptances };
   checks: readonly CheckResult[];
   backups: BackupTests;
   /** The reasons that a person gave. */
@@ -28,33 +41,77 @@ const UNCHECKED: Readonly<Record<Prerequisite, string>> = {
   config: 'No configuration is stored on this laptop.',
 };
 
-const rank = ({ state }: PrerequisiteResult): number => PrerequisiteState.options.indexOf(state);
+const LEVELS: Partial<Record<PrerequisiteState, FindingLevel>> = { failed: 'not-ready', warning: 'at-risk' };
+const STATES: Partial<Record<FindingLevel, PrerequisiteState>> = { 'not-ready': 'failed', 'at-risk': 'warning' };
 
-export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
-  return forEachPrerequisite((prerequisite) => judgeOne(prerequisite, facts));
+export function listPrerequisiteFindings(facts: PrerequisiteFacts): Finding[] {
+  const { system, checks, notNeeded } = facts;
+  const ofChecks = checks.flatMap((check) =>
+    prerequisiteOf(check) === undefined ? [] : findingsOfCheck(system, check),
+  );
+  return withBackupTests(facts, ofChecks).filter(
+    ({ level, prerequisite }) => level === 'not-ready' || prerequisite === undefined || !(prerequisite in notNeeded),
+  );
 }
 
-function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: PrerequisiteFacts): PrerequisiteResult {
-  const own = checks.filter((check) => prerequisiteOf(check) === prerequisite);
-  const { problem, ransomware, suspicion, latest, missing = [] } = backups;
-  const ofTests =
-    prerequisite === 'backups' && problem !== null ? [{ state: problem.state, summary: problem.summary }] : [];
-  const ofChecks = [...(prerequisite === 'backups' ? missing : []), ...own.map(judgeCheck)];
-  // A check names the cause, so it comes first among equals. Only an alert about ransomware is more important.
-  const isOfAttack = (ransomware ?? suspicion) !== undefined || problem?.code === 'after-attack';
-  const found = isOfAttack ? [...ofTests, ...ofChecks] : [...ofChecks, ...ofTests];
-  const [worst] = found.toSorted((a, b) => rank(a) - rank(b));
+/** A check names the cause, so it comes first among equals. Only an attack is more important. */
+function withBackupTests({ system, backups }: PrerequisiteFacts, ofChecks: readonly Finding[]): Finding[] {
+  const { problem, ransomware, missing = [] } = backups;
+  const create = ({ state, summary }: PrerequisiteResult, code: FindingCode): Finding =>
+    createFinding(system, {
+      code,
+      level: LEVELS[state] ?? 'not-checked',
+      prerequisite: 'backups',
+      text: summary,
+      action: actionFor(system, 'open', `${state === 'failed' ? 'Fix' : 'Review'} the backups of`),
+    });
+  const others = [...missing.map((result) => create(result, 'backup-missing')), ...ofChecks];
+  if (problem === null) return others;
+  if (ransomware !== undefined) {
+    const { accept_id: id } = ransomware;
+    const alarm: Finding = { ...create(problem, 'ransomware'), ...(id !== null && { id, can_accept: true }) };
+    return [alarm, ...others];
+  }
+  if (problem.code === 'suspect' || problem.code === 'after-attack')
+    return [create(problem, 'suspect-backup'), ...others.filter(({ code }) => code !== 'ransomware')];
+  const ofTests = create(problem, 'backup-test');
+  const isExplained = others.some(
+    ({ code, level, can_accept }) =>
+      level === ofTests.level && (code === 'backup-changed' || (code === 'backup-test' && can_accept !== true)),
+  );
+  return isExplained ? others : [...others, ofTests];
+}
+
+/** @param findings Worst first. */
+export function judgePrerequisites(
+  facts: PrerequisiteFacts,
+  findings = worstFirst(listPrerequisiteFindings(facts)),
+): Prerequisites {
+  return forEachPrerequisite((prerequisite) => {
+    const [worst, ...others] = findings.filter((finding) => finding.prerequisite === prerequisite && isOpen(finding));
+    if (worst === undefined) return judgeWithoutFindings(prerequisite, facts);
+    const more = others.filter(({ level }) => level in STATES).length;
+    const summary = `${describeFinding(worst)}${more === 0 ? '' : ` (${more} more)`}`;
+    return { state: STATES[worst.level] ?? 'not-checked', summary };
+  });
+}
+
+function judgeWithoutFindings(prerequisite: Prerequisite, facts: PrerequisiteFacts): PrerequisiteResult {
+  const { system, checks, backups, notNeeded, comparisons } = facts;
   const reason = notNeeded[prerequisite];
-  if (reason !== undefined && worst?.state !== 'failed') return { state: 'not-needed', summary: toSentence(reason) };
-  if (worst !== undefined && worst.state !== 'ok') return worst;
+  if (reason !== undefined) return { state: 'not-needed', summary: toSentence(reason) };
+  const own = checks.filter((check) => prerequisiteOf(check) === prerequisite);
   const unneeded = own.find(({ evidence }) => evidence['is_not_needed'] === true);
   if (unneeded !== undefined && own.length === 1) return { state: 'not-needed', summary: unneeded.summary };
-  const proof = checks.find((check) => judgeCheck(check).state === 'ok' && isSufficient(check, prerequisite));
+  const isSound = (check: CheckResult): boolean =>
+    own.includes(check) || !applyAcceptances(findingsOfCheck(system, check), comparisons.acceptances).some(isOpen);
+  const proof = checks.find((check) => isSufficient(check, prerequisite) && isSound(check));
   if (proof === undefined) return { state: 'not-checked', summary: UNCHECKED[prerequisite] };
-  if (prerequisite === 'backups' && latest !== '') return { state: 'ok', summary: latest };
-  return prerequisite === 'keys' && proof.kind === 'backup'
-    ? { state: 'ok', summary: 'The key decrypted values from the restored data.' }
-    : judgeCheck(own.find(({ kind }) => kind === 'snapshot') ?? proof);
+  if (prerequisite === 'backups' && backups.latest !== '') return { state: 'ok', summary: backups.latest };
+  if (prerequisite === 'keys' && proof.kind === 'backup')
+    return { state: 'ok', summary: 'The key decrypted values from the restored data.' };
+  const shown = own.find(({ kind }) => kind === 'snapshot') ?? proof;
+  return { state: 'ok', summary: aboutCheck(shown, shown.summary) };
 }
 
 /** A backup that merely exists, or key shares that are merely held, do not show that anything can be restored. */
@@ -63,24 +120,4 @@ function isSufficient(check: CheckResult, prerequisite: Prerequisite): boolean {
   if (prerequisite === 'backups') return isRestoredLevel(level);
   if (prerequisite === 'keys' && level === 'key-proven') return true;
   return prerequisiteOf(check) === prerequisite && check.kind !== 'escrow';
-}
-
-function judgeCheck(check: CheckResult): PrerequisiteResult {
-  const { kind, title, outcome, severity, override } = check;
-  const about = (text: string): string => toSentence(kind === 'snapshot' ? text : `${title}: ${text}`);
-  const summary = kind === 'snapshot' ? check.summary : about(check.summary);
-  if (outcome === 'fail') return { state: severity === 'blocker' ? 'failed' : 'warning', summary };
-  if (check.checked_at === null) return { state: 'not-checked', summary: about('The check has not run yet') };
-  if (check.depends_on_clock === true)
-    return {
-      state: 'not-checked',
-      summary:
-        outcome === 'unknown'
-          ? summary
-          : about("The age of the last result is unknown, because this laptop's clock may be wrong"),
-    };
-  if (check.expired) return { state: 'not-checked', summary: about('The last result has expired') };
-  if (override !== null)
-    return { state: 'warning', summary: about(`Overridden by ${override.by} (${override.reason})`) };
-  return { state: outcome === 'pass' ? 'ok' : outcome === 'warn' ? 'warning' : 'not-checked', summary };
 }

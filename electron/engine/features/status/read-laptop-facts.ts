@@ -1,15 +1,13 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
 import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { SinglePoint } from '../../../contract/single-points.ts';
 import { type RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
-import { fillRunbook, fillLastingValues } from './filled-runbook.ts';
-import { findSinglePoints } from './find-single-points.ts';
+import { fillLastingValues } from './filled-runbook.ts';
 import {
   type NightlyRehearsal,
   readMissedRehearsals,
@@ -24,18 +22,19 @@ import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 import type { ServerStatus } from '../../../contract/not-protected.ts';
-import { readServerStatus } from '../servers/server-status.ts';
+import { findingsOfServer, readServerStatus } from '../servers/server-status.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { readSizes } from '../../rebuild/read-sizes.ts';
 import type { CapacityFacts } from './judge-capacity.ts';
 import { findUnconfinable } from '../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import type { Finding } from '../../../contract/findings.ts';
+import { type FirstSeen, readFirstSeen } from '../../findings/first-seen.ts';
+import { listStoredFindings } from './stored-findings.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
-  /** The last refresh failed, or found changes that it did not store. */
-  isBehind: boolean;
   /** Why the last nightly run could not rehearse the latest snapshot. */
   whyUnrehearsed?: string | undefined;
   stopped?: RefreshResult['stopped'];
@@ -49,8 +48,9 @@ export interface LaptopFacts {
   findUnconfinable?(system: string): string | null;
   nightlyRehearsals(system: string): NightlyRehearsal[];
   comparisonsOf(system: string): ComparisonReader;
-  /** @param runbooks The runbooks of one system. */
-  singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
+  storedFindings(system: string, runbooks: readonly Runbook[]): Finding[];
+  serverFindings(server: ServerStatus): Finding[];
+  firstSeen: FirstSeen;
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
   /** @param runbooks Those of all the user's own systems. */
   servers?: ((runbooks: readonly Runbook[]) => ServerStatus[]) | undefined;
@@ -109,7 +109,6 @@ export function readLaptopFacts(
         latest,
         stopped: refresh?.stopped,
         isStopped: (id) => catalog.isStopped(system, id),
-        isBehind: ['drifted', 'failed'].includes(refresh?.outcome ?? ''),
         whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
       };
     },
@@ -122,10 +121,8 @@ export function readLaptopFacts(
         runbooks.map((runbook) => fillLastingValues(runbook, dataDir)),
         known.mounts,
       ),
-    singlePoints: (runbooks) =>
-      findSinglePoints(
-        runbooks.map((runbook) => fillRunbook(runbook, dataDir)),
-        known,
-      ),
+    storedFindings: (system, runbooks) => listStoredFindings({ system, runbooks, journal, store: catalog }, known),
+    serverFindings: (server) => findingsOfServer(journal, server),
+    firstSeen: readFirstSeen(journal),
   };
 }

@@ -7,7 +7,7 @@ import {
 } from '../../../contract/production-comparison.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { type Acceptances, readAcceptances, withAcceptances } from '../../baselines/acceptances.ts';
+import { type Acceptances, readAcceptances, withAcceptances } from '../../findings/acceptances.ts';
 import type { Attempt } from './rehearsals.ts';
 
 export interface ComparisonReader {

@@ -10,7 +10,7 @@ import {
 } from '../../../contract/recovery-time.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { Acceptances } from '../../baselines/acceptances.ts';
+import type { Acceptances } from '../../findings/acceptances.ts';
 import type { NightlyRehearsal } from '../../rebuild/nightly-rehearsals.ts';
 
 export interface Attempt {

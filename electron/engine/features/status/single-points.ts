@@ -1,8 +1,14 @@
-/** Describes single points of failure, and merges those that several systems share. */
+/** Finds the single points of failure of one system. What cannot be told is not reported. */
+import type { SinglePointCode } from '../../../contract/single-points.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { SinglePointCode, type SinglePoint } from '../../../contract/single-points.ts';
+import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
+import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-locations.ts';
+import type { FilledRunbook } from './filled-runbook.ts';
+import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
+import { type Finding, worstFirst } from '../../../contract/findings.ts';
+import { createFinding } from '../../findings/create-finding.ts';
 
-const SECOND_LOCATION = 'and add that as a second location in the system’s settings.';
+const SECOND_LOCATION = 'and add that as a second location in the system’s settings';
 
 /** A copy that the system file does not name may exist, so no text claims that there is none. */
 const WORDING: Readonly<Record<SinglePointCode, { where(place: string): string; fix: string }>> = {
@@ -12,7 +18,7 @@ const WORDING: Readonly<Record<SinglePointCode, { where(place: string): string; 
   },
   'key-on-laptop': {
     where: () => 'this laptop. If it is lost, recovery is not possible',
-    fix: 'Create key shares, or record where else the key is stored.',
+    fix: 'Create key shares, or record where else the key is stored',
   },
   'backups-on-laptop': {
     where: () => 'this laptop’s own storage',
@@ -24,30 +30,78 @@ const WORDING: Readonly<Record<SinglePointCode, { where(place: string): string; 
   },
 };
 
+const OUTDATED_SHARES =
+  'Its key shares may hold an old key. Verify them against the backups, and rotate the escrowed key if that fails';
+
+type Backup = PlacedBackup & { isInKit: boolean };
+
 /** @param what A noun phrase, such as "all backups" or "secret backup_key". */
-export function createSinglePoint(code: SinglePointCode, systems: string[], place: string, what: string): SinglePoint {
-  const { where, fix } = WORDING[code];
-  const text = `The only known location of ${what} of ${joinWithAnd(systems.map(systemName))} is ${where(place)}.`;
-  return { code, systems, place, text, fix };
+function createSinglePoint(
+  code: SinglePointCode,
+  system: string,
+  place: string,
+  what: string,
+  title = WORDING[code].fix,
+): Finding {
+  return createFinding(system, {
+    code,
+    // Such a recovery needs the server that it replaces. The others take a second event.
+    level: code === 'backups-on-production-host' ? 'at-risk' : 'note',
+    subject: place,
+    text: `The only known location of ${code === 'key-on-laptop' ? 'keys' : 'backups'} is ${WORDING[code].where(place)}.`,
+    evidence: `${systemName(system)}: ${what}.`,
+    action: { title, action: 'open' },
+    is_shared: true,
+    can_accept: true,
+  });
 }
 
-export function worstFirst(points: readonly SinglePoint[]): SinglePoint[] {
-  const rank = ({ code }: SinglePoint): number => SinglePointCode.options.indexOf(code);
-  return points.toSorted((a, b) => rank(a) - rank(b) || b.systems.length - a.systems.length);
+/** @param runbooks The runbooks of one system. */
+export function findSinglePoints(runbooks: readonly FilledRunbook[], known: KnownWays): Finding[] {
+  const [own] = listRecoveryNeeds(runbooks, known);
+  if (own === undefined) return [];
+  const { system } = own;
+  const keys = own.needs.filter(({ ways }) => ways.length > 0 && ways.every((way) => way === THIS_LAPTOP));
+  const what = joinWithAnd(keys.map((need) => need.what));
+  const sites = listSitesOfSystem(runbooks.map(({ runbook }) => runbook));
+  const advice = keys.some(({ hasOutdatedShares }) => hasOutdatedShares) ? OUTDATED_SHARES : undefined;
+  const backups = placeBackups(runbooks, known.mounts).map((backup) => ({
+    ...backup,
+    isInKit: known.isBackupInKit?.(system, backup.name) === true,
+  }));
+  return worstFirst([
+    ...(keys.length === 0 ? [] : [createSinglePoint('key-on-laptop', system, LAPTOP_SITE, what, advice)]),
+    ...judgeBackups(system, sites, backups),
+  ]);
 }
 
-/** Returns one list for all systems, in which a place that several of them share appears once. */
-export function combineSinglePoints(rows: readonly { single_points: readonly SinglePoint[] }[]): SinglePoint[] {
-  const all = rows.flatMap((row) => row.single_points);
-  const groups = Map.groupBy(all, ({ code, place }) => `${code} ${place}`);
-  return worstFirst(
-    [...groups.values()].flatMap((same) => {
-      const [first] = same;
-      if (first === undefined || same.length === 1) return same;
-      const systems = same.flatMap((point) => point.systems).sort();
-      const what = first.code === 'key-on-laptop' ? 'keys' : 'backups';
-      const fix = [...new Set(same.map((point) => point.fix))].join(' ');
-      return [{ ...createSinglePoint(first.code, systems, first.place, what), fix }];
-    }),
-  );
+function judgeBackups(system: string, sites: readonly Site[], backups: readonly Backup[]): Finding[] {
+  const onlyAt = (isThere: (place: BackupPlace) => boolean): Backup[] =>
+    backups.filter(({ places }) => places.every((place) => place !== null && isThere(place)));
+  const report = (code: SinglePointCode, place: string, found: readonly Backup[]): Finding[] => {
+    if (found.length === 0) return [];
+    const single = found.filter(({ isInKit }) => !isInKit);
+    // The kit's copy gets older every day, so it does not remove the risk.
+    if (single.length === 0)
+      return [createSinglePoint(code, system, place, 'backups that are newer than the recovery kit')];
+    const names = [...new Set(single.map(({ name }) => name))];
+    const some = `${names.length === 1 ? 'backup' : 'backups'} ${joinWithAnd(names)}`;
+    return [createSinglePoint(code, system, place, single.length === backups.length ? 'all backups' : some)];
+  };
+  const onLaptop = onlyAt(({ name }) => name === LAPTOP_SITE);
+  const exposed = [
+    ...sites.flatMap((site) =>
+      report(
+        'backups-on-production-host',
+        site,
+        onlyAt((place) => place.isOn(site)),
+      ),
+    ),
+    ...report('backups-on-laptop', LAPTOP_SITE, onLaptop),
+  ];
+  // Those two already name the place, and are worse.
+  if (exposed.length > 0) return exposed;
+  const first = backups[0]?.places[0]?.name ?? '';
+  const together = onlyAt(({ name }) => name === first);
+  return together.length === backups.length ? report('backups-in-one-place', first, together) : [];
 }

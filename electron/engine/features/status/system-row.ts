@@ -18,7 +18,7 @@ import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { findDowntime } from './downtime.ts';
 import { type BackupTests, judgeBackupTests, listOwnLosses, withMissingBackups } from './judge-backup-tests.ts';
 import { findSandboxObstacle } from '../../runbooks/system-file/platforms/kubernetes/sandbox-cluster.ts';
-import { findCompared, judgeSystem } from './judge-system.ts';
+import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
@@ -40,6 +40,10 @@ import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
 import { judgeCapacity } from './judge-capacity.ts';
+import { toSinglePoints } from '../../../contract/single-points.ts';
+import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import { withFirstSeen } from '../../findings/first-seen.ts';
+import { findCompared } from './judge-rehearsals.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -144,6 +148,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const checks = distinctChecks(reports);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const judged = judgeSystem({
+    stored: facts.storedFindings(system, runbooks),
     shortages,
     hasSandbox: hasSandbox(definition),
     system,
@@ -174,7 +179,9 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     checked: checks.some(({ checked_at }) => checked_at !== null),
     backup: latestBackup(reports),
     key: keyLevel(reports),
-    single_points: facts.singlePoints(runbooks),
+    single_points: toSinglePoints(judged.findings),
+    site: siteOfSystem(runbooks),
+    rehearsed_at: attempts.find(({ result }) => result === 'passed')?.at ?? null,
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     ...figures,
@@ -183,6 +190,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
+    findings: withFirstSeen(judged.findings, facts.firstSeen),
     inputs: { required, backupProblem: backups.problem },
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);

@@ -9,7 +9,7 @@ import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
-import { readAcceptances } from '../../baselines/acceptances.ts';
+import { readAcceptances } from '../../findings/acceptances.ts';
 import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
 import { readIncidents } from './read-incidents.ts';
 

@@ -5,12 +5,12 @@ import type { ReviseResult } from '../../checks/readiness/build-readiness-report
 import type { SnapshotCatalog } from '../store/catalog.ts';
 import { driftOf } from './judge-freshness.ts';
 import { SnapshotStore } from '../store/store.ts';
-import { needsRefresh, summarize } from './finding.ts';
+import { needsRefresh, summarize } from './statement.ts';
 import { findKnownCorruption } from './known-corruption.ts';
 import { ComparedEvidence, withComparison } from '../../../contract/backup-comparison.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { readAcceptances, withAcceptances } from '../../baselines/acceptances.ts';
+import { readAcceptances, withAcceptances } from '../../findings/acceptances.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
 import { withCurrentRules } from './earlier-rules.ts';
 

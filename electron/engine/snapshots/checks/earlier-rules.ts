@@ -3,7 +3,7 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { SnapshotStore } from '../store/store.ts';
 import { guardRoot } from './comparison/guard-root.ts';
-import { failed, type Finding, summarize } from './finding.ts';
+import { failed, type Statement, summarize } from './statement.ts';
 import { judgeUnencrypted } from './judge-unencrypted.ts';
 import { judgeUnknownData } from './judge-unknown-data.ts';
 
@@ -11,9 +11,9 @@ import { judgeUnknownData } from './judge-unknown-data.ts';
 export const CHECK_RULES = 2;
 
 /** The start page asks on every refresh, and baselines are slow to load. */
-const FINDINGS = new Map<string, Finding[]>();
+const FINDINGS = new Map<string, Statement[]>();
 
-function findOverlooked(store: SnapshotStore, probe: ProbeOf<'snapshot'>): Finding[] {
+function findOverlooked(store: SnapshotStore, probe: ProbeOf<'snapshot'>): Statement[] {
   const { system, prerequisite, restores = [] } = probe;
   if (prerequisite === 'images') return judgeUnencrypted(store, system);
   if (prerequisite !== 'backups') return [];

@@ -4,10 +4,10 @@ import { pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { releasePaths } from '../store/kubernetes-files.ts';
 import type { SnapshotStore } from '../store/store.ts';
-import { type Finding, needsRefresh, passed } from './finding.ts';
+import { type Statement, needsRefresh, passed } from './statement.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
-export function judgeConfig(store: SnapshotStore, snapshot: Snapshot): Finding[] {
+export function judgeConfig(store: SnapshotStore, snapshot: Snapshot): Statement[] {
   const { files } = snapshot;
   const { definitionFiles = [], releases = [], objects } = runtimeFacts(snapshot);
   const releaseFiles = releases.flatMap(({ name }) => Object.values(releasePaths(name)));

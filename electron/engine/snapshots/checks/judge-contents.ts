@@ -5,7 +5,7 @@ import type { DataItem, Snapshot } from '../../../contract/snapshot.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { BackupListing } from './data/backup-samples.ts';
-import { failed, type Finding, notChecked, warned } from './finding.ts';
+import { failed, type Statement, notChecked, warned } from './statement.ts';
 import { findUncovered, type Holds, isRestored } from './judge-coverage.ts';
 
 export type Restore = NonNullable<ProbeOf<'snapshot'>['restores']>[number];
@@ -44,7 +44,7 @@ export async function judgeContents(
   { restores = [], excluded = [] }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>,
   list: (restore: Restore) => Promise<BackupListing>,
   compared: readonly string[] = [],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const targets = restores.map(({ into }) => into);
   const uncovered = findUncovered(snapshot, targets, excluded);
   const lostUnless = (holds: Holds): DataItem[] =>

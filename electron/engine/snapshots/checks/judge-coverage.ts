@@ -5,7 +5,7 @@ import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isOn, serversOf, standsFor, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { failed, type Finding, notChecked, notNeeded, passed } from './finding.ts';
+import { failed, type Statement, notChecked, notNeeded, passed } from './statement.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
 
@@ -100,7 +100,7 @@ export function judgeCoverage(
   snapshot: Data,
   targets: readonly RestoredTarget[],
   excluded: readonly string[],
-): Finding {
+): Statement {
   const { data } = snapshot;
   const uncovered = findUncovered(snapshot, targets, excluded);
   const [first] = uncovered;
@@ -134,7 +134,7 @@ export function judgeCoverage(
 }
 
 /** A dump only brings back a server that could be read. The snapshot itself reports this for a server that has no other backup. */
-export function judgeUnread(snapshot: Data, targets: readonly RestoredTarget[]): Finding[] {
+export function judgeUnread(snapshot: Data, targets: readonly RestoredTarget[]): Statement[] {
   const servers = new Set(targets.flatMap((target) => serversOf(snapshot, target)));
   return [...servers].flatMap(({ id, is_unread }) =>
     is_unread === true

@@ -5,7 +5,7 @@ import { describeDrift } from '../../../contract/snapshot-changes.ts';
 import { DAY_MS, formatAgo, iso, toSentence } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { SnapshotHistory } from '../store/catalog.ts';
-import { type Finding, needsRefresh, passed } from './finding.ts';
+import { type Statement, needsRefresh, passed } from './statement.ts';
 
 /** One or two failed nightly runs are normal for a laptop that travels. */
 export const WARN_AFTER_DAYS = { failed: 3, otherwise: 7 };
@@ -24,7 +24,7 @@ export function judgeWithdrawnExclusions(
   { data }: Snapshot,
   takenWith: readonly string[],
   current: readonly string[],
-): Finding[] {
+): Statement[] {
   const lacking = takenWith.filter((key) => !current.includes(key) && !data.some(({ id }) => id === key));
   if (lacking.length === 0) return [];
   return [needsRefresh('warn', `The snapshot was taken without ${listSome(lacking)}, which you no longer exclude.`)];
@@ -35,7 +35,7 @@ export function judgeFreshness(
   { last, confirmed }: SnapshotHistory,
   prerequisite: Prerequisite,
   now: number,
-): Finding[] {
+): Statement[] {
   const isDrifted = last?.outcome === 'drifted' && last.snapshot?.id === snapshot.id;
   const drift = isDrifted ? driftOf(last, prerequisite) : [];
   if (drift.length > 0) return [needsRefresh('warn', describeDrift(drift))];

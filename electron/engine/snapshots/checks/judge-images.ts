@@ -6,7 +6,7 @@ import { formatPlatform, ImageConfig } from '../../checks/readiness/image/image.
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../store/images.ts';
 import { CLAIM_PROGRAMS, findToolImage } from '../store/tool-image.ts';
-import { failed, type Finding, needsRefresh, passed } from './finding.ts';
+import { failed, type Statement, needsRefresh, passed } from './statement.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
@@ -22,7 +22,7 @@ export async function judgeImages(
   store: ImageStore,
   snapshot: Snapshot,
   { signal, progress }: Pick<ProbeContext, 'signal' | 'progress'>,
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const { images, host } = snapshot;
   const problems = await store.verify(snapshot, {
     signal,
@@ -59,7 +59,7 @@ export async function judgeToolImage(
   store: ImageStore,
   snapshot: Snapshot,
   targets: readonly RestoredTarget[],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const isNeeded = modelOf(snapshot).needsToolImage && targets.some(({ kind }) => kind === 'volume');
   if (!isNeeded || (await findToolImage(store, snapshot, CLAIM_PROGRAMS)) !== null) return [];
   return [

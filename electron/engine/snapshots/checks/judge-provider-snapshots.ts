@@ -4,7 +4,7 @@ import { ONLY_PROVIDER_SNAPSHOT } from '../../../contract/outside-server.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { type Finding, notChecked } from './finding.ts';
+import { type Statement, notChecked } from './statement.ts';
 import { findUncovered, judgeCoverage } from './judge-coverage.ts';
 
 export function judgeWithProviderSnapshots(
@@ -14,7 +14,7 @@ export function judgeWithProviderSnapshots(
     excluded = [],
     provider_snapshots: hosts = [],
   }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded' | 'provider_snapshots'>,
-): Finding {
+): Statement {
   const targets = restores.map(({ into }) => into);
   const items = findUncovered(snapshot, targets, excluded).filter((item) => hosts.some((host) => isOn(item, host)));
   const others = judgeCoverage(snapshot, targets, [...excluded, ...items.map(({ id }) => id)]);

@@ -5,7 +5,7 @@ import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
-import { failed, notChecked, passed, type Finding } from './finding.ts';
+import { failed, notChecked, passed, type Statement } from './statement.ts';
 import { isRestored } from './judge-coverage.ts';
 import { judgeTls, type TlsRequest } from './judge-tls.ts';
 import { isIngressController } from '../links/cluster-links.ts';
@@ -37,7 +37,7 @@ export async function judgeProxiedTls(
   request: TlsRequest,
   names: readonly string[],
   proxies: readonly Snapshot[],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const issuerOf = (name: string): Snapshot | undefined =>
     proxies.find(({ links }) => links?.proxies.some(({ authority }) => authority?.names.includes(name)));
   const issued = names.flatMap((name) => {
@@ -61,7 +61,7 @@ export async function judgeDefaultCertificate(
   request: TlsRequest,
   requested: readonly string[],
   controllers: readonly Snapshot[],
-): Promise<Finding[] | null> {
+): Promise<Statement[] | null> {
   const { snapshot } = request;
   const { routes = [] } = runtimeFacts(snapshot);
   const names = [...new Set([...requested, ...routes.map(({ name }) => name)])];
@@ -71,7 +71,7 @@ export async function judgeDefaultCertificate(
 }
 
 /** A proxy issues new certificates after a rebuild. Its clients only trust them if it has kept its root. */
-export function judgeAuthorities(snapshot: Snapshot, targets: TlsRequest['targets']): Finding[] {
+export function judgeAuthorities(snapshot: Snapshot, targets: TlsRequest['targets']): Statement[] {
   return (snapshot.links?.proxies ?? []).flatMap(({ workload, authority }) => {
     if (authority === undefined) return [];
     const mounts = snapshot.workloads.find(({ name }) => name === workload)?.mounts ?? [];

@@ -9,7 +9,7 @@ import { isOn, serversOf } from '../../runbooks/system-file/rebuild/data-of-targ
 import { locateDirectory } from '../store/locate-path.ts';
 import { databaseId } from '../store/declared-databases.ts';
 import type { BackupListing } from './data/backup-samples.ts';
-import { failed, type Finding, notChecked } from './finding.ts';
+import { failed, type Statement, notChecked } from './statement.ts';
 import type { Restore } from './judge-contents.ts';
 import { isExcluded, isRestored } from './judge-coverage.ts';
 
@@ -33,7 +33,7 @@ export async function judgeServerRestores(
   snapshot: Deployment,
   { restores = [], excluded = [] }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>,
   list: Scope['list'],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const findings = restores.flatMap((restore) => judgeObstacle(snapshot, restore));
   for (const server of snapshot.database_servers) {
     const items = snapshot.data.filter((item) => isOn(item, server.id));
@@ -47,7 +47,7 @@ export async function judgeServerRestores(
 }
 
 /** A rehearsal would fail too, but one of an earlier snapshot still counts for the verdict. */
-function judgeObstacle(snapshot: Deployment, { into }: Restore): Finding[] {
+function judgeObstacle(snapshot: Deployment, { into }: Restore): Statement[] {
   const servers = serversOf(snapshot, into);
   const findings = servers.flatMap(({ id, load_obstacle: obstacle }) => {
     if (obstacle === undefined || (obstacle === 'password' && into.has_password === true)) return [];
@@ -71,7 +71,7 @@ function selectedPaths(restore: Restore, { trees, dumps = [] }: BackupListing): 
 async function judgeFiles(
   { snapshot, server, excluded, list }: Scope,
   restores: readonly Restore[],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const { id, persistence } = server;
   const engine = engineOfServer(server);
   const { directory } = engine.server;
@@ -107,7 +107,7 @@ async function judgeFiles(
 }
 
 /** A server that was not queried is one data item, which any dump would otherwise cover. */
-async function judgeDumps({ server, excluded, list }: Scope, loads: readonly Restore[]): Promise<Finding[]> {
+async function judgeDumps({ server, excluded, list }: Scope, loads: readonly Restore[]): Promise<Statement[]> {
   const { systemDatabases } = engineOfServer(server).server;
   if (systemDatabases === undefined) return [];
   const restored: string[] = [];

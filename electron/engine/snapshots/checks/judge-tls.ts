@@ -14,7 +14,7 @@ import {
   requireKnownKeys,
   serverCertificate,
 } from '../../checks/readiness/judge-certificate.ts';
-import { failed, type Finding, notChecked, passed, rankOf, warned } from './finding.ts';
+import { failed, type Statement, notChecked, passed, rankOf, warned } from './statement.ts';
 import { isRestored } from './judge-coverage.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { isIngressController } from '../links/cluster-links.ts';
@@ -33,13 +33,13 @@ export interface TlsRequest {
 }
 
 /** @param requested The host names of the health check. Without any, every certificate that has a private key counts. */
-export async function judgeTls(request: TlsRequest, requested: readonly string[]): Promise<Finding[]> {
+export async function judgeTls(request: TlsRequest, requested: readonly string[]): Promise<Statement[]> {
   const stored = await readStored(request.snapshot);
   const servers = stored.filter((one) => isForServers(one.leaf) && one.names.length > 0);
   const own = servers.filter((one) => one.key_path !== null && !isInternal(one, request.snapshot));
   // A server's address only says how the health check reaches it. Users ask for the names in its certificates.
   const names = requested.filter((name) => isIP(name) === 0 || servers.some(({ leaf }) => covers(leaf, name)));
-  const judgeName = async (name: string): Promise<Finding> => {
+  const judgeName = async (name: string): Promise<Statement> => {
     const valid = servers.filter(({ leaf }) => covers(leaf, name));
     if (valid.length > 0) return judgeLatest(valid, name, stored, request);
     if (own.length === 0) return noCertificate(` for ${name}`, request.snapshot);
@@ -56,7 +56,7 @@ export async function judgeTls(request: TlsRequest, requested: readonly string[]
     .map(({ name }) => name);
   if (names.length + served.length > 0) return Promise.all([...new Set([...names, ...served])].map(judgeName));
   if (own.length === 0) return [noCertificate('', request.snapshot)];
-  const findings: Finding[] = [];
+  const findings: Statement[] = [];
   for (const name of new Set(own.map((one) => one.names[0] ?? '')))
     findings.push(
       await judgeLatest(
@@ -100,7 +100,7 @@ export async function findExpiredCertificates(snapshot: Subject, now: number): P
   });
 }
 
-function noCertificate(which: string, snapshot: Subject): Finding {
+function noCertificate(which: string, snapshot: Subject): Statement {
   const fix = modelOf(snapshot).texts.addCertificate;
   return notChecked('no-proof', `The snapshot has no certificate${which}. ${fix} ${NOT_NEEDED}`);
 }
@@ -130,7 +130,7 @@ async function judgeLatest(
   name: string,
   stored: readonly Stored[],
   request: TlsRequest,
-): Promise<Finding> {
+): Promise<Statement> {
   const withKey = candidates.filter(({ key_path }) => key_path !== null);
   const usable = withKey.length > 0 ? withKey : candidates;
   const issued = ({ leaf }: Stored): number => validityOf(leaf, request.now).from;
@@ -146,7 +146,7 @@ async function judgeCertificate(
   name: string,
   stored: readonly Stored[],
   { snapshot, targets, now }: TlsRequest,
-): Promise<Finding> {
+): Promise<Statement> {
   const what = `The certificate for ${name}`;
   const validity = validityOf(leaf, now);
   const evidence = { cert: path, not_after: iso(validity.to * 1000), left_s: validity.left_s };

@@ -4,15 +4,15 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { serversOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { databaseId, takesDeclarations } from '../store/declared-databases.ts';
 import type { BackupListing } from './data/backup-samples.ts';
-import { failed, type Finding } from './finding.ts';
+import { failed, type Statement } from './statement.ts';
 import type { Restore } from './judge-contents.ts';
 
 export async function judgeUndeclared(
   snapshot: Pick<Snapshot, 'database_servers'>,
   { restores = [], excluded = [] }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>,
   list: (restore: Restore) => Promise<Pick<BackupListing, 'servers'>>,
-): Promise<Finding[]> {
-  const findings: Finding[] = [];
+): Promise<Statement[]> {
+  const findings: Statement[] = [];
   for (const server of snapshot.database_servers.filter(takesDeclarations)) {
     const own = restores.filter(({ into }) => into.server !== undefined && serversOf(snapshot, into).includes(server));
     if (own.some(({ into }) => into.all_databases === true)) continue;

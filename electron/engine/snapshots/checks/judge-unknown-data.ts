@@ -4,7 +4,7 @@ import { needsOf } from '../../../contract/links.ts';
 import { NO_DATA_FOUND } from '../../../contract/prerequisites.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { type Finding, notChecked } from './finding.ts';
+import { type Statement, notChecked } from './statement.ts';
 import { isExcluded } from './judge-coverage.ts';
 
 /** A database server lists its own data, and the data of its client is in that server. */
@@ -15,7 +15,7 @@ export function isDataUnknown(deployment: Deployment, excluded: readonly string[
   return data.every((item) => isExcluded(deployment, excluded, item));
 }
 
-export function judgeUnknownData(snapshot: Deployment, probe: ProbeOf<'snapshot'>): Finding[] {
+export function judgeUnknownData(snapshot: Deployment, probe: ProbeOf<'snapshot'>): Statement[] {
   const { system, restores = [], excluded = [] } = probe;
   if (restores.length > 0 || !isDataUnknown(snapshot, excluded)) return [];
   const naming = `name its data folders (blackstart system set ${system} --data PATH)`;

@@ -6,7 +6,7 @@ import { iso } from '../../../contract/wording.ts';
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
 import { readSnapshotCredential } from '../store/key.ts';
 import type { CheckNotes } from './check-notes.ts';
-import { type Finding, notChecked, summarize } from './finding.ts';
+import { type Statement, notChecked, summarize } from './statement.ts';
 
 function fingerprintOf({ secrets: named, files, sealed, private_digest }: Snapshot, masterKey: MasterKey | undefined) {
   // The digest also changes with each certificate renewal. A short secret is unchanged if its file is.
@@ -25,7 +25,7 @@ export function rememberKeys(
   notes: CheckNotes,
   snapshot: Snapshot,
   masterKey: MasterKey | undefined,
-  findings: readonly Finding[],
+  findings: readonly Statement[],
   now: number,
 ): void {
   const { outcome, summary } = summarize(findings);
@@ -37,7 +37,7 @@ export async function judgeLockedKeys(
   snapshot: Snapshot,
   masterKey: MasterKey | undefined,
   { keychain }: Pick<ProbeContext, 'keychain'>,
-): Promise<Finding> {
+): Promise<Statement> {
   const evidence = { missing_secret: SNAPSHOT_KEY };
   const stored = keychain && (await readSnapshotCredential(keychain));
   if (stored?.kind === 'found') stored.bytes.fill(0);

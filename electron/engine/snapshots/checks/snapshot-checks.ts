@@ -21,7 +21,7 @@ import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-d
 import { judgeInstallerSettings } from './data/installer-settings.ts';
 import { sampleSharedDatabases } from './data/shared-databases.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
-import { failed, type Finding, needsRefresh, notChecked, notNeeded, passed, summarize } from './finding.ts';
+import { failed, type Statement, needsRefresh, notChecked, notNeeded, passed, summarize } from './statement.ts';
 import { judgeWithProviderSnapshots } from './judge-provider-snapshots.ts';
 import { judgeConfig } from './judge-config.ts';
 import { judgeContents, type Restore } from './judge-contents.ts';
@@ -43,7 +43,7 @@ import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
 import { recordUnrestoredFiles } from './comparison/record-unrestored-files.ts';
 import { withoutBaseline } from './comparison/not-measured.ts';
-import { type Acceptances, withAcceptances } from '../../baselines/acceptances.ts';
+import { type Acceptances, withAcceptances } from '../../findings/acceptances.ts';
 import { withComparison } from '../../../contract/backup-comparison.ts';
 import { judgeSharedSources } from './judge-shared-sources.ts';
 import { findKeysInData } from './master-key/stray-keys.ts';
@@ -146,7 +146,7 @@ export class SnapshotChecks implements SnapshotProber {
     return { ...result, evidence: { ...result.evidence, ...state, rules: CHECK_RULES } };
   }
 
-  async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: CheckHost): Promise<Finding[]> {
+  async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: CheckHost): Promise<Statement[]> {
     const { system, prerequisite } = probe;
     if (snapshot === null)
       return this.#store.ids(system).length === 0
@@ -176,11 +176,11 @@ export class SnapshotChecks implements SnapshotProber {
     ];
   }
 
-  #notProvided(text: string): Finding {
+  #notProvided(text: string): Statement {
     return notChecked('not-read', text, stateOfOthers(this.#store));
   }
 
-  async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: CheckHost): Promise<Finding[]> {
+  async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: CheckHost): Promise<Statement[]> {
     const targets = (probe.restores ?? []).map(({ into }) => into);
     const list = ({ check, backup }: Restore) => {
       const restores = partsRestoredFrom(check, probe.restores);
@@ -223,7 +223,7 @@ export class SnapshotChecks implements SnapshotProber {
     { names = [], without_tls }: SnapshotProbe,
     snapshot: Snapshot,
     request: TlsRequest,
-  ): Promise<Finding[]> {
+  ): Promise<Statement[]> {
     const routed = proxiedTlsNames(snapshot);
     const proxies = findProxySnapshots(this.#store, snapshot);
     if (routed.length > 0 && proxies.length === 0)
@@ -253,7 +253,7 @@ export class SnapshotChecks implements SnapshotProber {
     return sites.some(({ certificate }) => certificate !== null) || mayTerminateTls(snapshot);
   }
 
-  async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Finding[]> {
+  async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Statement[]> {
     const { context, notes, masterKey } = host;
     if (context.secrets.get(SNAPSHOT_KEY) === null) {
       const corrupt = this.#store.verifySealed(latest);
@@ -267,7 +267,7 @@ export class SnapshotChecks implements SnapshotProber {
     return findings;
   }
 
-  async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Finding[]> {
+  async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Statement[]> {
     // Only SQL can search a database for encrypted values.
     const restores = probe.restores?.filter(
       ({ into: { kind } }) => !isDatabaseId(kind) || engineOf(kind).sql !== undefined,
@@ -292,7 +292,7 @@ export class SnapshotChecks implements SnapshotProber {
     return [...data.problems, ...keys, ...(snapshot.id === latest.id ? [] : [earlier])];
   }
 
-  async #judgeImages(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+  async #judgeImages(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Statement[]> {
     const own = await judgeImages(this.#store.images, latest, host.context);
     const targets = (probe.restores ?? []).map(({ into }) => into);
     // A corrupt image would be taken for one without the programs.

@@ -27,7 +27,7 @@ export function DecisionDialog({ system, row, onSaved, onClose }: DecisionProps)
       afterFields={<p className="s13 t2">{effect}</p>}
       onConfirm={({ by, reason }) =>
         client
-          .call('system.decide-differences', { system, ids: [id], by, reason: isAccepting ? reason : null })
+          .call('findings.decide', { owner: system, ids: [id], by, reason: isAccepting ? reason : null })
           .then(onSaved)
       }
       onClose={onClose}

@@ -8,17 +8,18 @@ import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { DAY_MS, iso } from '../../../../electron/contract/wording.ts';
 import { readinessStateOf } from '../../../../electron/engine/checks/readiness/build-readiness-report.ts';
 import { selectLatestRuns } from '../../../../electron/engine/recovery/run/manager/latest-runs.ts';
-import { judgeSystem, type VerdictFacts } from '../../../../electron/engine/features/status/judge-system.ts';
+import { judgeSystem } from '../../../../electron/engine/features/status/judge-system.ts';
 import { chooseRecoveryTime, listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
 import { STATE_OF_READINESS } from '../../../../electron/engine/features/status/system-checks.ts';
 import { runView } from '../../../support/run-view.ts';
 import { REBUILT, RESTORED } from '../../../support/system-row.ts';
 import type { ComparisonRow, ComparisonSummary } from '../../../../electron/contract/production-comparison.ts';
 import { different, notCompared } from '../../../../electron/engine/baselines/rows.ts';
-import { withAcceptances } from '../../../../electron/engine/baselines/acceptances.ts';
+import { withAcceptances } from '../../../../electron/engine/findings/acceptances.ts';
 import { needsRepeating } from '../../../../electron/engine/features/nightly/repeat-rehearsal.ts';
 import { judgeUnloaded, withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 import { listOwnLosses } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
+import type { VerdictFacts } from '../../../../electron/engine/features/status/verdict-facts.ts';
 
 const NOW = Date.parse('2026-09-22T08:00:00Z');
 const OLD = '20260901T020000Z-00000001';
@@ -66,7 +67,7 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
     isFromLocalFile: false,
     lacksSandbox: false,
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
-    snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
+    snapshot: hasSnapshots ? { latest: OLD } : undefined,
     attempts: listAttempts(runs, [], hasSnapshots, []),
     comparisons: { acceptances: new Map(), load: () => null },
     hasHealthCheck: true,
@@ -222,7 +223,10 @@ describe('the verdict', () => {
     [{ expired: true }, 'not-checked'],
     [{ outcome: 'overridden' }, 'at-risk'],
   ])('does not hide a required check of another kind: %j', (disk, verdict) => {
-    expect(judge([...five(), check('disk', disk)], [run(1)])).toMatchObject({ verdict, because: 'Disk: full.' });
+    expect(judge([...five(), check('disk', disk)], [run(1)])).toMatchObject({
+      verdict,
+      findings: [{ level: verdict }],
+    });
   });
 
   it('stays "down" whatever the checks say', () => {
@@ -236,11 +240,6 @@ describe('the verdict', () => {
       verdict: 'down',
       answer: down.answer,
     });
-  });
-
-  it('asks for a refresh after drift', () => {
-    const snapshot = { latest: OLD, isBehind: true };
-    expect(judge(five({ images: { outcome: 'warn' } }), [], { snapshot }).fix?.action).toBe('refresh');
   });
 
   it.each<[Partial<CheckResult>, string]>([
@@ -294,7 +293,7 @@ describe('the verdict', () => {
 
   it('names the rehearsed snapshot only after a change', () => {
     expect(judge(five(), [run(1)]).because).not.toContain(OLD);
-    expect(judge(five(), [run(1)], { snapshot: { latest: NEW, isBehind: false } }).because).toContain(OLD);
+    expect(judge(five(), [run(1)], { snapshot: { latest: NEW } }).because).toContain(OLD);
   });
 
   it.each<[string, RunSummary[], string]>([
@@ -302,7 +301,7 @@ describe('the verdict', () => {
     ['a person has rehearsed it', [run(1, { snapshot: NEW }), run(5)], 'ready'],
     ['none has ever passed', [], 'not-rehearsed'],
   ])('after the nightly run could not rehearse the latest snapshot, and %s', (_, runs, verdict) => {
-    const snapshot = { latest: NEW, isBehind: false, whyUnrehearsed: 'The key is locked.' };
+    const snapshot = { latest: NEW, whyUnrehearsed: 'The key is locked.' };
     expect(judge(five(), runs, { snapshot }).verdict).toBe(verdict);
   });
 
@@ -373,7 +372,8 @@ describe('the comparison with production', () => {
   it('names the worst difference, and needs no new rehearsal once all are accepted', () => {
     const runs = [run(1, compared(MISSING, SETTING))];
     expect(judgeRuns(runs)).toMatchObject({
-      because: 'The rebuild differs from production in 2 ways. Folder scans: Missing (production: 8 files).',
+      findings: [{ level: 'not-ready' }, { level: 'at-risk' }],
+      because: 'The rebuild differs from production. Folder scans: Missing (production: 8 files).',
       fix: { action: 'compare' },
     });
     expect(judgeRuns(runs, [MISSING]).verdict).toBe('at-risk');

@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { SinglePoint } from '../../../../electron/contract/single-points.ts';
 import { parseMountTable } from '../../../../electron/engine/base/files/mount-table.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { fillRunbook } from '../../../../electron/engine/features/status/filled-runbook.ts';
-import { findSinglePoints } from '../../../../electron/engine/features/status/find-single-points.ts';
+import { findSinglePoints } from '../../../../electron/engine/features/status/single-points.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
-import { combineSinglePoints } from '../../../../electron/engine/features/status/single-points.ts';
+import { toSinglePoints } from '../../../../electron/contract/single-points.ts';
+import { describeFinding, type Finding } from '../../../../electron/contract/findings.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'single-points-')));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -29,7 +29,7 @@ const mounts = parseMountTable(`22 1 259:2 / / rw shared:1 - ext4 /dev/nvme0n1p2
 29 22 0:44 / ${root}/asleep rw - autofs systemd-1 rw
 `);
 
-function pointsOf(backups: object[], more: object = {}, system = 'shop'): SinglePoint[] {
+function pointsOf(backups: object[], more: object = {}, system = 'shop'): Finding[] {
   const file = systemText({
     system,
     places: { server: { ssh: 'root@srv1.example' }, data: { folder: '/srv/shop', on: 'server' } },
@@ -80,7 +80,7 @@ it.each<[object[], string[]]>([
   [[{ at: 'local', or_at: 'missing' }], []],
   [[{ at: 'nas/db' }, { at: 'missing' }], []],
 ])('%j gives %j', (backups, expected) => {
-  expect(pointsOf(backups).map(({ code, place }) => `${code} ${place}`)).toEqual(expected);
+  expect(pointsOf(backups).map(({ code, subject }) => `${code} ${subject}`)).toEqual(expected);
 });
 
 it('reports a key that only this laptop has, and not one on a drive or in escrow', () => {
@@ -90,18 +90,22 @@ it('reports a key that only this laptop has, and not one on a drive or in escrow
     drive: { sources: [{ file: 'usb drive/db-1.dump' }] },
     shared: { sources: [{ keychain: 'shared' }, { escrow: 'shared' }] },
   };
-  expect(pointsOf([{ at: 'local' }, { at: 'nas/db' }], { secrets }).map(({ text }) => text)).toEqual([
-    expect.stringContaining('of secret stored and secret file of Shop is this laptop.'),
-    expect.stringContaining('of backup b0 of Shop is this laptop'),
+  expect(pointsOf([{ at: 'local' }, { at: 'nas/db' }], { secrets }).map(describeFinding)).toEqual([
+    expect.stringContaining('Shop: secret stored and secret file.'),
+    expect.stringContaining('storage. Shop: backup b0.'),
   ]);
 });
 
 it('lists a shared location once for all systems, worst first', () => {
-  const rows = Object.entries({ shop: 'nas/shop', login: 'smb/login', wiki: 'server/wiki' }).map(([system, at]) => ({
-    single_points: pointsOf([{ at }], {}, system),
-  }));
-  expect(combineSinglePoints(rows)).toMatchObject([
+  const rows = Object.entries({ shop: 'nas/shop', login: 'smb/login', wiki: 'server/wiki' }).flatMap(([system, at]) =>
+    pointsOf([{ at }], {}, system),
+  );
+  expect(rows.map(({ level }) => level)).toEqual(['note', 'note', 'at-risk']);
+  expect(toSinglePoints(rows)).toMatchObject([
     { code: 'backups-on-production-host', systems: ['wiki'] },
-    { systems: ['login', 'shop'], text: 'The only known location of backups of Login and Shop is nas.example.' },
+    {
+      systems: ['login', 'shop'],
+      text: 'The only known location of backups is nas.example. Shop: all backups. Login: all backups.',
+    },
   ]);
 });

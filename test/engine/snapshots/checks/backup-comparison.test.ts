@@ -14,7 +14,7 @@ import { concernsSystem } from '../../../../electron/engine/backups/core/restore
 import { dateBackup } from '../../../../electron/engine/backups/names/made-at.ts';
 import { originOf } from '../../../../electron/engine/backups/open/origin-of.ts';
 import { foldersAround } from '../../../../electron/engine/backups/streamed/entry-tree.ts';
-import { acceptDifference } from '../../../../electron/engine/baselines/acceptances.ts';
+import { recordDecision } from '../../../../electron/engine/findings/acceptances.ts';
 import { baselinesFolder } from '../../../../electron/engine/baselines/catalog.ts';
 import { keyDigest, keyIdOf } from '../../../../electron/engine/baselines/files/digests.ts';
 import type { MeasuredTree } from '../../../../electron/engine/baselines/files/measured.ts';
@@ -181,7 +181,11 @@ it('reads the backup once, applies an acceptance at once, and never blocks a run
   expect(stateAtStart(failed)).toBe('READY');
 
   for (const row of shownRows().filter(isOpenDifference))
-    acceptDifference(shop.folder.journal, { system: 'shop', row, by: 'Ida', reason: 'They are generated.' });
+    recordDecision(
+      shop.folder.journal,
+      { systems: ['shop'], id: row.difference.id },
+      { by: 'Ida', reason: 'They are generated.' },
+    );
   new BaselineStore(shop.folder.dataDir).save({ ...measured, measured_at: iso(Date.now()) });
   expect(shop.shown('backups')).toMatchObject({ outcome: 'pass', checked_at: failed.checked_at });
   expect(await shop.check('backups')).toMatchObject({ outcome: 'unknown' });

@@ -8,7 +8,7 @@ import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
 import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
 import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
 import { CheckNotes } from '../../../../electron/engine/snapshots/checks/check-notes.ts';
-import { passed } from '../../../../electron/engine/snapshots/checks/finding.ts';
+import { passed } from '../../../../electron/engine/snapshots/checks/statement.ts';
 import { judgeLockedKeys, rememberKeys } from '../../../../electron/engine/snapshots/checks/locked-keys.ts';
 import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
 import { generateSnapshotKey } from '../../../../electron/engine/snapshots/store/key.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RefreshResult, Snapshot } from '../../../../electron/contract/snapshot.ts';
-import { passed, summarize } from '../../../../electron/engine/snapshots/checks/finding.ts';
+import { passed, summarize } from '../../../../electron/engine/snapshots/checks/statement.ts';
 import { judgeFreshness } from '../../../../electron/engine/snapshots/checks/judge-freshness.ts';
 import { compareSnapshots, isRoutine, supersedes } from '../../../../electron/engine/snapshots/store/changes.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';

@@ -61,7 +61,13 @@ async function checkExample(folder: DataFolder, example: Example, only?: Prerequ
     title,
     scenario,
     facts: listFacts(derived, path),
-    prerequisites: judgePrerequisites({ checks, backups, notNeeded: {} }),
+    prerequisites: judgePrerequisites({
+      system: runbook.front.system,
+      comparisons: { acceptances: new Map() },
+      checks,
+      backups,
+      notNeeded: {},
+    }),
     broken: listBroken(path),
   };
 }

@@ -9,7 +9,7 @@ import type { BackupContext, OpenedContent } from '../../../backups/core/context
 import { sampledIn } from '../../../baselines/files/measure-backup.ts';
 import { arrangeRows, notCompared } from '../../../baselines/rows.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
-import { failed, type Finding, notChecked } from '../finding.ts';
+import { failed, type Statement, notChecked } from '../statement.ts';
 import type { Restore } from '../judge-contents.ts';
 import { findUncovered } from '../judge-coverage.ts';
 import { compareBackups } from './compare-backups.ts';
@@ -26,7 +26,7 @@ export interface ComparedBackups {
   comparison: ProductionComparison;
   /** The ids of the data items about which the comparison has the last word. */
   decided: string[];
-  problems: Finding[];
+  problems: Statement[];
 }
 
 interface TestedRestore {
@@ -86,7 +86,7 @@ export class BackupComparer {
   compare(steps: Steps, others: readonly ProbeOf<'backup'>[], now: number): ComparedBackups {
     const { restores = [], excluded = [] } = steps;
     const measured: MeasuredRestore[] = [];
-    const problems: Finding[] = [];
+    const problems: Statement[] = [];
     for (const restore of restores) {
       const tested = this.#tested.get(keyOf(restore));
       if (tested === undefined) continue;

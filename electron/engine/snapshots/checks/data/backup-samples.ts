@@ -12,7 +12,7 @@ import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
 import { listWithoutSql } from '../../../backups/formats/database-contents.ts';
 import { isMainDatabase } from '../../../databases/registry.ts';
-import { type Finding, notChecked } from '../finding.ts';
+import { type Statement, notChecked } from '../statement.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
 import { imagesOfSystem } from '../../store/database-images.ts';
@@ -56,7 +56,7 @@ export interface SampledData {
   /** When each of their backups was made. */
   times: BackupTime[];
   /** One for each database backup that could not be examined. */
-  problems: Finding[];
+  problems: Statement[];
 }
 
 interface NamedBackup {

@@ -7,7 +7,7 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
-import { type Finding, notChecked } from '../finding.ts';
+import { type Statement, notChecked } from '../statement.ts';
 import { isSelected } from '../master-key/stray-keys.ts';
 
 type Restore = NonNullable<ProbeOf<'snapshot'>['restores']>[number];
@@ -42,7 +42,7 @@ export async function judgeInstallerSettings(
   snapshot: Deployment,
   { restores = [], excluded = [] }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>,
   list: (restore: Restore) => Promise<{ settings?: string[] }>,
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   // A person who has excluded a database knows about it.
   if (!hasNoKnownDatabase(snapshot) || excluded.some((key) => key.startsWith('database:'))) return [];
   for (const restore of restores.filter(({ into }) => into.kind === 'volume')) {

@@ -9,7 +9,7 @@ import { findIdentity } from '../../store/key.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
 import type { SnapshotStore } from '../../store/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
-import { failed, notChecked, passed, rankOf, type Finding } from '../finding.ts';
+import { failed, notChecked, passed, rankOf, type Statement } from '../statement.ts';
 import { judgeMasterKey } from '../master-key/judge-master-key.ts';
 import type { SampledData } from './backup-samples.ts';
 import { judgePasswords } from './judge-passwords.ts';
@@ -36,7 +36,7 @@ export interface DataHost {
 export async function openSnapshot(
   snapshot: Snapshot,
   { store, context }: DataHost,
-): Promise<OpenedSnapshot | Finding> {
+): Promise<OpenedSnapshot | Statement> {
   const key = requireSecret(context, SNAPSHOT_KEY, 'the snapshot was not opened').bytes();
   if ((await findIdentity(key, snapshot.sealed.recipient)) === null) {
     const corrupt = store.verifySealed(snapshot);
@@ -63,7 +63,7 @@ export async function judgeSecrets(
   snapshot: Snapshot,
   { databases, subject, madeAt }: ExaminedData,
   host: DataHost,
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const opened = await openSnapshot(snapshot, host);
   if ('outcome' in opened) return [opened];
   const secrets = secretValues(opened.values.secrets);
@@ -86,8 +86,8 @@ export async function judgeSecrets(
 export interface Fit {
   snapshot: Snapshot;
   /** Empty while the snapshot key is locked. */
-  keys: Finding[];
-  servers: Finding[];
+  keys: Statement[];
+  servers: Statement[];
 }
 
 /** If production changed between two refreshes, only the data can say on which side of the change a backup is. */

@@ -3,7 +3,7 @@ import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts'
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Logins } from '../../../databases/server-engine.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
-import { failed, type Finding, passed } from '../finding.ts';
+import { failed, type Statement, passed } from '../statement.ts';
 import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import type { RestoredSample } from './sample-database.ts';
@@ -23,12 +23,12 @@ export async function judgePasswords(
   snapshot: Snapshot,
   opened: OpenedSnapshot,
   databases: readonly Pick<RestoredSample, 'into' | 'hashes'>[],
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const servers = new Map(
     databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
   );
   if (servers.size === 0) return [];
-  const findings: Finding[] = [];
+  const findings: Statement[] = [];
   for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
     const { user, password, foundIn } = login;
     const results: { fits: boolean | null; isMeant: boolean }[] = [];

@@ -3,7 +3,7 @@ import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts'
 import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
-import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
+import { failed, type Statement, notChecked, passed, warned } from '../statement.ts';
 import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { findMissingExtensions, type ServerHost, softwareOf, versionOf } from './server-software.ts';
@@ -14,8 +14,8 @@ export async function judgeServers(
   snapshot: Snapshot,
   databases: readonly Needs[],
   host: ServerHost,
-): Promise<Finding[]> {
-  const findings: Finding[] = [];
+): Promise<Statement[]> {
+  const findings: Statement[] = [];
   for (const needs of databases) {
     // A server that is not part of the snapshot, such as a managed one, is not rebuilt either.
     const servers = serversOf(snapshot, needs.into);
@@ -29,7 +29,7 @@ export async function judgeServers(
 }
 
 /** A person provides such a server for the rebuild, so there is no software to compare. */
-function describeNeeds({ into, dumpedFrom, extensions }: Needs): Finding {
+function describeNeeds({ into, dumpedFrom, extensions }: Needs): Statement {
   const wanted = [...new Set(extensions)].filter((name) => name !== 'plpgsql');
   const needs =
     dumpedFrom === undefined
@@ -52,7 +52,7 @@ async function judgeServer(
   server: DatabaseServer,
   { into, dumpedFrom = '', extensions }: Needs,
   host: ServerHost,
-): Promise<Finding> {
+): Promise<Statement> {
   const software = softwareOf(snapshot, server);
   const fix = 'Refresh the snapshot while production runs the right software.';
   const wanted = [...new Set(extensions)].filter((name) => name !== 'plpgsql');

@@ -10,7 +10,7 @@ import type { SystemLinks } from '../../links/link-systems.ts';
 import { findDatabaseClients } from '../../links/stored-links.ts';
 import type { SnapshotCatalog } from '../../store/catalog.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
-import { notChecked } from '../finding.ts';
+import { notChecked } from '../statement.ts';
 import type { BackupSamples, SampledData } from './backup-samples.ts';
 import type { RestoredSample } from './sample-database.ts';
 

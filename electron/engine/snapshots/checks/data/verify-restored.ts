@@ -14,7 +14,7 @@ import { engineOf } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { CheckNotes } from '../check-notes.ts';
 import { SnapshotStore } from '../../store/store.ts';
-import { notChecked, passed, summarize, type Finding } from '../finding.ts';
+import { notChecked, passed, summarize, type Statement } from '../statement.ts';
 import { findEncryptedValues } from '../master-key/find-values.ts';
 import { type DataHost, judgeSecrets } from './judge-data.ts';
 import { judgeServers } from './judge-servers.ts';
@@ -31,7 +31,7 @@ export async function judgeBeforeLoading(
   into: RestoredTarget,
   content: DumpToLoad,
   context: ProbeContext,
-): Promise<Finding[]> {
+): Promise<Statement[]> {
   const store = new SnapshotStore(context.dataDir);
   const snapshot = store.find(system, id);
   if (snapshot === null) return [];

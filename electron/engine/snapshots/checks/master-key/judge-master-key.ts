@@ -7,7 +7,7 @@ import { proveKnownAnswer, toSample } from '../../../keys/verify/known-answer.ts
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { proveByCommand } from '../../../checks/readiness/prove-by-command.ts';
 import type { CheckNotes } from '../check-notes.ts';
-import { failed, type Finding, notChecked, notNeeded, passed, warned } from '../finding.ts';
+import { failed, type Statement, notChecked, notNeeded, passed, warned } from '../statement.ts';
 import { listDescribedColumns, listExcusedColumns } from './excused-columns.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
@@ -42,7 +42,7 @@ interface KeyFacts {
   /** Why the system has no master key. */
   reason: string | undefined;
   /** Set if the master key has passed its test. */
-  tested: Finding | null;
+  tested: Statement | null;
   /** The ids of the columns that a key has decrypted before. */
   proven: readonly string[];
 }
@@ -64,7 +64,7 @@ const namesOf = (columns: readonly ColumnValues[]): string =>
   listSome([...new Set(columns.map(({ column }) => column))]);
 const idOf = ({ column, scheme }: ColumnValues): string => `${column} (${scheme?.name ?? ''})`;
 
-export async function judgeMasterKey(trial: Trial, host: Host): Promise<Finding> {
+export async function judgeMasterKey(trial: Trial, host: Host): Promise<Statement> {
   const columns = trial.encrypted.flatMap((database) => database.columns);
   const found = host.masterKey === undefined ? findDecryptingSecret(trial.secrets, columns) : undefined;
   const masterKey = found === undefined ? host.masterKey : { secret: found };
@@ -90,7 +90,7 @@ export async function judgeMasterKey(trial: Trial, host: Host): Promise<Finding>
 }
 
 /** Judges the columns that no secret decrypts. Returns null if there is none, which a new reason still has to record. */
-function judgeLocked(locked: readonly ColumnValues[], facts: KeyFacts, trial: Trial, host: Host): Finding | null {
+function judgeLocked(locked: readonly ColumnValues[], facts: KeyFacts, trial: Trial, host: Host): Statement | null {
   const { reason, tested, proven } = facts;
   const described = listDescribedColumns(trial.encrypted);
   // A client or another service may hold the key of these.
@@ -115,7 +115,7 @@ function findExcused(
   return reason !== undefined || (tested !== null && masterKey !== undefined) ? foreign : [];
 }
 
-function reportLocked(columns: readonly ColumnValues[], takesReason: boolean, { system, subject }: Trial): Finding {
+function reportLocked(columns: readonly ColumnValues[], takesReason: boolean, { system, subject }: Trial): Statement {
   const command = takesReason
     ? `add ${system} --not-needed master-key=REASON`
     : `not-needed ${system} keys --reason REASON`;
@@ -138,7 +138,7 @@ async function findLocked(
 }
 
 /** Data may be encrypted in a way that no search finds. Then only the secrets of the backup's time can open it. */
-function judgeUntested(name: string | undefined, trial: Trial): Finding {
+function judgeUntested(name: string | undefined, trial: Trial): Statement {
   const { encrypted, subject, doubtful } = trial;
   const untested = name === undefined ? NOT_TESTED : `The master key ${name} was not tested`;
   const error = encrypted.find((database) => database.error !== undefined)?.error;
@@ -170,7 +170,7 @@ async function testKey(
   masterKey: Extract<MasterKey, { secret: string }>,
   trial: Trial,
   { notes, context }: Host,
-): Promise<Finding | null> {
+): Promise<Statement | null> {
   const { secret: name, answer, query } = masterKey;
   const value = Object.hasOwn(trial.secrets, name) ? trial.secrets[name] : undefined;
   if (value === undefined)
@@ -237,7 +237,7 @@ function tryBuiltIn(key: MasterKeyValue, columns: readonly ColumnValues[], notes
   return tally;
 }
 
-function judgeTally({ columns, samples, opened }: Tally, name: string, trial: Trial): Finding {
+function judgeTally({ columns, samples, opened }: Tally, name: string, trial: Trial): Statement {
   if (samples === 0)
     return notChecked(
       'no-proof',
@@ -253,7 +253,7 @@ function judgeTally({ columns, samples, opened }: Tally, name: string, trial: Tr
   );
 }
 
-const wrongKey = (name: string, { subject }: Trial, detail: string): Finding =>
+const wrongKey = (name: string, { subject }: Trial, detail: string): Statement =>
   failed(
     `The stored master key cannot decrypt ${subject} (${name}: ${detail}). If it was rotated, refresh the snapshot.`,
   );

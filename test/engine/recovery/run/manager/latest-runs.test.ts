@@ -35,10 +35,12 @@ describe('the latest runs', () => {
     const home = (given: readonly RunSummary[]) => {
       const runs = given.toSorted((a, b) => compareCodeUnits(b.id, a.id));
       return createHomeView({
-        snapshotOf: () => ({ latest: null, isBehind: false }),
+        snapshotOf: () => ({ latest: null }),
         comparisonsOf: () => ({ acceptances: new Map(), load: () => null }),
         nightlyRehearsals: () => [],
-        singlePoints: () => [],
+        storedFindings: () => [],
+        serverFindings: () => [],
+        firstSeen: new Map(),
         missingBackups: () => [],
         runbooks,
         runs,

@@ -1,0 +1,45 @@
+/** Lists the findings that follow from what is stored, without a check. `status` loads this, so each source must be quick. */
+import type { Finding } from '../../../contract/findings.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { describeStopped } from '../../../contract/snapshot-changes.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { actionFor, createFinding } from '../../findings/create-finding.ts';
+import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import type { SnapshotStore } from '../../snapshots/store/store.ts';
+import { fillRunbook } from './filled-runbook.ts';
+import type { KnownWays } from './recovery-needs.ts';
+import { findSinglePoints } from './single-points.ts';
+
+export interface StoredSystem {
+  system: string;
+  runbooks: readonly Runbook[];
+  journal: Pick<JournalReader, 'events' | 'blobs'>;
+  store: SnapshotStore;
+}
+
+export function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
+  const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
+  return [...findSinglePoints(filled, known), ...listRefreshNotes(stored)];
+}
+
+/** The checks warn once the snapshot is some days old. */
+function listRefreshNotes({ system, runbooks, store }: StoredSystem): Finding[] {
+  const { last } = store.history(system);
+  if (last?.stopped !== undefined) {
+    const text = describeStopped(last.stopped);
+    return [createFinding(system, { code: 'stopped', level: 'note', text, since: last.stopped.since })];
+  }
+  if (last?.error == null) return [];
+  const subject = siteOfSystem(runbooks) ?? 'production';
+  const note = createFinding(system, {
+    code: 'refresh-failed',
+    level: 'note',
+    subject,
+    text: `The last refresh from ${subject} failed.`,
+    evidence: last.error,
+    since: last.at,
+    action: actionFor(system, 'refresh'),
+    is_shared: true,
+  });
+  return [note];
+}
