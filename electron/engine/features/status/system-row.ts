@@ -22,7 +22,7 @@ import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
-import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
+import { type Attempt, chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import {
   compareWorstFirst,
   distinctChecks,
@@ -160,7 +160,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     down,
     now,
     checks,
-    notNeeded: inherited?.definition.not_needed ?? {},
+    notNeeded: definition?.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: isFromLocalFile(settings),
     hasHealthCheck: settings === undefined || inherited?.definition.works !== undefined,
@@ -181,7 +181,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     key: keyLevel(reports),
     single_points: toSinglePoints(judged.findings),
     site: siteOfSystem(runbooks),
-    rehearsed_at: attempts.find(({ result }) => result === 'passed')?.at ?? null,
+    rehearsed_at: findLastPass(attempts),
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     ...figures,
@@ -201,6 +201,8 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     },
   };
 }
+
+const findLastPass = (attempts: readonly Attempt[]) => attempts.find(({ result }) => result === 'passed')?.at ?? null;
 
 const findKitTime = (system: string, { kitTimes = [] }: SystemFacts) =>
   kitTimes.find((one) => one.system === system)?.time ?? null;

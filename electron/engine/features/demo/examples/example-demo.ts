@@ -62,7 +62,7 @@ async function checkExample(folder: DataFolder, example: Example, only?: Prerequ
     scenario,
     facts: listFacts(derived, path),
     prerequisites: judgePrerequisites({
-      system: runbook.front.system,
+      system: derived.runbook.front.system,
       comparisons: { acceptances: new Map() },
       checks,
       backups,
