@@ -18,7 +18,7 @@ import { formatAddressMap } from '../rebuild/addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { platformOf } from './registry.ts';
 import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuild/select-snapshot.ts';
-import type { RebuildTask, TaskContext } from '../rebuild/task.ts';
+import type { Runner, TaskContext } from '../rebuild/task.ts';
 import { asListItems } from '../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
@@ -26,6 +26,7 @@ import { describeJob } from '../../contract/host-jobs.ts';
 import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
 import { listUnreviewedPackages } from '../rebuild/unreviewed-packages.ts';
 import { listBaselineGaps } from './measure-system.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const SUMMARY_BYTES = 4_000;
 /** The reason of a failed step is truncated soon after this. */
@@ -48,9 +49,9 @@ function describeSoftware(workload: Workload, snapshot: Snapshot): string {
   return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
 }
 
-export const chooseSnapshot: RebuildTask = async (context) => {
+export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const { args, store, system, isLive, findRestorePoint, records, print } = context;
-  const chosen = args['snapshot'] ?? '';
+  const chosen = args.snapshot;
   const madeAt = await findRestorePoint();
   const suspicions = records?.listSuspicions(system.system) ?? [];
   const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
@@ -65,7 +66,7 @@ export const chooseSnapshot: RebuildTask = async (context) => {
     'No person has accepted a snapshot of this system.',
     ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
   ];
-  const consent = context.values[INSTALL_PACKAGES];
+  const consent = findValue(context.values, INSTALL_PACKAGES);
   const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
   if (packages.length > 0)
     changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
@@ -94,18 +95,19 @@ function describeFindings({ findings }: RebuildCheck, about: RebuildFinding['abo
   return texts.join(' ').slice(0, NOTICE_CHARACTERS);
 }
 
-export const checkTarget: RebuildTask = async (context) => {
+export const checkTarget: Runner<'check-target'> = async (context) => {
   const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
   const databases = listOutsideDatabases({ ...system, snapshot: settings });
   const target = [
     hosts?.now,
-    args['kubeconfigs'],
-    args['namespace'],
+    args.kubeconfigs,
+    // A resumed run must find its note, whose name has null for the namespace of a host.
+    args.namespace || null,
     databases.map(({ holder }) => values[addressCapture(holder)]),
   ];
   // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
   const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
-  const restorePoint = values['restore_point_at'] ?? '';
+  const restorePoint = readValue(values, 'restore_point_at');
   const check = await checkRebuild({
     store,
     settings,
@@ -151,7 +153,9 @@ export const checkTarget: RebuildTask = async (context) => {
   };
   if (problems.length === 0) return { captures };
   const count = pluralize(problems.length, 'problem', 'problems');
-  const changes = values[INSTALL_PACKAGES] ? 'Nothing was changed, apart from any packages.' : 'No changes were made.';
+  const changes = findValue(values, INSTALL_PACKAGES)
+    ? 'Nothing was changed, apart from any packages.'
+    : 'No changes were made.';
   return {
     captures,
     problem: `${count} found. ${changes}${problems.length === 1 ? ` ${problems.join('')}` : summarise(problems, PROBLEM_BYTES)}`,
@@ -159,9 +163,9 @@ export const checkTarget: RebuildTask = async (context) => {
 };
 
 /** Probes again, because the operator may have stopped the site since `check-target`. */
-export const checkOldSite: RebuildTask = async (context) => {
+export const checkOldSite: Runner<'old-site'> = async (context) => {
   const snapshot = context.snapshot();
-  const findTargetAddress = async (): Promise<string | null> => context.values['target_address'] ?? null;
+  const findTargetAddress = async (): Promise<string | null> => findValue(context.values, 'target_address') ?? null;
   const probe = await platformOf(snapshot).probeOldSite({ ...context, snapshot, findTargetAddress });
   if (probe?.state === 'answers') return { problem: `${probe.text} Then retry, or override this step with a reason.` };
   context.print(probe?.text ?? 'The target is the old site, so the target check applies.');

@@ -10,7 +10,7 @@ import { iso, pluralize, capitalize } from '../../contract/wording.ts';
 import { withAcceptances } from '../findings/acceptances.ts';
 import { arrangeRows, notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
-import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
+import type { ContextOf, RunComparison, Runner, TaskContext } from '../rebuild/task.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { findClosedPorts } from './links/closed-ports.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
@@ -19,7 +19,7 @@ import { platformOf } from './registry.ts';
 import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';
 
-export const compareWithProduction: RebuildTask = async (context) => {
+export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
   if (comparing === undefined) return {};
   const selected = comparing.baseline();
@@ -47,7 +47,7 @@ export const compareWithProduction: RebuildTask = async (context) => {
 };
 
 async function findRows(
-  context: TaskContext,
+  context: ContextOf<'compare'>,
   comparing: RunComparison,
   selected: SelectedBaseline | null,
 ): Promise<RebuildRows> {

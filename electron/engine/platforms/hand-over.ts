@@ -4,8 +4,9 @@ import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { listUnrestoredFiles } from '../rebuild/unrestored-files.ts';
 import { platformOf } from './registry.ts';
-import type { RebuildTask, TaskContext } from '../rebuild/task.ts';
+import type { Runner, TaskContext } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
@@ -50,7 +51,7 @@ async function withWalDestination({ open }: TaskContext, paused: PausedJob[]): P
   return paused.map((job) => (job === archiving ? { ...job, backup } : job));
 }
 
-export const handOver: RebuildTask = async (context) => {
+export const handOver: Runner<'hand-over'> = async (context) => {
   const { records, print } = context;
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
@@ -66,13 +67,13 @@ export const handOver: RebuildTask = async (context) => {
   return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };
 };
 
-export const moveSite: RebuildTask = async (context) => {
+export const moveSite: Runner<'move-site'> = async (context) => {
   const { records, system, settings, values, print } = context;
   if (records === null) return {};
-  const name = context.values['target_name'] ?? '';
+  const name = readValue(context.values, 'target_name');
   context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
   // The hand-over may have been skipped, or have run on another laptop or with an earlier release.
-  const handover = SiteHandover.safeParse(JSON.parse(values[SITE_HANDOVER] ?? 'null')).data;
+  const handover = SiteHandover.safeParse(JSON.parse(findValue(values, SITE_HANDOVER) ?? 'null')).data;
   const platform = platformOf(context.snapshot());
   records.openReturnToNormal(platform.listRemainingWork?.(context) ?? handover ?? { dns: [], paused: [] });
   const move = await platform.move(context);

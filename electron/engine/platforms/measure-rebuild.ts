@@ -10,16 +10,17 @@ import type { SelectedBaseline } from '../baselines/store.ts';
 import { parseHostMap } from '../rebuild/addresses.ts';
 import { compareData, type DataRows } from '../rebuild/compare-data.ts';
 import { pausedServices } from '../rebuild/paused-workloads.ts';
-import type { RunComparison, TaskContext } from '../rebuild/task.ts';
+import type { ContextOf, RunComparison } from '../rebuild/task.ts';
 import { mergeRestores } from '../snapshots/checks/comparison/measured-restore.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import { listBaselineGaps, measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
 import { describeError } from '../../contract/errors.ts';
 import { platformOf } from './registry.ts';
+import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 type RebuildContext = Pick<
-  TaskContext,
+  ContextOf<'compare'>,
   'snapshot' | 'settings' | 'isLive' | 'args' | 'env' | 'values' | 'clock' | 'print' | 'mask' | 'signal'
 >;
 
@@ -96,7 +97,7 @@ function occasionOf({ snapshot, settings, isLive, values }: RebuildContext): Occ
     deployment: snapshot(),
     excluded: Object.keys(settings.exclude ?? {}),
     paused: pausedServices(snapshot(), settings),
-    addresses: new Map(Object.entries(parseHostMap(values['address_map'] ?? '') ?? {})),
+    addresses: new Map(Object.entries(parseHostMap(readValue(values, 'address_map')) ?? {})),
   };
 }
 

@@ -3,7 +3,7 @@ import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { Deployment } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import type { Measurement } from '../baselines/measurement.ts';
-import type { TaskContext } from '../rebuild/task.ts';
+import type { ContextOf } from '../rebuild/task.ts';
 import type { HostAccess, SourceFolder } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
@@ -30,7 +30,7 @@ export interface Readers {
 export type WithReaders = <T>(signal: AbortSignal, work: (readers: Readers) => Promise<T>) => Promise<T>;
 
 /** A host is reached with `access`, and any other site with the arguments of the step `compare`. */
-export interface RebuiltSite<Settings extends SnapshotSettings> extends Pick<TaskContext, 'args' | 'env'> {
+export interface RebuiltSite<Settings extends SnapshotSettings> extends Pick<ContextOf<'compare'>, 'args' | 'env'> {
   settings: Settings;
   access: HostAccess | null;
 }
@@ -45,7 +45,7 @@ export interface PlatformMeasuring<Settings extends SnapshotSettings> {
   production(folder: SourceFolder, request: SourceRequest<Settings>, isAdding: boolean): WithReaders | null;
   rebuilt(site: RebuiltSite<Settings>): WithReaders;
   /** Returns what the rebuild has changed on purpose, and the measurements therefore leave out. */
-  listChanges?(context: Pick<TaskContext, 'snapshot' | 'args' | 'values'>): ComparisonRow[];
+  listChanges?(context: Pick<ContextOf<'compare'>, 'snapshot' | 'args' | 'values'>): ComparisonRow[];
   /**
    * Returns the parts of which a baseline lacks too much to replace a health check. Missing if a baseline with services
    * normally has everything else too.

@@ -5,6 +5,7 @@ import type { Instance } from '../snapshots/sources/measure/services/instance.ts
 import { describeServices, selectInstance } from '../snapshots/sources/measure/services/measure-services.ts';
 import { platformOf } from './registry.ts';
 import type { Readers } from './measuring.ts';
+import { parseTaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 
 /** A failed explanation must not replace the failure that it explains. */
 async function orNothing<T>(signal: AbortSignal, read: () => Promise<T[]>): Promise<T[]> {
@@ -25,7 +26,7 @@ export async function withRebuiltServices<T>(
   const { measuring } = platformOf(settings);
   const access = comparing?.access ?? null;
   if (access === null || mask === undefined) return work(context);
-  const withReaders = measuring.rebuilt({ ...context, access });
+  const withReaders = measuring.rebuilt({ ...context, access, args: parseTaskArgs('compare', {}) });
   const login = Promise.withResolvers<Readers>();
   const finished = Promise.withResolvers<void>();
   let session: Promise<void> | undefined;

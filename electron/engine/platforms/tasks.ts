@@ -1,4 +1,4 @@
-/** Finds the task that an action names. */
+/** Runs the task that an action names. */
 import { EngineError } from '../../contract/errors.ts';
 import { createTurns } from '../base/platform/turns.ts';
 import { checkOldSite, checkTarget, chooseSnapshot } from './check-tasks.ts';
@@ -7,11 +7,18 @@ import { handOver, moveSite } from './hand-over.ts';
 import { VELERO_TASKS } from './kubernetes/velero/restore-tasks.ts';
 import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
 import { platformOf } from './registry.ts';
-import type { RebuildTask, TaskContext, TaskResult } from '../rebuild/task.ts';
+import type { Runner, Runners, SomeRunners, TaskContext, TaskResult } from '../rebuild/task.ts';
 import { compareWithProduction } from './compare-task.ts';
 import { withImageServer } from './kubernetes/rebuild/serve-images.ts';
+import {
+  isTaskName,
+  parseTaskArgs,
+  type TaskName,
+  TASKS,
+  unsupportedTask,
+} from '../runbooks/system-file/rebuild/declared-tasks.ts';
 
-export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
+const COMMON_TASKS: SomeRunners = {
   'select-snapshot': chooseSnapshot,
   'check-target': checkTarget,
   'old-site': checkOldSite,
@@ -22,41 +29,37 @@ export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
   compare: compareWithProduction,
   'hand-over': handOver,
   'move-site': moveSite,
-  // A restore in place needs these too, and selects no snapshot.
   'claim-pod': withImageServer(mountClaim),
   'claim-pod-dry-run': dryRunClaimPod,
   ...VELERO_TASKS,
-};
-
-/**
- * Parallel rebuilds on one host take turns at these. Otherwise two could pick the same free id or subnet, import the
- * same layer at once, or compete for the package manager's lock.
- */
-const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
-  'install-packages': 'packages',
-  'install-reviewed-packages': 'packages',
-  'systemd-groups': 'accounts',
-  'systemd-accounts': 'accounts',
-  'compose-load': 'images',
-  'compose-networks': 'networks',
-};
+} satisfies Runners<'common'>;
 
 const takeTurn = createTurns();
 
-function queueOf(name: string, { hosts, isLive }: TaskContext): string | null {
+function queueOf(name: TaskName, { hosts, isLive }: TaskContext): string | null {
   // Systems share the signature of their folder, which must not be renewed while another file in it is being changed.
   if (name === 'move-site') return 'system files';
-  const queue = QUEUES_OF_HOST[name];
+  const { queue } = TASKS[name];
   if (queue === undefined) return null;
   if (!isLive) return `${queue} in a sandbox`;
   return hosts === null ? null : `${queue} on ${hosts.now.host}:${hosts.now.port}`;
 }
 
+function bindRunner<Name extends TaskName>(name: Name, context: TaskContext): () => Promise<TaskResult> {
+  const runners = name in COMMON_TASKS ? COMMON_TASKS : platformOf(context.snapshot()).tasks;
+  const runner: Runner<Name> | undefined = runners[name];
+  if (runner === undefined)
+    throw new EngineError('refused', 'The snapshot is of another kind than the system file says.', {
+      hint: 'Choose another snapshot.',
+    });
+  const args = parseTaskArgs(name, context.args);
+  return () => runner({ ...context, args });
+}
+
+/** The name and the arguments are as a run stores them, so they may come from another release. */
 export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {
-  const task = COMMON_TASKS[name] ?? platformOf(context.snapshot()).tasks[name];
+  if (!isTaskName(name)) throw unsupportedTask(name);
+  const run = bindRunner(name, context);
   const queue = queueOf(name, context);
-  if (task !== undefined) return queue === null ? task(context) : takeTurn(queue, () => task(context), context.signal);
-  throw new EngineError('refused', 'The snapshot is of another kind than the system file says.', {
-    hint: 'Choose another snapshot.',
-  });
+  return queue === null ? run() : takeTurn(queue, run, context.signal);
 }

@@ -12,8 +12,8 @@ import { ServiceWatch } from './service-watch.ts';
 import {
   type CommandResult,
   nulSeparated,
-  type RebuildTask,
   resultOf,
+  type Runner,
   type TaskContext,
   type TaskResult,
   waitUntil,
@@ -21,12 +21,14 @@ import {
 
 const START_SECONDS = 300;
 
-export const serverOfTask = ({ args, snapshot, system }: TaskContext): DatabaseServer | undefined =>
-  findServer(snapshot(), system, args['place'] ?? '');
+type ServerContext = TaskContext<{ place: string }>;
+
+export const serverOfTask = ({ args, snapshot, system }: ServerContext): DatabaseServer | undefined =>
+  findServer(snapshot(), system, args.place);
 
 /** An operator or a cloud provider does not let anyone turn archiving off. */
-export function isManagedServer(context: TaskContext): boolean {
-  const place = context.system.places?.[context.args['place'] ?? ''];
+export function isManagedServer(context: ServerContext): boolean {
+  const place = context.system.places?.[context.args.place];
   const isBesideCluster = isOnCluster(context.settings) && typeof place === 'object' && 'host' in place;
   return isBesideCluster || serverOfTask(context)?.placement === 'operator';
 }
@@ -35,7 +37,7 @@ export function isManagedServer(context: TaskContext): boolean {
 export const isRestoredByOthers = ({ settings }: TaskContext, { id, placement }: DatabaseServer): boolean =>
   placement === 'operator' || hasProviderSnapshot(settings, id);
 
-export const waitForDatabase: RebuildTask = async (context) => {
+export const waitForDatabase: Runner<'database-up'> = async (context) => {
   let state: string[] = [];
   const watch = new ServiceWatch(context, serverOfTask(context)?.id, { isAlone: true });
   const look = async (): Promise<string | null> => {
@@ -49,7 +51,7 @@ export const waitForDatabase: RebuildTask = async (context) => {
     return { problem: await watch.explain(watch.hasGivenUp ? 'The server did not start.' : timeout) };
   }
   const [, archiveMode = 'off', hasArchiveCommand] = state;
-  const name = context.args['place'] ?? '';
+  const name = context.args.place;
   if (archiveMode !== 'off' && isManagedServer(context))
     context.print('Warning: WAL archiving is on. Make sure that this server does not write into the old backups.');
   else if (archiveMode !== 'off')
@@ -75,14 +77,14 @@ const warningCapture = (place: string, kind: WarningKind): string =>
   `${place.replaceAll('-', '_').slice(0, 50)}_${kind}`;
 
 /** Nobody reads the output of a step that succeeded, so the warnings are also captured for the hand-over. */
-function reportWarnings({ args, print, values }: TaskContext, kind: WarningKind, output: string): TaskResult {
+function reportWarnings({ args, print, values }: ServerContext, kind: WarningKind, output: string): TaskResult {
   const lines = output.split('\n').filter((line) => line.startsWith(WARNING));
   for (const line of lines) print(line);
   const warnings = lines.map((line) => line.slice(WARNING.length));
   const items = warnings.filter(({ length }) => length <= MAX_WARNING_LENGTH).slice(0, MAX_WARNINGS);
   if (items.length < warnings.length)
     items.push('Review the warnings in the output of the step that started the database');
-  const name = warningCapture(args['place'] ?? '', kind);
+  const name = warningCapture(args.place, kind);
   return items.length === 0 && values[name] === undefined ? {} : { captures: { [name]: items.join('\n') } };
 }
 
@@ -93,7 +95,7 @@ export function listServerWarnings({ system, values }: TaskContext): string[] {
   return [...new Set(names.flatMap((name) => nonEmptyLines(values[name] ?? '')))];
 }
 
-export const createAccounts: RebuildTask = async (context) => {
+export const createAccounts: Runner<'database-accounts'> = async (context) => {
   const server = serverOfTask(context);
   if (server === undefined)
     return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
@@ -109,14 +111,14 @@ export const createAccounts: RebuildTask = async (context) => {
 };
 
 /** Returns a warning if the snapshot lacks the settings of a server that the rebuild creates. */
-export function describeUnreadSettings(context: TaskContext): string | null {
+export function describeUnreadSettings(context: ServerContext): string | null {
   const server = serverOfTask(context);
   if (server === undefined || server.placement !== undefined) return null;
   if (context.snapshot().database_settings?.some((read) => read.server === server.id) === true) return null;
   return `${WARNING}The snapshot has no settings from the data directory of ${server.id}. If production changed any there, such as the time zone or access rules, set them again.`;
 }
 
-export const configureServer: RebuildTask = async (context) => {
+export const configureServer: Runner<'database-settings'> = async (context) => {
   const server = serverOfTask(context);
   if (server === undefined || isRestoredByOthers(context, server)) return {};
   const unread = describeUnreadSettings(context);
@@ -134,7 +136,7 @@ export const configureServer: RebuildTask = async (context) => {
       };
 };
 
-export const restartServer: RebuildTask = async (context) =>
+export const restartServer: Runner<'database-restart'> = async (context) =>
   resultOf(await context.run(nulSeparated([serverOfTask(context)?.id ?? ''])));
 
 /** Returns the ids of the servers that dumps are loaded into. */

@@ -6,6 +6,7 @@ import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/c
 import { warning } from './findings.ts';
 import type { TaskContext } from './task.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const MAX_CERTIFICATES = 5;
 const TITLE_CHARACTERS = 200;
@@ -30,7 +31,7 @@ export async function checkCertificates(snapshot: Snapshot, now: number): Promis
 }
 
 const checkedHostOf = ({ values }: TaskContext): string =>
-  URL.parse(values['health_url'] ?? '')?.hostname.replace(/[[\]]/gu, '') ?? '';
+  URL.parse(readValue(values, 'health_url'))?.hostname.replace(/[[\]]/gu, '') ?? '';
 
 export const isOfHealthCheck = (context: TaskContext, { leaf }: ExpiredCertificate): boolean =>
   covers(leaf, checkedHostOf(context));
@@ -38,7 +39,7 @@ export const isOfHealthCheck = (context: TaskContext, { leaf }: ExpiredCertifica
 /** Returns action items. What the health check saw counts for more than the snapshot. */
 export async function listRenewals(context: TaskContext): Promise<string[]> {
   const snapshot = context.snapshot();
-  const seen = context.values[HEALTH_CERTIFICATE];
+  const seen = findValue(context.values, HEALTH_CERTIFICATE);
   const expired = await findExpiredCertificates(snapshot, context.clock.now());
   const titles = expired
     .filter((one) => seen !== '' || !isOfHealthCheck(context, one))

@@ -17,7 +17,8 @@ import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
 import { serviceOnPort, ServiceWatch } from './service-watch.ts';
-import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+import { type CommandResult, type ContextOf, type Runner, waitUntil } from './task.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
@@ -51,8 +52,8 @@ export function endpointOf({ workloads, links }: Snapshot, given: URL) {
   return { address, port, wanted, url };
 }
 
-export const findEndpoint: RebuildTask = async ({ args, values, snapshot, store, isLive, print }) => {
-  const given = URL.parse(args['url'] ?? '');
+export const findEndpoint: Runner<'health-endpoint'> = async ({ args, values, snapshot, store, isLive, print }) => {
+  const given = URL.parse(args.url);
   if (given === null)
     return { problem: 'The address of the health check is not a URL. Correct it in the system’s settings.' };
   const { address, port, wanted, url } = endpointOf(snapshot(), given);
@@ -62,10 +63,10 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, store,
     };
   // The address of a proxy is not in this system's files, so it may be missing from the map.
   const isOfProxy = !isLoopback(address) && proxiedUrlsOf(snapshot()).some((route) => route.address === address);
-  const unmapped = isOfProxy && isLive ? values['target_address'] || '127.0.0.1' : address;
+  const unmapped = isOfProxy && isLive ? findValue(values, 'target_address') || '127.0.0.1' : address;
   const bound = isWildcard(address)
     ? '127.0.0.1'
-    : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? unmapped);
+    : (parseAddressMap(readValue(values, 'address_map'))?.[address] ?? unmapped);
   const scheme = given.protocol.slice(0, -1);
   if (port !== wanted)
     print(
@@ -111,8 +112,8 @@ interface PageVerdict {
   expired?: ExpiredCertificate | undefined;
 }
 
-async function judgePage(context: TaskContext, result: CommandResult): Promise<PageVerdict> {
-  const { status = '', contains = '' } = context.args;
+async function judgePage(context: ContextOf<'health-request'>, result: CommandResult): Promise<PageVerdict> {
+  const { status, contains } = context.args;
   const sites = context.comparing?.baseline()?.baseline.measurement.sites ?? [];
   const comparesSites = sites.some(({ page }) => page?.status === 200);
   const lines = nonEmptyLines(result.stderr);
@@ -132,20 +133,21 @@ async function judgePage(context: TaskContext, result: CommandResult): Promise<P
 }
 
 /** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */
-async function waitForPage(context: TaskContext, watch: ServiceWatch): Promise<PageVerdict> {
+async function waitForPage(context: ContextOf<'health-request'>, watch: ServiceWatch): Promise<PageVerdict> {
   const bytes = Buffer.from(trustAnchorsOf(context.store, context.snapshot()));
   let last: PageVerdict = { fault: 'The page was not requested.', rejection: null };
   const look = async (): Promise<string | null> => {
     last = await judgePage(context, await context.run({ bytes }));
     return last.fault ?? (last.expired === undefined ? last.rejection : null);
   };
-  await waitUntil(context, durationSeconds(context.args['within'] ?? ''), look, () => watch.isHopeless());
+  await waitUntil(context, durationSeconds(context.args.within), look, () => watch.isHopeless());
   return last;
 }
 
-export const requestPage: RebuildTask = async (context) => {
-  const { status = '', contains = '', within = '' } = context.args;
-  const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
+export const requestPage: Runner<'health-request'> = async (context) => {
+  const { status, contains, within } = context.args;
+  const url = readValue(context.values, 'health_url');
+  const endpoint = readValue(context.values, 'health_endpoint');
   const watch = new ServiceWatch(context, serviceOnPort(context, Number(endpoint.split(':').at(-1))));
   const { fault, rejection, expired } = await waitForPage(context, watch);
   const outcome = watch.hasGivenUp ? 'failed' : `did not pass within ${within}`;

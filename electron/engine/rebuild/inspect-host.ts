@@ -41,7 +41,7 @@ export async function inspectHost(
   const report = platform.judge(inspected);
   const disks = measureDisks(inspected, report);
   const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
-  const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args['addresses'] ?? '');
+  const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args.addresses);
   const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
   return {
     ...offer,

@@ -11,16 +11,17 @@ import { HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeProcessor, judgePrograms } from './judge-host.ts';
 import { listInstallable, packageScript } from './offer-packages.ts';
 import type { HostPlatform } from './platform.ts';
-import type { TaskContext, TaskResult } from './task.ts';
+import type { ContextOf, TaskContext, TaskResult } from './task.ts';
 import { listUnreviewedPackages } from './unreviewed-packages.ts';
+import { findValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const PATIENCE_MS = 30 * 60_000;
 const NOT_INSPECTED = { problem: 'The target could not be inspected. Check the connection, then retry.' };
 
-const hasConsent = ({ isLive, args }: TaskContext): boolean => isLive && (args['consent'] ?? '') !== '';
+const hasConsent = ({ isLive, args }: ContextOf<'install-packages'>): boolean => isLive && args.consent !== '';
 
 /** Returns null if the target did not answer. `wanted` has the missing packages that the operator has agreed to. */
-async function inspect(platform: HostPlatform, context: TaskContext) {
+async function inspect(platform: HostPlatform, context: ContextOf<'install-packages'>) {
   const { isLive, args, settings, store, system, run } = context;
   const snapshot = context.snapshot();
   const answer = await run({ bytes: Buffer.from(inspectionScript(snapshot, platform.inspection(snapshot))) });
@@ -31,7 +32,7 @@ async function inspect(platform: HostPlatform, context: TaskContext) {
   const report = platform.judge(inspected);
   const findings = [...judgePrograms(inspected, system), ...report.findings];
   const missing = new Set(findings.flatMap(({ packages = [] }) => packages));
-  const wanted = [...missing].filter((name) => isFit && isPackageName(name) && isConsented(name, args['consent']));
+  const wanted = [...missing].filter((name) => isFit && isPackageName(name) && isConsented(name, args.consent));
   return { findings, wanted, present: report.present };
 }
 
@@ -45,7 +46,10 @@ async function install(names: readonly string[], { run, print }: TaskContext): P
 }
 
 /** Runs before the review. The check that follows reports whatever keeps a package from being installed. */
-export async function installKnownPackages(platform: HostPlatform, context: TaskContext): Promise<TaskResult> {
+export async function installKnownPackages(
+  platform: HostPlatform,
+  context: ContextOf<'install-packages'>,
+): Promise<TaskResult> {
   if (!hasConsent(context)) return {};
   const unreviewed = listUnreviewedPackages(context.store, context.snapshot());
   const { wanted = [] } = (await inspect(platform, context)) ?? {};
@@ -55,7 +59,10 @@ export async function installKnownPackages(platform: HostPlatform, context: Task
 }
 
 /** Runs after the review. The target was checked without these packages, so it is judged again. */
-export async function installReviewedPackages(platform: HostPlatform, context: TaskContext): Promise<TaskResult> {
+export async function installReviewedPackages(
+  platform: HostPlatform,
+  context: ContextOf<'install-reviewed-packages'>,
+): Promise<TaskResult> {
   if (!hasConsent(context)) return {};
   const before = await inspect(platform, context);
   if (before === null) return NOT_INSPECTED;
@@ -75,7 +82,7 @@ export async function installReviewedPackages(platform: HostPlatform, context: T
   // A database server can start on the files of an earlier installation.
   const known = readFileSync(note, 'utf8').split('\0');
   const found = after.present.filter((name) => !known.includes(name));
-  if (found.length > 0 && context.values['target_occupied'] !== 'true')
+  if (found.length > 0 && findValue(context.values, 'target_occupied') !== 'true')
     problems.push(
       `The target now holds ${joinWithAnd(found)}, which the rebuild replaces. Copy what you need, then retry.`,
     );

@@ -6,16 +6,26 @@ import type { ConfigFile } from '../snapshots/store/source.ts';
 import { parseAddressMap, withNewAddresses } from './addresses.ts';
 import { dataFolders } from './host-facts.ts';
 import type { HostPlatform } from './platform.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from './task.ts';
+import {
+  type ContextOf,
+  nulSeparated,
+  type RebuildTask,
+  resultOf,
+  type Runners,
+  type TaskContext,
+  type TaskResult,
+} from './task.ts';
 import { digestConfigFile, keepTask } from './kept-files.ts';
+import type { TaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
+import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
-type ListFiles = (context: TaskContext) => Promise<ConfigFile[]>;
+type ListFiles<Args = unknown> = (context: TaskContext<Args>) => Promise<ConfigFile[]>;
 
-export function installTasks(platform: HostPlatform): Record<string, RebuildTask> {
+export function installTasks(platform: HostPlatform): Runners<'files'> {
   const files: ListFiles = async (context) => platform.files(context, await context.open());
   const all: ListFiles = async (context) => asExtracted(context, await files(context));
-  const inData: ListFiles = (context) => selectFilesInData(context, all);
-  const keep = (list: ListFiles): RebuildTask =>
+  const inData: ListFiles<TaskArgs['files-in-data']> = (context) => selectFilesInData(context, all);
+  const keep = <Args>(list: ListFiles<Args>): RebuildTask<Args> =>
     keepTask(async (context) => (await list(context)).map(digestConfigFile));
   return {
     folders: (context) => createFolders(context, files),
@@ -41,7 +51,7 @@ async function createFolders(context: TaskContext, filesToInstall: ListFiles): P
 }
 
 function asExtracted(context: TaskContext, wanted: readonly ConfigFile[]): ConfigFile[] {
-  const addresses = parseAddressMap(context.values['address_map'] ?? '') ?? {};
+  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
   // tar would reset the owner and mode of a folder that exists.
   return wanted.filter(({ kind }) => kind !== 'folder').map((file) => withNewAddresses(file, addresses));
 }
@@ -56,11 +66,12 @@ async function extract(context: TaskContext, files: readonly ConfigFile[]): Prom
   return resultOf(result);
 }
 
-async function selectFilesInData(context: TaskContext, filesToInstall: ListFiles): Promise<ConfigFile[]> {
+async function selectFilesInData(
+  context: ContextOf<'files-in-data'>,
+  filesToInstall: ListFiles,
+): Promise<ConfigFile[]> {
   const snapshot = context.snapshot();
-  const folders = snapshot.data.filter(
-    (item) => context.args['folders'] === 'all' || holdsDatabaseFiles(snapshot, item),
-  );
+  const folders = snapshot.data.filter((item) => context.args.folders === 'all' || holdsDatabaseFiles(snapshot, item));
   const isInData = ({ kind, path }: Pick<ConfigFile, 'kind' | 'path'>): boolean =>
     kind !== 'folder' && folders.some((folder) => contains(folder, path));
   return snapshot.files.some(isInData) ? (await filesToInstall(context)).filter(isInData) : [];

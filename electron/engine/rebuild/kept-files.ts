@@ -9,7 +9,7 @@ import { ByteSource } from '../backups/layers/byte-source.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
 import { LINK_SUFFIX } from '../runbooks/system-file/rebuild/keep-files.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
-import type { RebuildTask, TaskContext } from './task.ts';
+import type { ContextOf, RebuildTask, TaskContext } from './task.ts';
 
 interface NewFile {
   path: string;
@@ -47,7 +47,7 @@ export async function digestArchive(file: string): Promise<NewFile[]> {
 const escapePath = (path: string): string => path.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 
 /** Returns the task for `keepFiles`. A throwaway host has nothing to keep. */
-export function keepTask(listNewFiles: (context: TaskContext) => Promise<NewFile[]>): RebuildTask {
+export function keepTask<Args>(listNewFiles: (context: TaskContext<Args>) => Promise<NewFile[]>): RebuildTask<Args> {
   return async (context) => {
     const files = context.isLive ? await listNewFiles(context) : [];
     if (files.length === 0) return {};
@@ -59,9 +59,9 @@ export function keepTask(listNewFiles: (context: TaskContext) => Promise<NewFile
 }
 
 /** @throws EngineError `bad` */
-export async function listKeptFiles({ args, run }: TaskContext): Promise<KeptItem[]> {
+export async function listKeptFiles({ args, run }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
   // A run that an earlier version started has no command for this.
-  if (args['lists'] !== 'kept-files') return [];
+  if (args.lists !== 'kept-files') return [];
   const { ok, stdout, error } = await run();
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   const copies = stdout.split('\0').slice(0, -1);

@@ -9,6 +9,7 @@ import { passed } from './findings.ts';
 import { HostFacts } from './host-facts.ts';
 import type { CheckRequest } from './platform.ts';
 import { listUnreviewedPackages } from './unreviewed-packages.ts';
+import { findValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
 const HOW_TO_CONSENT = `The recovery installs it if you accept the offer, or answer "${INSTALL_PACKAGES}: true". Otherwise:`;
@@ -40,7 +41,7 @@ export async function offerPackages(
   const withOffer = (finding: RebuildFinding): RebuildFinding => {
     const { packages, fix } = finding;
     if (packages?.every((name) => available.includes(name)) !== true) return finding;
-    if (!packages.every((name) => isConsented(name, values[INSTALL_PACKAGES])))
+    if (!packages.every((name) => isConsented(name, findValue(values, INSTALL_PACKAGES))))
       return finding.outcome === 'fail' ? { ...finding, fix: `${HOW_TO_CONSENT} ${fix ?? ''}` } : finding;
     const names = joinWithAnd(packages);
     if (packages.every((name) => unreviewed.includes(name)))

@@ -11,7 +11,7 @@ import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
-import type { SiteMove, TaskContext } from './task.ts';
+import type { ContextOf, Runners, SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
@@ -25,6 +25,7 @@ import {
   wordsOf,
 } from '../runbooks/system-file/health-check-address.ts';
 import { isLoopback } from '../snapshots/sources/socket-address.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 export function onHost(
   platform: HostPlatform,
@@ -34,15 +35,15 @@ export function onHost(
     dns: listDnsRecords(context),
     paused: platform.paused(context),
   });
+  const shared: Runners<'host' | 'files'> = {
+    ...installTasks(platform),
+    'install-packages': (context) => installKnownPackages(platform, context),
+    'install-reviewed-packages': (context) => installReviewedPackages(platform, context),
+    'health-endpoint': findEndpoint,
+    'health-request': requestPage,
+  };
   return {
-    tasks: {
-      ...installTasks(platform),
-      'install-packages': (context) => installKnownPackages(platform, context),
-      'install-reviewed-packages': (context) => installReviewedPackages(platform, context),
-      'health-endpoint': findEndpoint,
-      'health-request': requestPage,
-      ...platform.tasks,
-    },
+    tasks: { ...shared, ...platform.tasks },
     inspect: (request, files) => inspectHost(platform, request, files),
     probeOldSite: probeOldHost,
     handOver: async (context) => ({
@@ -72,14 +73,14 @@ export function hostNames({ system, certificates, links }: Snapshot, healthUrl: 
 }
 
 function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
-  const now = context.values['target_address'] ?? '';
+  const now = readValue(context.values, 'target_address');
   const known = [context.hosts?.old.host ?? '', ...ownAddresses(context.snapshot())].filter((one) => isIP(one) !== 0);
   const old = known.find((one) => isIP(one) === isIP(now) && isPrivate(one) === isPrivate(now)) ?? '';
   const type = isIP(now) === 6 ? 'AAAA' : 'A';
   // A forgotten AAAA record keeps sending IPv6 clients to the old host.
   const stale = type === 'A' ? known.find((one) => isIP(one) === 6 && !isPrivate(one)) : undefined;
   const names =
-    old === now ? [] : hostNames(context.snapshot(), context.values['health_url'] ?? '', context.store.dataDir);
+    old === now ? [] : hostNames(context.snapshot(), readValue(context.values, 'health_url'), context.store.dataDir);
   return names.flatMap((name): SiteHandover['dns'] => [
     { name, type, old, new: now },
     ...(stale === undefined ? [] : [{ name, type: 'AAAA' as const, old: stale, new: '' }]),
@@ -87,12 +88,15 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
 }
 
 /** The host is asked if the SSH config selects the user, or if the login may have its own Docker daemon. */
-async function usesSudo({ system, settings, args, run }: TaskContext, destination: string): Promise<boolean> {
+async function usesSudo(
+  { system, settings, args, run }: ContextOf<'move-site'>,
+  destination: string,
+): Promise<boolean> {
   const host = system.places?.[settings.on];
   if (typeof host !== 'object' || !('ssh' in host) || host.sudo !== true) return false;
   const isEvident = destination.includes('@') && !usesRootlessDocker(settings);
   // A run that an earlier version started has no command for this.
-  if (isEvident || args['prints'] !== 'sudo-user') return !destination.startsWith('root@');
+  if (isEvident || args.prints !== 'sudo-user') return !destination.startsWith('root@');
   const { ok, stdout, error } = await run();
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   return stdout.trim() !== '';
@@ -100,7 +104,7 @@ async function usesSudo({ system, settings, args, run }: TaskContext, destinatio
 
 /** A host name follows its DNS record. An IP address would keep sending the check of a restore to the old server. */
 function moveHealthCheck({ system: { works }, defaults, values }: TaskContext, old: string): SiteMove['fields'] {
-  const now = values['target_address'] ?? '';
+  const now = readValue(values, 'target_address');
   if (works === undefined || isIP(old) === 0 || isLoopback(old) || now === '' || now === old) return [];
   return wordsOf(works).flatMap((word, index) => {
     const written = fillValues(word, { [HEALTH_CHECK_ADDRESS]: defaults[HEALTH_CHECK_ADDRESS] ?? '' });
@@ -110,10 +114,10 @@ function moveHealthCheck({ system: { works }, defaults, values }: TaskContext, o
   });
 }
 
-async function moveHost(context: TaskContext): Promise<SiteMove | string> {
+async function moveHost(context: ContextOf<'move-site'>): Promise<SiteMove | string> {
   const { hosts, settings, values } = context;
   // An empty server at the old address is a new one, which does not know the read-only key.
-  const hasLostKey = settings.identity !== undefined && values['target_occupied'] === 'false';
+  const hasLostKey = settings.identity !== undefined && findValue(values, 'target_occupied') === 'false';
   if (hosts === null || (JSON.stringify(hosts.old) === JSON.stringify(hosts.now) && !hasLostKey))
     return 'The address is unchanged.';
   if (hosts.old.host === '') return 'The system file has no host address to update. Enter the new host under "places".';

@@ -6,12 +6,13 @@ import type { OutsideDatabase } from '../runbooks/system-file/platforms/kubernet
 import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { CommandResult, RebuildTask, SiteMove, TaskContext } from './task.ts';
+import type { CommandResult, ContextOf, SiteMove, SomeRunners, TaskContext } from './task.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
+import type { TaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 
-/** `run` runs `sh -s` on a host. `args` are those of the task `check-target`. */
+/** `run` runs `sh -s` on a host. */
 export interface CheckRequest extends Pick<
-  TaskContext,
+  ContextOf<'check-target'>,
   'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
 > {
   snapshot: Snapshot;
@@ -38,8 +39,9 @@ export interface CheckRequest extends Pick<
 
 export interface ProbeRequest extends Pick<
   CheckRequest,
-  'snapshot' | 'system' | 'settings' | 'hosts' | 'args' | 'defaults' | 'env' | 'signal'
+  'snapshot' | 'system' | 'settings' | 'hosts' | 'defaults' | 'env' | 'signal'
 > {
+  args: TaskArgs['old-site'];
   /** The new host may have taken over one of the old IP addresses. */
   findTargetAddress: () => Promise<string | null>;
 }
@@ -54,20 +56,20 @@ export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' 
 
 export interface PlatformRebuild {
   /**
-   * Keyed by the names that the platform's actions use. Each must be repeatable, because a step that is retried or
+   * The `Runners` of the platform's groups of tasks. Each must be repeatable, because a step that is retried or
    * resumed starts again at its first action.
    */
-  tasks: Readonly<Record<string, RebuildTask>>;
+  tasks: SomeRunners;
   /** Changes nothing, and returns all problems at once as findings, also that the target cannot be reached. */
   inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
   /** Tests whether the old site still answers, and changes nothing. Returns null if the target is the old site. */
   probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
   /** `action_items` is the work that the list "Return to normal" does not cover. */
-  handOver(context: TaskContext): Promise<SiteHandover>;
+  handOver(context: ContextOf<'hand-over'>): Promise<SiteHandover>;
   /** Absent if this part of the hand-over has to ask the target. */
   listRemainingWork?(context: TaskContext): Pick<SiteHandover, 'dns' | 'paused'>;
   /** Returns how the system file must change, or why it stays as it is. */
-  move(context: TaskContext): Promise<SiteMove | string>;
+  move(context: ContextOf<'move-site'>): Promise<SiteMove | string>;
 }
 
 export interface Inspected {

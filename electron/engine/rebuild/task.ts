@@ -17,6 +17,7 @@ import type { ComparisonSummary, ProductionComparison } from '../../contract/pro
 import type { RunRestores } from './compare-data.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
 import type { ServerHost } from '../snapshots/image-server/server-host.ts';
+import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -36,10 +37,10 @@ export interface CommandResult {
  */
 export type RunCommand = (input?: ToolInput, timeoutMs?: number, lane?: number) => Promise<CommandResult>;
 
-export interface TaskContext {
+export interface TaskContext<Args = unknown> {
   /** The task's arguments, with values substituted. */
-  args: Readonly<Record<string, string>>;
-  /** The run's parameters and captures. */
+  args: Args;
+  /** The run's parameters and captures. `readValue` and `findValue` check the names. */
   values: Readonly<Record<string, string>>;
   /** The values that the parameters have in the system file. */
   defaults: Readonly<Record<string, string>>;
@@ -133,7 +134,12 @@ export interface TaskResult {
 }
 
 /** An `EngineError` fails the action, like a problem. */
-export type RebuildTask = (context: TaskContext) => Promise<TaskResult>;
+export type RebuildTask<Args = unknown> = (context: TaskContext<Args>) => Promise<TaskResult>;
+
+export type ContextOf<Name extends TaskName> = TaskContext<TaskArgs[Name]>;
+export type Runner<Name extends TaskName> = RebuildTask<TaskArgs[Name]>;
+export type Runners<Group extends keyof TaskGroups> = { readonly [Name in TaskGroups[Group]]: Runner<Name> };
+export type SomeRunners = { readonly [Name in TaskName]?: Runner<Name> };
 
 /** The input for `xargs -0`. */
 export const nulSeparated = (words: readonly string[]): ToolInput => ({

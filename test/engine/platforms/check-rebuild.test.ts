@@ -23,6 +23,7 @@ import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { NO_LINKS } from '../../../electron/contract/links.ts';
 import { MEDIA_TYPES } from '../../../electron/engine/snapshots/store/oci.ts';
 import { readUnpackedSize } from '../../../electron/engine/snapshots/store/unpacked-size.ts';
+import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 useCheapScryptStandIn();
 
@@ -41,7 +42,7 @@ async function check(stdout: string, more: Partial<CheckRequest> = {}) {
     store,
     snapshot,
     settings: SHOP_SETTINGS,
-    args: {},
+    args: parseTaskArgs('check-target', {}),
     values: {},
     env: {},
     system: { system: 'shop', works: { http: 'https://shop.example.com/' } },

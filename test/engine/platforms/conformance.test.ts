@@ -6,11 +6,9 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../electron/contract/runbook.ts';
 import type { HostJobs, SystemdServices } from '../../../electron/contract/snapshot.ts';
-import { actionsOf } from '../../../electron/contract/step.ts';
 import { type SnapshotSettings, SourceKind, type Target } from '../../../electron/contract/system.ts';
 import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { platformOf, PLATFORMS } from '../../../electron/engine/platforms/registry.ts';
-import { COMMON_TASKS } from '../../../electron/engine/platforms/tasks.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { modelOf, runtimeFacts } from '../../../electron/engine/runbooks/system-file/platforms/models.ts';
@@ -142,14 +140,6 @@ describe.each(SourceKind.options)('the platform %s', (kind) => {
     for (const step of changing) expect([...ancestorsOf(steps, step)]).toContain('overwrite');
     const start = steps.find(({ id }) => id === 'start') ?? expect.fail();
     expect([...ancestorsOf(steps, start)]).toEqual(expect.arrayContaining(changing.map(({ id }) => id)));
-  });
-
-  it('has every task that its steps name', () => {
-    const steps = [...planned('rebuild').steps, ...planned('restore').steps];
-    const named = steps.flatMap(({ block }) => actionsOf(block)).flatMap(({ task }) => task?.name ?? []);
-    expect(named).toContain('check-target');
-    expect(named.filter((name) => !(name in platform.tasks || name in COMMON_TASKS))).toEqual([]);
-    expect(Object.keys(platform.tasks).filter((name) => name in COMMON_TASKS)).toEqual([]);
   });
 
   it('stores the files that define it, and claims a name that no other system may share', async () => {

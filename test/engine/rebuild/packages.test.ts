@@ -34,7 +34,7 @@ it('installs a package that no accepted snapshot names only after the review', a
     const stdout = `systemd 252\n${attempts < 2 ? 'installable telnetd' : 'package telnetd 1'}\n${EMPTY_HOST}`;
     return { ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' };
   };
-  const context = { run, settings, args: { consent: 'all' } };
+  const context = { run, settings, args: { consent: 'all', snapshot: '' } };
   values['install_packages'] = 'all';
 
   expect(await perform(compileRebuild('check-target', placer), context)).toBeUndefined();

@@ -15,7 +15,7 @@ import { script } from '../../../electron/engine/databases/core/load-target.ts';
 import { optionalJobs } from '../../../electron/engine/features/system-plan/plan-added.ts';
 import { withOverrideFiles } from '../../../electron/engine/platforms/compose/rebuild/override-files.ts';
 import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
-import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
+import type { ContextOf, TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { runTask } from '../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, sampleFile, storeSnapshot } from '../../support/snapshots.ts';
@@ -24,6 +24,7 @@ import { COMPOSE_PLATFORM } from '../../../electron/engine/platforms/compose/pla
 import { rebuildsAsRoot } from '../../../electron/engine/runbooks/system-file/rebuild/new-login.ts';
 import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
 import { SITE_HANDOVER, SiteHandover } from '../../../electron/contract/rebuild.ts';
+import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -34,8 +35,8 @@ const settings = { compose: 'shop', on: 'server' };
 const env = { PATH: process.env['PATH'] ?? '', HOME: home };
 const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
 
-const contextOf = (snapshot: Snapshot, more: Partial<TaskContext> = {}): TaskContext => ({
-  args: {},
+const contextOf = (snapshot: Snapshot, more: Partial<ContextOf<'move-site'>> = {}): ContextOf<'move-site'> => ({
+  args: parseTaskArgs('move-site', {}),
   values: {},
   defaults: {},
   isLive: true,
@@ -192,7 +193,7 @@ it.each([
     contextOf(shop, {
       system: { system: 'shop', places: { server: { ssh: '{{server_login}}', sudo: true } } },
       hosts: { old: { destination: 'old', host: 'old', port: '' }, now: { destination, host: 'new', port: '' } },
-      args: { prints: 'sudo-user' },
+      args: parseTaskArgs('move-site', { prints: 'sudo-user' }),
       run: async () => answer(sudoUser),
     }),
   );

@@ -11,6 +11,7 @@ import { nulSeparated, type TaskContext } from '../../../electron/engine/rebuild
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { sampleImage, sampleReading, sampleWorkload } from '../../support/snapshots.ts';
 import { steppedClock } from '../../support/stepped-clock.ts';
+import type { TaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 const image = await sampleImage('desk:1');
 const reading = await sampleReading({
@@ -60,8 +61,8 @@ function standInHost(exited: string, isLive = false, waiting: string[] = []) {
     ...missingService(name),
     state: name === exited ? 'exited' : waiting.includes(name) ? 'stopped' : 'running',
   }));
-  const context: TaskContext = {
-    args: { status: '200', within: '5m', place: 'data' },
+  const context: TaskContext<TaskArgs['health-request'] & TaskArgs['database-up']> = {
+    args: { status: '200', contains: '', within: '5m', place: 'data' },
     values: { health_endpoint: '127.0.0.1:80' },
     defaults: {},
     isLive,

@@ -17,6 +17,7 @@ import { BLACKSTART } from '../../integration/command-line.ts';
 import { sourceFolder } from '../source-folder.ts';
 import type { HostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
+import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 export type CompareAgain = (clock: Clock) => Promise<RebuildRows>;
 
@@ -50,7 +51,7 @@ export async function comparerOf(lab: HostLab, host: Host, dataDir: string, run:
     settings,
     signal,
     isLive: true,
-    args: {},
+    args: parseTaskArgs('compare', {}),
     env: {},
     values: {},
     print: () => undefined,

@@ -11,6 +11,7 @@ import type { HostAccess } from '../../../electron/engine/snapshots/sources/host
 import { findSiteHints } from '../../../electron/engine/snapshots/sources/site/site-address.ts';
 import type { Reading } from '../../../electron/engine/snapshots/store/source.ts';
 import { platformOf } from '../../../electron/engine/platforms/registry.ts';
+import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 export async function measureServicesOn(access: HostAccess, settings: SnapshotSettings, reading: Reading) {
   const { deployment } = reading;
@@ -24,7 +25,7 @@ export async function measureServicesOn(access: HostAccess, settings: SnapshotSe
     signal: new AbortController().signal,
   };
   const connect = (login: HostAccess) =>
-    platformOf(settings).measuring.rebuilt({ settings, access: login, args: {}, env: {} });
+    platformOf(settings).measuring.rebuilt({ settings, access: login, args: parseTaskArgs('compare', {}), env: {} });
   const siteHints = findSiteHints(reading);
   const baseline = Measurement.parse(
     await measureSystem(connect(access), { ...request, siteHints, site: 'production', references: [] }),

@@ -17,6 +17,7 @@ import { viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { listRestoredSecrets } from '../../rebuild/restored-secrets.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
 
 export interface RotationFolder {
   dataDir: string;
@@ -87,7 +88,7 @@ function findSecrets(dataDir: string, run: Readonly<RunState>): { secrets: Resto
   const values = valuesInScope(run, '');
   const catalog = new SnapshotCatalog(dataDir);
   // A data restore uses no snapshot, but the latest one shows what the old host held.
-  const snapshot = catalog.find(system, values['snapshot_id'] ?? '') ?? catalog.latest(system);
+  const snapshot = catalog.find(system, readValue(values, 'snapshot_id')) ?? catalog.latest(system);
   const secrets = listRestoredSecrets({
     system,
     values,

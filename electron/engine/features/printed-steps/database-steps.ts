@@ -7,11 +7,12 @@ import { databaseActions, listDatabaseServers } from '../../runbooks/system-file
 import type { RebuildSite } from '../../runbooks/system-file/rebuild/rebuild-target.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { ActionValues } from './action-values.ts';
-import { ActionPrinter, type Substitutes } from './print-actions.ts';
+import { ActionPrinter, type Substitute, type Substitutes } from './print-actions.ts';
 import type { StepList } from './printed-step.ts';
 import { PrintingPlacer } from './printing-placer.ts';
 import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
 import { quote, toIdentifier } from './shell-syntax.ts';
+import { type SubstitutedTask, task } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 const WAIT_FOR_SERVER = scriptFile(new URL('./wait-for-server.sh', import.meta.url));
 const IS_READY = 'The database server is ready.';
@@ -36,20 +37,20 @@ function actionsOf(rebuild: Rebuild, place: ResolvedTarget): ReturnType<typeof d
 function substitutesOf(rebuild: Rebuild, list: StepList, place: ResolvedTarget): Substitutes {
   const { procedure } = rebuild;
   const args = { place: place.name };
+  const context = { ...offlineContext(rebuild, {}), args };
   const wait = (command: string): string[] => {
-    const isManaged = isManagedServer(offlineContext(rebuild, { args }));
+    const isManaged = isManagedServer(context);
     if (isManaged) list.say(`Make sure that the server of ${place.name} does not write into the old backups.`);
     procedure.include(WAIT_FOR_SERVER);
     return [`_wait_for_server ${isManaged} ${command}`];
   };
   const apply = (what: 'accounts' | 'settings', command: string): string => {
     const decrypt = procedure.secretFile(`${place.name}-${what}.sql`, async (open) => {
-      const inputs = await new Recorder(rebuild, open).inputsOf({ name: `database-${what}`, args });
+      const inputs = await new Recorder(rebuild, open).inputsOf(task(`database-${what}`, args));
       return Buffer.concat(inputs.filter((input) => input !== null));
     });
     return `${procedure.line(decrypt)} | ${command} | sed -n '/^${WARNING}/p'`;
   };
-  const context = offlineContext(rebuild, { args });
   const unread = describeUnreadSettings(context);
   const warnings = unread === null ? [] : [`echo ${quote(unread)}`];
   const workload = quote(serverOfTask(context)?.id ?? '');
@@ -59,7 +60,7 @@ function substitutesOf(rebuild: Rebuild, list: StepList, place: ResolvedTarget):
       'database-accounts': (command) => [apply('accounts', command)],
       'database-settings': (command) => [...warnings, apply('settings', command)],
       'database-restart': (command) => [String.raw`printf '%s\0' ${workload} | ${command} > /dev/null`],
-    },
+    } satisfies Record<Exclude<SubstitutedTask, 'claim-pod'>, Substitute>,
   };
 }
 

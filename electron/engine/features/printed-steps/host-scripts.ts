@@ -12,19 +12,20 @@ import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
 import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
 import { keepCommand } from '../../runbooks/system-file/rebuild/keep-files.ts';
 import { checkScript } from './check-script.ts';
+import { hasTask, isTaskName, task, type TaskName, TASKS } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 export const IS_INSTALLED = 'The configuration is installed.';
 export const IS_STARTED = 'The services are running.';
 
-/** These tasks send an archive or its digests, or judge an output, so the scripts and the printed steps do their work. */
-const NOT_RECORDED = ['files', 'files-in-data', 'keep-files', 'keep-files-in-data'];
+const isRecorded = ({ task: own }: StepAction): boolean =>
+  own === undefined || (isTaskName(own.name) && TASKS[own.name].printed === 'recorded');
+
+export type KeepTask = Extract<TaskName, 'keep-files' | 'systemd-keep-programs'>;
 
 /** What a platform supplies for the scripts. */
 export interface ScriptParts {
   platform: HostPlatform;
   target(site: RebuildSite): RebuildTarget;
-  /** The platform's own additions to `NOT_RECORDED`. */
-  notRecorded: readonly string[];
   /** Returns the lines that judge the software of the new server. */
   softwareTests(): string[];
   /** Returns the last lines of the installation. */
@@ -53,15 +54,14 @@ export class HostScripts {
   }
 
   async #record(open: OpenSnapshot, actions: readonly StepAction[]): Promise<string[]> {
-    const skipped = [...NOT_RECORDED, ...this.#parts.notRecorded];
-    const recorded = actions.filter(({ task }) => !skipped.includes(task?.name ?? ''));
+    const recorded = actions.filter(isRecorded);
     return new Recorder(this.#rebuild, open).linesOf([...this.#target.describe(), ...recorded]);
   }
 
   /** Returns the actions before the archive of the configuration, and those after it. */
   #install(): [StepAction[], StepAction[]] {
     const actions = this.#target.install();
-    const at = actions.findIndex(({ task }) => task?.name === 'files');
+    const at = actions.findIndex((action) => hasTask(action, 'files'));
     return [actions.slice(0, at), actions.slice(at)];
   }
 
@@ -74,14 +74,14 @@ export class HostScripts {
     shellScript(await this.#record(open, this.#install()[0]));
 
   /** The script has digests of secrets, so it must be stored encrypted. */
-  async keep(open: OpenSnapshot, name: string): Promise<string> {
-    const [input] = await new Recorder(this.#rebuild, open).inputsOf({ name, args: {} });
+  async keep(open: OpenSnapshot, name: KeepTask): Promise<string> {
+    const [input] = await new Recorder(this.#rebuild, open).inputsOf(task(name));
     const command = quoteAll(keepCommand(this.#rebuild.system.system));
     return shellScript([`printf %s ${quote(input?.toString() ?? '')} | ${command}`]);
   }
 
   config = async (open: OpenSnapshot): Promise<Buffer> => {
-    const [archive] = await new Recorder(this.#rebuild, open).inputsOf({ name: 'files', args: {} });
+    const [archive] = await new Recorder(this.#rebuild, open).inputsOf(task('files'));
     return archive ?? Buffer.alloc(0);
   };
 

@@ -7,7 +7,7 @@ import { processorOfPlatform } from '../../snapshots/store/processors.ts';
 import { baselineText } from './baseline-text.ts';
 import { OLD_SITE_IS_SILENT, oldSiteScript, publishedPorts, SERVER_IS_READY } from './check-script.ts';
 import { ADDRESS, isLoopback } from './health-check.ts';
-import { HostScripts, IS_INSTALLED, IS_STARTED, type ScriptParts } from './host-scripts.ts';
+import { HostScripts, IS_INSTALLED, IS_STARTED, type KeepTask, type ScriptParts } from './host-scripts.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
 import { hasVariable, KIT, shellScript, showWord, variable } from './shell-syntax.ts';
@@ -64,7 +64,7 @@ export abstract class HostSteps implements SiteSteps {
   }
 
   /** Returns the line that copies the files which an extraction would replace. */
-  protected keep(name: string, task: string): string {
+  protected keep(name: string, task: KeepTask): string {
     const { procedure } = this.rebuild;
     const print = procedure.secretFile(name, (open) => this.scripts.keep(open, task));
     return procedure.line({ pipe: [print, this.on('sh')] });

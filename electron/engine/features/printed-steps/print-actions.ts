@@ -8,14 +8,17 @@ import { toPosixPattern } from './posix-pattern.ts';
 import { unprintable } from './printed-step.ts';
 import type { Procedure } from './procedure.ts';
 import { quote } from './shell-syntax.ts';
+import { isTaskName, type TaskName } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 const ACTION_FUNCTIONS = scriptFile(new URL('./action-functions.sh', import.meta.url));
+
+/** Receives the action's command line. */
+export type Substitute = (command: string) => string[];
 
 /** Stands in for the work that Blackstart does itself in a run. An action whose work is missing here is a gap. */
 export interface Substitutes {
   stage?: () => string[];
-  /** Keyed by task. Each receives the action's command line. */
-  tasks?: Readonly<Record<string, (command: string) => string[]>>;
+  tasks?: Partial<Record<TaskName, Substitute>>;
   /** See `ManualStaging`. */
   summary?: string | undefined;
 }
@@ -98,7 +101,7 @@ export class ActionPrinter {
     const isRead = verify.length + Object.keys(capture).length > 0;
     const lines: string[] = [];
     if (task !== undefined) {
-      const substitute = this.#substitutes.tasks?.[task.name];
+      const substitute = isTaskName(task.name) ? this.#substitutes.tasks?.[task.name] : undefined;
       if (substitute === undefined || isRead) throw unprintable(`the task ${task.name}`);
       lines.push(...substitute(command));
     } else if (command !== '') lines.push(this.#withOutput(command, isRead, hidesRows !== undefined));

@@ -12,6 +12,7 @@ import { runTask } from '../../platforms/tasks.ts';
 import type { OpenSnapshot, Procedure } from './procedure.ts';
 import { quoteAll } from './shell-syntax.ts';
 import { NoPrintedCommand } from './printed-step.ts';
+import type { WithTask } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 /** A runbook with the snapshot that the kit's files are made from. */
 export interface Rebuild {
@@ -75,7 +76,7 @@ export class Recorder {
   }
 
   /** Returns the input for each time that the task runs its command. Null if it gives none. */
-  async inputsOf({ name, args }: NonNullable<StepAction['task']>): Promise<(Buffer | null)[]> {
+  async inputsOf({ task: { name, args } }: WithTask): Promise<(Buffer | null)[]> {
     const inputs: (Buffer | null)[] = [];
     const run: TaskContext['run'] = async (input) => {
       if (input !== undefined && !('bytes' in input)) throw new Error(`the input of task ${name} cannot be recorded`);
@@ -98,7 +99,7 @@ export class Recorder {
   async linesOf(actions: readonly StepAction[]): Promise<string[]> {
     const lines: string[] = [];
     for (const { title, task, run = [] } of actions) {
-      const inputs = task === undefined ? [null] : await this.inputsOf(task);
+      const inputs = task === undefined ? [null] : await this.inputsOf({ task });
       for (const words of inputs.map((input) => input?.toString().split('\0').slice(0, -1))) {
         if (words?.length === 0) continue;
         const input = words === undefined ? '' : String.raw`printf '%s\0' ${quoteAll(words)} | `;

@@ -12,6 +12,7 @@ import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { findItem } from './find-item.ts';
 import { listDependentSystems, removalScript, stopImageServer } from './image-server.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
 
 const MAX_TEXT_LENGTH = 1500;
 
@@ -40,7 +41,7 @@ async function moveSite(
   if (!context || !namespace) throw new Error(`run ${site.rebuild} has no cluster`);
   const store = new SnapshotStore(dataDir);
   try {
-    const snapshot = store.get(site.system, values['snapshot_id'] ?? '');
+    const snapshot = store.get(site.system, readValue(values, 'snapshot_id'));
     const evidence = await moveImages({
       args: { context, namespace, kubeconfigs: values[`${place}.kubeconfig`] ?? '' },
       values: { registry },

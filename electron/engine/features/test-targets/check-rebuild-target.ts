@@ -30,6 +30,8 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { fillCommand, nullIfInconclusive } from './place-access.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
+import { hasTask, parseTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -80,7 +82,7 @@ async function check(
   const snapshot = selectSnapshot(
     store,
     system.system,
-    values['snapshot'] ?? '',
+    readValue(values, 'snapshot'),
     madeAt,
     folder.suspicions().get(system.system),
   );
@@ -93,8 +95,9 @@ async function check(
   const commandOn = (name: string, argv: string[], readsInput = false): string[] =>
     fillCommand(toArgv(wrapForTarget(resolver.place(name), { argv, env: {}, readsInput })), known) ?? [];
   const { args = {} } =
-    runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ task }) => task?.name === 'check-target')?.task ??
+    runbook.steps.flatMap(({ block }) => actionsOf(block)).find((action) => hasTask(action, 'check-target'))?.task ??
     {};
+  const filled = Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]);
   const defaults = defaultsOf(runbook.front);
   return checkRebuild({
     store,
@@ -110,9 +113,7 @@ async function check(
     isQuick: true,
     isPreflight: true,
     provided,
-    args: Object.fromEntries(
-      Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]),
-    ),
+    args: parseTaskArgs('check-target', Object.fromEntries(filled)),
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
     run: async (stdin = { bytes: new Uint8Array() }) =>
       toCommandResult(

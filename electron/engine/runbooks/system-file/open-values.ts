@@ -28,6 +28,7 @@ import {
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { withRecoveryTime } from './recovery-time-param.ts';
 import { rebuildsAsRoot, withSudo } from './rebuild/new-login.ts';
+import { addTaskArgs } from './rebuild/declared-tasks.ts';
 
 interface OpenField {
   /** `field` is the target's field, and `word` is the suffix of the parameter name. */
@@ -221,8 +222,8 @@ export function withParamsOfMode(runbook: Runbook, mode: Mode): Runbook {
 /** The restore point selects the snapshot, so changing it must affect that step too. */
 function dependOnRestorePoints(steps: readonly Step[]): void {
   const copies = steps.flatMap(({ block }) => stageRequestOf(block)?.copy ?? []).join(' ');
-  for (const { task } of steps.flatMap(({ block }) => actionsOf(block)))
-    if (task?.name === 'select-snapshot') task.args['restore_points'] = copies;
+  for (const action of steps.flatMap(({ block }) => actionsOf(block)))
+    addTaskArgs(action, 'select-snapshot', { restore_points: copies });
 }
 
 /** Preserves a partial runbook's changes to the step, and the name that finds the database or folder in a backup. */

@@ -4,6 +4,7 @@ import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { describeTime } from './compile-restore.ts';
+import { addTaskArgs, hasTask } from './rebuild/declared-tasks.ts';
 
 const PARAM: Extract<Param, { type: 'datetime' }> = {
   type: 'datetime',
@@ -40,12 +41,12 @@ function withTimeInStep({ block, rehearsed, hosted, ...step }: Step): Step {
 }
 
 function withTimeInBlock(given: StepBlock): StepBlock {
-  if (!actionsOf(given).some(({ stage, task }) => stage !== undefined || task?.name === 'select-snapshot'))
+  if (!actionsOf(given).some((action) => action.stage !== undefined || hasTask(action, 'select-snapshot')))
     return given;
   const block = structuredClone(given);
   for (const action of actionsOf(block)) {
     // The time selects the snapshot, so changing it must affect that step too.
-    if (action.task?.name === 'select-snapshot') action.task.args[RECOVERY_TIME] = TEMPLATE;
+    addTaskArgs(action, 'select-snapshot', { [RECOVERY_TIME]: TEMPLATE });
     if (action.stage === undefined || action.stage.time !== undefined) continue;
     action.stage.time = TEMPLATE;
     action.by_hand = `${action.by_hand ?? ''} ${describeTime(TEMPLATE)}`;

@@ -201,7 +201,11 @@ it('requires the RuntimeClass of a workload', async () => {
 });
 
 it('reports a replaced storage class once, also if the claim template names none', () => {
-  const rows = listChanges({ snapshot: () => sample, args: {}, values: { storage_class_map: 'fast=disk,none=disk' } });
+  const rows = listChanges({
+    snapshot: () => sample,
+    args: { context: 'dr', namespace: 'shop' },
+    values: { storage_class_map: 'fast=disk,none=disk' },
+  });
   expect(rows).toMatchObject([{ item: 'Storage class', production: 'fast', found: 'disk' }]);
 });
 

@@ -12,7 +12,6 @@ import { listNamespace } from '../../../../electron/engine/platforms/kubernetes/
 import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes/read/read-only-role.ts';
 import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/tasks.ts';
 import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
-import type { TaskContext } from '../../../../electron/engine/rebuild/task.ts';
 import { rebuildPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
 import { APPLY } from '../../../../electron/engine/runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
@@ -35,6 +34,8 @@ import {
   OUTSIDE,
   WEBHOOK,
 } from './sample-operator.ts';
+import type { ClusterContext } from '../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
+import { parseTaskArgs } from '../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 useCheapScryptStandIn();
 
@@ -98,7 +99,7 @@ async function expectRebuilt(): Promise<void> {
   expect(await get('priorityclass/urgent', '{.value}')).toBe('7');
 }
 
-function contextOf(namespace = 'works'): TaskContext {
+function contextOf(namespace = 'works'): ClusterContext {
   const store = new SnapshotStore(dataDir());
   return {
     args: { context: 'prod', namespace: 'works' },
@@ -162,7 +163,8 @@ it(
 it('creates only what the cluster lacks, and holds back the monitor until its CRD exists', SLOW, async () => {
   await emptyCluster();
   const context = contextOf();
-  const request = { ...context, snapshot, now: 0, restorePoint: null, wasEmpty: false, isQuick: true };
+  const args = parseTaskArgs('check-target', context.args);
+  const request = { ...context, args, snapshot, now: 0, restorePoint: null, wasEmpty: false, isQuick: true };
   const files = context.open().then((opened) => opened.files);
   const { findings } = await KUBERNETES.inspect({ ...request, askServer: async () => null }, files);
   expect(

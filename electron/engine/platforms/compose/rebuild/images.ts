@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import type { TaggedImage } from '../../../snapshots/store/images.ts';
 import { storedImageName } from '../../../snapshots/store/paths.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { type ContextOf, nulSeparated, resultOf, type Runner } from '../../../rebuild/task.ts';
 import { TransferMeter } from '../../../base/tool/transfer-meter.ts';
 import { splitImages } from './split-images.ts';
 
@@ -42,16 +42,16 @@ const otherImages = ({ workloads }: Snapshot): { service: string; id: string; na
   );
 
 /** The database's image is loaded first with all its names, and is not sent again. */
-export function selectImages({ args, snapshot }: Pick<TaskContext, 'args' | 'snapshot'>): TaggedImage[] {
+export function selectImages({ args, snapshot }: Pick<ContextOf<'compose-load'>, 'args' | 'snapshot'>): TaggedImage[] {
   const all = [...serviceImages(snapshot()), ...otherImages(snapshot())];
-  const databases = (args['databases'] ?? '').split(' ');
+  const databases = args.databases.split(' ');
   const early = new Set(all.filter(({ service }) => databases.includes(service)).map(({ id }) => id));
   return [...Map.groupBy(all, ({ id }) => id)]
-    .filter(([id]) => early.has(id) === (args['which'] === 'database'))
+    .filter(([id]) => early.has(id) === (args.which === 'database'))
     .map(([id, users]) => ({ id, tags: [...new Set(users.map(({ name }) => name))] }));
 }
 
-export const loadImages: RebuildTask = async (context) => {
+export const loadImages: Runner<'compose-load'> = async (context) => {
   const wanted = selectImages(context);
   if (wanted.length === 0) return {};
   const snapshot = context.snapshot();
@@ -79,7 +79,7 @@ export function isStoredImage({ stored_images: all }: Snapshot, id: string, repo
   return [stored?.config, stored?.manifest, id].includes(`sha256:${reported.replace(/^sha256:/u, '')}`);
 }
 
-export const verifyImages: RebuildTask = async (context) => {
+export const verifyImages: Runner<'compose-loaded'> = async (context) => {
   const names = selectImages(context).flatMap(({ id, tags }) => tags.map((tag) => ({ id, tag })));
   if (names.length === 0) return {};
   const result = await context.run(nulSeparated(names.map(({ tag }) => tag)));

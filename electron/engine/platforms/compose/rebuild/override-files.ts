@@ -20,6 +20,7 @@ import { anonymousVolumes } from './resources.ts';
 import { detectApplications } from '../../../applications/detect.ts';
 import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
 import { withPinnedPaths } from './pin-paths.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 export function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder } = projectOf(snapshot);
@@ -139,7 +140,8 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
     return [[id, command === null ? { pull_policy: 'never' } : { command }] as const];
   });
   // A run that an earlier version started merges this file for every PostgreSQL server.
-  const isPaused = commands.length > 0 || context.values['compose_options']?.includes(NO_ARCHIVING_FILE) === true;
+  const isPaused =
+    commands.length > 0 || findValue(context.values, 'compose_options')?.includes(NO_ARCHIVING_FILE) === true;
   // The engine does not create the folder that a volume is bound to.
   const devices = snapshot.data
     .filter((item) => deviceOf(item) !== '')

@@ -21,6 +21,7 @@ import {
 import { serviceImages } from './images.ts';
 import { archivingServers, composeOptions, ownFilesOf, projectOf } from './project.ts';
 import { anonymousVolumes } from './resources.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** The project's own files stay as they are if Compose finds an override file by itself. */
 function holdFileOf(snapshot: Snapshot): string {
@@ -53,7 +54,7 @@ export const markPaused: RebuildTask = async (context) => {
 
 /** A project without any container could not be refreshed. The engine never starts one that was only created. */
 export const createPaused: RebuildTask = async ({ snapshot, settings, values, open, run }) => {
-  if (values['compose_started'] !== '') return {};
+  if (findValue(values, 'compose_started') !== '') return {};
   const paused = pausedServices(snapshot(), settings);
   const services = serviceImages(snapshot()).map(({ service }) => service);
   // An error message of Compose can quote a secret.
@@ -109,7 +110,7 @@ function startService(snapshot: Snapshot, { kind, service }: Hold): string {
 
 export function listPaused(context: TaskContext): PausedJob[] {
   const snapshot = context.snapshot();
-  const marks = context.values['compose_pause_folder'];
+  const marks = findValue(context.values, 'compose_pause_folder');
   const backup = { destination: null };
   return holdsOf(context).map((hold) => {
     const { kind, service: name } = hold;

@@ -2,7 +2,7 @@
 import { judgeStopped } from '../../../rebuild/failed-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { nulSeparated, type RebuildTask, resultOf, type Runners, type TaskContext } from '../../../rebuild/task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
@@ -122,7 +122,7 @@ export const COMPOSE: HostPlatform = {
     'compose-remaining': startRemaining,
     'compose-upstreams': resolveUpstreams,
     'compose-running': verifyRunning,
-  },
+  } satisfies Runners<'compose'>,
   inspection: inspectEngine,
   judge: judgeEngine,
   files: withOverrideFiles,

@@ -2,7 +2,7 @@
 import type { HostJob } from '../../../../contract/host-jobs.ts';
 import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
-import type { RebuildTask } from '../../../rebuild/task.ts';
+import type { RebuildTask, Runners } from '../../../rebuild/task.ts';
 import { createAccounts, createGroups, withNewOwners } from '../../systemd/rebuild/accounts.ts';
 import { extractPrograms, keepPrograms, withWords } from '../../systemd/rebuild/tasks.ts';
 import { jobsOf, pausedPathOf, releaseScriptOf } from '../paused-state.ts';
@@ -37,7 +37,7 @@ export const JOBS: HostPlatform = {
     'jobs-stop-timers': forJobs(({ unit }) => (unit === undefined ? [] : [unit])),
     'jobs-pause-scripts': forJobs(({ kind, file }) => (kind === 'periodic' ? [file, pausedPathOf(file)] : [])),
     'jobs-verify': forJobs(({ name }) => [releaseScriptOf(name)]),
-  },
+  } satisfies Runners<'programs' | 'jobs'>,
   inspection: inspectJobs,
   judge: judgeJobs,
   files(context, { files }) {

@@ -2,18 +2,19 @@
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { expected } from '../../../baselines/rows.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
+import type { ContextOf } from '../../../rebuild/task.ts';
 import { namespaceOf } from '../rebuild/cluster.ts';
 import { classMapOf } from '../rebuild/planned-objects.ts';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const changed = (item: string, production: string, found: string, reason: string): ComparisonRow =>
   expected({ part: 'services', item, production, found }, reason);
 
-export function listChanges(context: Pick<TaskContext, 'snapshot' | 'args' | 'values'>): ComparisonRow[] {
+export function listChanges(context: Pick<ContextOf<'compare'>, 'snapshot' | 'args' | 'values'>): ComparisonRow[] {
   const { namespace } = namespaceOf(context.snapshot());
-  const { namespace: target = namespace } = context.args;
-  const { renamed_registries: registries = '' } = context.values;
+  const target = context.args.namespace;
+  const registries = readValue(context.values, 'renamed_registries');
   const rows: ComparisonRow[] = [];
   if (target !== namespace) rows.push(changed('Namespace', namespace, target, 'the target has this name'));
   if (registries !== '') rows.push(changed('Image registry', registries, 'Replaced', 'the digests are the same'));

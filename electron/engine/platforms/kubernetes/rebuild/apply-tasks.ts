@@ -2,11 +2,11 @@
 import { pluralize } from '../../../../contract/wording.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import type { RebuildTask, TaskContext, TaskResult } from '../../../rebuild/task.ts';
+import type { Runner, TaskResult } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext, type ClusterTask } from './cluster.ts';
 import { databasePodObjects, listDatabasePods } from './database-pods.ts';
 import { holdDns, withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
@@ -31,14 +31,14 @@ import type { PlannedObject } from './phases.ts';
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 
 /** Returns the objects with WAL archiving off. */
-export async function planQuietly(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
+export async function planQuietly(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
   const planned = await planObjects(context, hasCluster);
   const replacements = new Map(quietDatabases(context, planned).flatMap((one) => [...one.replacements]));
   return planned.map((one) => ({ ...one, content: replacements.get(one.id) ?? one.content }));
 }
 
 /** Most of an existing claim cannot be changed. */
-async function listNewClaims(context: TaskContext, claims: readonly PlannedObject[]): Promise<Fields[]> {
+async function listNewClaims(context: ClusterContext, claims: readonly PlannedObject[]): Promise<Fields[]> {
   if (claims.length === 0) return [];
   const cluster = new Cluster(context);
   const [existing, classes] = await Promise.all([
@@ -50,7 +50,7 @@ async function listNewClaims(context: TaskContext, claims: readonly PlannedObjec
     .map(({ content }) => withoutDefaultClass(content, classes ?? []));
 }
 
-async function applyAndList(context: TaskContext, objects: readonly Fields[]): Promise<void> {
+async function applyAndList(context: ClusterContext, objects: readonly Fields[]): Promise<void> {
   if (objects.length === 0) return;
   const held = context.isLive ? await holdDns(new Cluster(context), objects) : objects.map(withoutDns);
   await apply(context, held);
@@ -62,13 +62,13 @@ async function applyAndList(context: TaskContext, objects: readonly Fields[]): P
 
 const contentsOf = (objects: readonly PlannedObject[]): Fields[] => objects.map(({ content }) => content);
 
-async function applyWhenAdmitted(context: TaskContext, objects: readonly Fields[]): Promise<void> {
+async function applyWhenAdmitted(context: ClusterContext, objects: readonly Fields[]): Promise<void> {
   await waitForWebhooks(context, objects);
   await applyAndList(context, objects);
 }
 
 /** Returns the problem, or null. */
-async function prepareCluster(context: TaskContext, planned: readonly PlannedObject[]): Promise<string | null> {
+async function prepareCluster(context: ClusterContext, planned: readonly PlannedObject[]): Promise<string | null> {
   const first = inPhase(planned, 'cluster-first');
   const { namespace } = new Cluster(context);
   const missing = contentsOf(await withoutExisting(context, first));
@@ -79,13 +79,13 @@ async function prepareCluster(context: TaskContext, planned: readonly PlannedObj
   return waitForDefinitions(context, first);
 }
 
-export const applySystemRoles: RebuildTask = async (context) => {
+export const applySystemRoles: ClusterTask = async (context) => {
   const roles = await withoutExisting(context, inPhase(await planObjects(context, false), 'kube-system'));
   await applyAndList(context, contentsOf(roles));
   return {};
 };
 
-export const applyConfig: RebuildTask = async (context) => {
+export const applyConfig: ClusterTask = async (context) => {
   const planned = await planQuietly(context);
   const problem = await prepareCluster(context, planned);
   if (problem !== null) return { problem };
@@ -108,7 +108,7 @@ export const applyConfig: RebuildTask = async (context) => {
   return {};
 };
 
-export const removeObstacles: RebuildTask = async (context) => {
+export const removeObstacles: ClusterTask = async (context) => {
   const objects = inPhase(await planObjects(context), 'workload', 'expose', 'held');
   const named = (apiVersion: string, kind: string, name: string): Fields => ({ apiVersion, kind, metadata: { name } });
   await apply(context, [
@@ -123,7 +123,7 @@ export const removeObstacles: RebuildTask = async (context) => {
 /** A bare pod cannot exist without running, and the template of a Job cannot be changed later. */
 export const canStop = ({ kind }: PlannedObject): boolean => kind !== 'Pod' && kind !== 'Job';
 
-export const applyStopped: RebuildTask = async (context) => {
+export const applyStopped: ClusterTask = async (context) => {
   const planned = await planQuietly(context);
   const workloads = inPhase(planned, 'workload');
   const { secrets, instructions } = prepareOperatorDatabases(context, planned);
@@ -139,7 +139,7 @@ export const applyStopped: RebuildTask = async (context) => {
 };
 
 /** Leaves out the pods of an earlier attempt, because their resources cannot be changed. */
-async function sizeNewPods(context: TaskContext, objects: readonly Fields[]): Promise<Fields[]> {
+async function sizeNewPods(context: ClusterContext, objects: readonly Fields[]): Promise<Fields[]> {
   if (objects.length === 0) return [];
   const cluster = new Cluster(context);
   const limits = await readLimits(cluster);
@@ -149,8 +149,8 @@ async function sizeNewPods(context: TaskContext, objects: readonly Fields[]): Pr
     .map((one) => (one['kind'] === 'Pod' ? withResources(one, POD_SIZES.database, limits) : one));
 }
 
-export const startDatabase: RebuildTask = async (context) => {
-  const ids = (context.args['servers'] ?? '').split(' ');
+export const startDatabase: Runner<'cluster-start-database'> = async (context) => {
+  const ids = context.args.servers.split(' ');
   const servers = inPhase(await planQuietly(context), 'workload').filter(({ id }) => ids.includes(id));
   // The restore must reach the primary, which is the first pod.
   for (const { kind, content } of servers)
@@ -166,7 +166,7 @@ export const startDatabase: RebuildTask = async (context) => {
   return asResult((await waitForPods(context, started, 'running')).problem);
 };
 
-export const startWorkloads: RebuildTask = async (context) => {
+export const startWorkloads: ClusterTask = async (context) => {
   const original = await holdBackUnserved(context, await planObjects(context));
   const planned = await planQuietly(context);
   const paused = pausedServices(context.snapshot(), context.settings);
@@ -188,7 +188,7 @@ export const startWorkloads: RebuildTask = async (context) => {
   return {};
 };
 
-export const verifyRunning: RebuildTask = async (context) => {
+export const verifyRunning: ClusterTask = async (context) => {
   const snapshot = context.snapshot();
   const paused = pausedServices(snapshot, context.settings);
   const planned = await planObjects(context);
@@ -237,7 +237,7 @@ export const verifyRunning: RebuildTask = async (context) => {
   return {};
 };
 
-export const expose: RebuildTask = async (context) => {
+export const expose: ClusterTask = async (context) => {
   const all = await planObjects(context);
   const webhooks = await listToEnforce(context, all);
   if (webhooks === null)

@@ -10,6 +10,7 @@ import type { Archiving } from '../../../databases/server-engine.ts';
 import { type Fields, fieldsAt, recordsAt, withTexts } from './objects.ts';
 import { mainContainersOf, podSpecOf, podTemplateOf } from '../pod-spec.ts';
 import type { PlannedObject } from './phases.ts';
+import type { ClusterContext } from './cluster.ts';
 
 const BACKUP_SIDECAR = /backrest|wal-?[ge]\b|barman|backup|litestream|restic|kopia|borg/iu;
 const ARCHIVING_ON = /(archive[_-]mode(?:\s*=\s*|\s+(?:to\s+)?)['"]?)(?:on|always|true|yes|1)\b/giu;
@@ -45,7 +46,7 @@ function argsWithoutArchiving({ program, off }: Archiving, container: Fields, im
  * Turns archiving off in each database server and in the configuration that it names. Removes the backup sidecars of
  * every workload that starts, because an application may have its own, such as Litestream.
  */
-export function quietDatabases(context: TaskContext, planned: readonly PlannedObject[]): QuietDatabase[] {
+export function quietDatabases(context: ClusterContext, planned: readonly PlannedObject[]): QuietDatabase[] {
   const snapshot = context.snapshot();
   const paused = pausedServices(snapshot, context.settings);
   const services = snapshot.workloads.flatMap(({ name, role }) =>

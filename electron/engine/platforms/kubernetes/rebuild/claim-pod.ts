@@ -6,7 +6,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
 import { selectSnapshot } from '../../../rebuild/select-snapshot.ts';
-import { type RebuildTask, resultOf, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { type ContextOf, resultOf, type Runner, waitUntil } from '../../../rebuild/task.ts';
 import {
   type Admission,
   admit,
@@ -17,11 +17,12 @@ import {
   uidOf,
 } from './admission.ts';
 import { claimPodVariants, findClaim, type StoredImages } from './claim-pod-spec.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext } from './cluster.ts';
 import { findClaimImage, nameInCluster, NO_TOOL_IMAGE } from './images.ts';
 import { asInput, type Fields } from './objects.ts';
 import { waitForPods } from './wait-for-pods.ts';
 import { containersOf } from '../pod-spec.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const KINDS = ['persistentvolumeclaims,pods,deployments,statefulsets,daemonsets,cronjobs'];
 /** A stopped workload's pods count against the quota until they have terminated. */
@@ -29,13 +30,13 @@ const QUOTA_SECONDS = 300;
 
 /** @throws EngineError `not-found` */
 async function findImage(
-  context: TaskContext,
+  context: ClusterContext,
   workloads: readonly Fields[],
 ): Promise<StoredImages & { image: string }> {
   const { store, system, values } = context;
-  const snapshot = selectSnapshot(store, system.system, values['snapshot_id'] ?? '', null);
+  const snapshot = selectSnapshot(store, system.system, readValue(values, 'snapshot_id'), null);
   const image =
-    snapshot.images.find(({ id }) => id === values['tool_image']) ?? (await findClaimImage(store, snapshot));
+    snapshot.images.find(({ id }) => id === findValue(values, 'tool_image')) ?? (await findClaimImage(store, snapshot));
   if (image === null) throw new EngineError('not-found', NO_TOOL_IMAGE.text, { hint: NO_TOOL_IMAGE.fix });
   // An earlier rebuild may have renamed it.
   const used = workloads.flatMap(containersOf).flatMap((container) => textAt(container, 'image') ?? []);
@@ -49,9 +50,9 @@ function refuse(claim: string, refusal: Refusal): { problem: string } {
 }
 
 /** Runs while the application is still up. The argument `stopped` lists the workloads that are stopped later. */
-export const dryRunClaimPod: RebuildTask = async (context) => {
+export const dryRunClaimPod: Runner<'claim-pod-dry-run'> = async (context) => {
   const cluster = new Cluster(context);
-  const { claim = '', stopped = '' } = context.args;
+  const { claim, stopped } = context.args;
   const objects = await cluster.get(KINDS);
   const image = await findImage(context, objects);
   const limits = { ...(await readLimits(cluster)), leaving: listLeavingPods(objects, stopped.split(' ')) };
@@ -61,11 +62,11 @@ export const dryRunClaimPod: RebuildTask = async (context) => {
 
 /** Returns the variant of the pod that the namespace admits. The claim does not have to exist. */
 export async function admitClaimPod(
-  context: TaskContext,
+  context: ContextOf<'claim-pod'>,
   known?: Fields[],
 ): Promise<{ pod: Fields } | { problem: string }> {
   const cluster = new Cluster(context);
-  const claim = context.args['claim'] ?? '';
+  const claim = context.args.claim;
   const objects = known ?? (await cluster.get(KINDS));
   const image = await findImage(context, objects);
   const ask = async (): Promise<Admission> => {
@@ -81,9 +82,9 @@ export async function admitClaimPod(
   return admission;
 }
 
-export const mountClaim: RebuildTask = async (context) => {
+export const mountClaim: Runner<'claim-pod'> = async (context) => {
   const cluster = new Cluster(context);
-  const claim = context.args['claim'] ?? '';
+  const claim = context.args.claim;
   const objects = await cluster.get(KINDS);
   if (findClaim(objects, claim) === undefined)
     return {

@@ -11,8 +11,12 @@ import {
   parseResources,
 } from '../../../snapshots/store/kubectl.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
+import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import type { Fields } from './objects.ts';
+import type { ClusterArgs } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+
+export type ClusterContext = TaskContext<ClusterArgs>;
+export type ClusterTask = RebuildTask<ClusterArgs>;
 
 export function namespaceOf({ runtime }: Snapshot): KubernetesNamespace {
   if (runtime.kind !== 'kubernetes') throw new Error('not the snapshot of a namespace');
@@ -24,9 +28,8 @@ export class Cluster extends Kubectl {
   /** For an operator's shell. */
   readonly commandLine: string;
 
-  /** @param context Its `args` are those of `clusterArgs`. */
-  constructor({ args, env, signal }: Laptop & Pick<TaskContext, 'args'>) {
-    const { context = '', namespace = '', kubeconfig = '', kubeconfigs = '' } = args;
+  constructor({ args, env, signal }: Laptop & { args: ClusterArgs }) {
+    const { context, namespace, kubeconfig = '', kubeconfigs = '' } = args;
     const options = [...(context === '' ? [] : [`--context=${context}`]), `--namespace=${namespace}`];
     super({ env: kubeconfigs === '' ? env : { ...env, KUBECONFIG: kubeconfigs }, signal }, options);
     this.namespace = namespace;

@@ -1,9 +1,8 @@
 /** Gives a rehearsed Traefik its CRDs, and read access to the namespaces of its rehearsal. */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import type { RebuildTask } from '../../../rebuild/task.ts';
 import { grantRole, RBAC } from '../grant-role.ts';
 import { apply } from './apply.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterTask } from './cluster.ts';
 import { type Fields, fieldsAt, idOf, nameOf } from './objects.ts';
 import { planObjects } from './planned-objects.ts';
 import { listWatchedNamespaces, TRAEFIK_GROUPS } from './sandbox-controller.ts';
@@ -33,7 +32,7 @@ function grant(kind: keyof typeof RULES, own: string, more: Fields): Fields[] {
   return grantRole(kind, { name: `blackstart-${own}`, ...more }, RULES[kind], accounts);
 }
 
-export const confineController: RebuildTask = async (context) => {
+export const confineController: ClusterTask = async (context) => {
   const snapshot = context.snapshot();
   if (controllersOf(snapshot).length === 0) return {};
   const cluster = new Cluster(context);

@@ -11,6 +11,7 @@ import type { AddressMap } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 import type { Fields } from './objects.ts';
+import type { ClusterContext } from './cluster.ts';
 
 export interface DatabasePod {
   name: string;
@@ -34,8 +35,8 @@ export function listDatabasePods({ isLive, snapshot, settings }: TaskContext): D
   });
 }
 
-export function databasePodAddresses(context: TaskContext): AddressMap {
-  const domain = `${context.args['namespace'] ?? ''}.svc.cluster.local`;
+export function databasePodAddresses(context: ClusterContext): AddressMap {
+  const domain = `${context.args.namespace}.svc.cluster.local`;
   return Object.fromEntries(
     listDatabasePods(context).flatMap(({ name, servers }) => servers.map(({ id }) => [id, `${name}.${domain}`])),
   );

@@ -5,9 +5,9 @@ import { NO_CLASS, type SiteHandover } from '../../../../contract/rebuild.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { addressCapture, hostParam } from '../../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
-import type { SiteMove, TaskContext } from '../../../rebuild/task.ts';
+import type { SiteMove } from '../../../rebuild/task.ts';
 import { quietDatabases } from './archiving.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Address, findAnswering } from './entrances.ts';
 import { readEntrances } from './new-entrances.ts';
 import { matchesHost } from './routes.ts';
@@ -20,6 +20,7 @@ import { withHeldBack } from './held-back.ts';
 import { describeUnenforced } from './webhooks.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import type { PlannedObject } from './phases.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -33,7 +34,7 @@ interface Site {
   entrance: Address | undefined;
 }
 
-async function listSites(context: TaskContext): Promise<Site[]> {
+async function listSites(context: ClusterContext): Promise<Site[]> {
   const snapshot = context.snapshot();
   const { hosts } = namespaceOf(snapshot);
   const find = async (ids: readonly string[], port: number): Promise<Address | undefined> => {
@@ -47,10 +48,10 @@ async function listSites(context: TaskContext): Promise<Site[]> {
     const entrance = await find([id], port);
     sites.push(...own.map(({ name, addresses }) => ({ name, addresses, port, entrance })));
   }
-  const url = URL.parse(context.values['health_url'] ?? '');
+  const url = URL.parse(readValue(context.values, 'health_url'));
   if (url === null || isIP(url.hostname) !== 0 || hosts.some(({ name }) => matchesHost(name, url.hostname)))
     return sites;
-  const port = Number(url.port || (context.values['health_scheme'] === 'https' ? 443 : 80));
+  const port = Number(url.port || (findValue(context.values, 'health_scheme') === 'https' ? 443 : 80));
   const addresses = snapshot.host?.ip_addresses.slice(0, 1) ?? [];
   return [...sites, { name: url.hostname, addresses, port, entrance: await find([], port) }];
 }
@@ -84,15 +85,18 @@ function listDnsRecords(sites: readonly Site[]): SiteHandover['dns'] {
     });
 }
 
-function listActionItems(context: TaskContext, planned: readonly PlannedObject[]): string[] {
+function listActionItems(context: ClusterContext, planned: readonly PlannedObject[]): string[] {
   const { values } = context;
   const { releases, gitops } = namespaceOf(context.snapshot());
-  const addresses = Object.entries(parseHostMap(values['address_map'] ?? '') ?? {}).filter(([old, now]) => old !== now);
+  const addresses = Object.entries(parseHostMap(readValue(values, 'address_map')) ?? {}).filter(
+    ([old, now]) => old !== now,
+  );
   const replaced = [...classMapOf(context, 'storage'), ...classMapOf(context, 'ingress'), ...addresses].map(
     ([old, now]) => `${old === NO_CLASS ? 'the default class' : old} → ${now}`,
   );
   const next = releases.length > 0 ? 'helm upgrade' : 'deployment';
-  const isUntested = values['health_scheme'] === 'https' && values['health_url']?.startsWith('http:') === true;
+  const isUntested =
+    findValue(values, 'health_scheme') === 'https' && findValue(values, 'health_url')?.startsWith('http:') === true;
   return [
     ...(isUntested ? ['Test TLS on the new site: the health check bypassed the ingress controller'] : []),
     ...(renamedRegistries(context).length === 0
@@ -117,7 +121,7 @@ function listActionItems(context: TaskContext, planned: readonly PlannedObject[]
   ].map((title) => title.slice(0, 200));
 }
 
-export async function handOverCluster(context: TaskContext): Promise<SiteHandover> {
+export async function handOverCluster(context: ClusterContext): Promise<SiteHandover> {
   const { store, system, clock } = context;
   // The cutover comes next, and the run may end before it updates the system file.
   if (context.isLive) store.recordRebuilt(system.system, clock.now(), await new Cluster(context).id());
@@ -133,9 +137,9 @@ export async function handOverCluster(context: TaskContext): Promise<SiteHandove
   return { dns: listDnsRecords(sites), paused, kept, action_items };
 }
 
-export async function moveCluster(context: TaskContext): Promise<SiteMove | string> {
+export async function moveCluster(context: ClusterContext): Promise<SiteMove | string> {
   const { args, values, defaults, settings } = context;
-  const { context: name = '', namespace = '', kubeconfig = '' } = args;
+  const { context: name, namespace, kubeconfig = '' } = args;
   const runtime = namespaceOf(context.snapshot());
   const ofDatabases = outsideDatabasesOf(context).flatMap(({ holder, field, login }) => {
     const host = values[addressCapture(holder)];

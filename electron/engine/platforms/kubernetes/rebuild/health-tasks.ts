@@ -5,8 +5,8 @@ import { TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { requestPage } from '../../../rebuild/health-tasks.ts';
-import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { type CommandResult, type Runner, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Address, type Entrances, findAnswering, hasPort } from './entrances.ts';
 import { readEntrances } from './new-entrances.ts';
 import { recordsAt } from './objects.ts';
@@ -14,6 +14,7 @@ import { planObjects } from './planned-objects.ts';
 import { findFreePort, withPortForward } from './port-forward.ts';
 import { findBackend, selectRoutes, type ServicePort } from './routes.ts';
 import type { PlannedObject } from './phases.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** A cloud takes minutes to create a load balancer and publish its name. A controller reports within a minute. */
 const WAIT_SECONDS = { balancer: 600, status: 90 };
@@ -29,7 +30,7 @@ interface Routing {
   controller: ServicePort | undefined;
 }
 
-async function waitForRouting(context: TaskContext, url: URL, port: number): Promise<Routing> {
+async function waitForRouting(context: ClusterContext, url: URL, port: number): Promise<Routing> {
   const { clock, signal } = context;
   const planned = await planObjects(context);
   const routes = selectRoutes(namespaceOf(context.snapshot()).hosts, planned, url);
@@ -55,7 +56,7 @@ async function waitForRouting(context: TaskContext, url: URL, port: number): Pro
 
 /** `isProxy` is true if the Service takes the place of the URL's own port, with its TLS. */
 function findService(
-  context: TaskContext,
+  context: ClusterContext,
   url: URL,
   port: number,
   { planned, routes, controller }: Routing,
@@ -82,8 +83,8 @@ function findService(
     : { namespace: cluster.namespace, name: other.name, port: first, isProxy: false };
 }
 
-export const findClusterEndpoint: RebuildTask = async (context) => {
-  const url = URL.parse(context.args['url'] ?? '');
+export const findClusterEndpoint: Runner<'cluster-endpoint'> = async (context) => {
+  const url = URL.parse(context.args.url);
   if (url === null)
     return { problem: 'The address of the health check is not a URL. Correct it in the system’s settings.' };
   const health_scheme = url.protocol.slice(0, -1);
@@ -115,8 +116,9 @@ export const findClusterEndpoint: RebuildTask = async (context) => {
   };
 };
 
-export const requestClusterPage: RebuildTask = async (context) => {
-  const { health_forward: forward = '', health_endpoint: endpoint = '' } = context.values;
+export const requestClusterPage: Runner<'cluster-request'> = async (context) => {
+  const forward = readValue(context.values, 'health_forward');
+  const endpoint = readValue(context.values, 'health_endpoint');
   const service = Forward.safeParse(parseJson(forward)).data;
   if (service === undefined) return requestPage(context);
   const target = { ...service, id: `service/${service.name}`, localPort: Number(endpoint.replace(/.*:/u, '')) };

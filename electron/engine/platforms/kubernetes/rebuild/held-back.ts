@@ -1,12 +1,11 @@
 /** Holds back the objects that a system works without, if the cluster has no API for them. */
 import { hash } from 'node:crypto';
 import { definitionId, isMonitoring, nameOfId, typeOfId } from '../../../../contract/cluster-needs.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import type { ApiResource } from '../../../snapshots/store/kubectl.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { groupOfResource } from '../read/cluster-resources.ts';
-import { Cluster, findResource } from './cluster.ts';
+import { Cluster, type ClusterContext, findResource } from './cluster.ts';
 import { nameOf } from './objects.ts';
 import type { Entry, PhasedEntry } from './phases.ts';
 
@@ -47,7 +46,7 @@ const holdBack = <T extends PhasedEntry>(planned: readonly T[], isHeld: (one: T)
   planned.map((one) => (canWait(one) && isHeld(one) ? { ...one, phase: 'held' } : one));
 
 export async function holdBackUnserved<T extends PhasedEntry>(
-  context: TaskContext,
+  context: ClusterContext,
   planned: readonly T[],
 ): Promise<T[]> {
   if (!planned.some(canWait)) return [...planned];
@@ -60,7 +59,10 @@ export async function holdBackUnserved<T extends PhasedEntry>(
  * Marks what an earlier step has held back. Its CRD may have appeared since, so only the Secret shows that.
  * @throws EngineError `bad`
  */
-export async function withHeldBack<T extends PhasedEntry>(context: TaskContext, planned: readonly T[]): Promise<T[]> {
+export async function withHeldBack<T extends PhasedEntry>(
+  context: ClusterContext,
+  planned: readonly T[],
+): Promise<T[]> {
   if (!planned.some(canWait)) return [...planned];
   const secrets = await new Cluster(context).get(['secrets'], [`--selector=${TEMPORARY_LABEL}=held`]);
   return holdBack(planned, ({ id }) => secrets.some((one) => nameOf(one) === heldName(id)));

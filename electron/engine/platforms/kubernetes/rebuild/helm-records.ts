@@ -2,22 +2,21 @@
 import { gzipSync } from 'node:zlib';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { readNamespace, type StoredRelease } from '../../../snapshots/store/kubernetes-files.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Fields, mapTexts } from './objects.ts';
 import { classMapOf, localiser } from './planned-objects.ts';
 
 /** Charts have no standard for these values, but most use one of these names. */
 const CLASS_VALUES = { storage: /^storageClass(?:Name)?$/u, ingress: /^(?:ingressClass(?:Name)?|className)$/u };
 
-function withNewClasses(value: unknown, context: TaskContext, key = ''): unknown {
+function withNewClasses(value: unknown, context: ClusterContext, key = ''): unknown {
   if (isRecord(value))
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withNewClasses(one, context, name)]));
   const what = (['storage', 'ingress'] as const).find((one) => CLASS_VALUES[one].test(key));
   return what !== undefined && typeof value === 'string' ? (classMapOf(context, what).get(value) ?? value) : value;
 }
 
-function secretOf(context: TaskContext, { record }: StoredRelease): Fields {
+function secretOf(context: ClusterContext, { record }: StoredRelease): Fields {
   const { name, version } = record;
   const old = namespaceOf(context.snapshot()).namespace;
   const { namespace } = new Cluster(context);
@@ -46,14 +45,14 @@ function secretOf(context: TaskContext, { record }: StoredRelease): Fields {
   };
 }
 
-export async function releaseSecrets(context: TaskContext): Promise<Fields[]> {
+export async function releaseSecrets(context: ClusterContext): Promise<Fields[]> {
   return readNamespace(namespaceOf(context.snapshot()), await context.open()).releases.map((one) =>
     secretOf(context, one),
   );
 }
 
 /** Helm takes the highest revision as the current one. */
-export async function findLaterRevisions(context: TaskContext): Promise<string[]> {
+export async function findLaterRevisions(context: ClusterContext): Promise<string[]> {
   const { releases } = namespaceOf(context.snapshot());
   if (releases.length === 0) return [];
   const { stdout } = await new Cluster(context).ask(['get', 'secrets', '--selector=owner=helm', '--output=name']);

@@ -1,9 +1,8 @@
 /** Points production's Service names at the rehearsal's Services, for the names that are in restored files and rows. */
 import { isIP } from 'node:net';
 import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { podSpecOf } from '../pod-spec.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext } from './cluster.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import { type Fields, idOf, nameOf, recordsAt } from './objects.ts';
 
@@ -27,7 +26,7 @@ function listAliases(objects: readonly Fields[], namespace: string): Fields[] {
 }
 
 /** Changes the workloads in place. A database is left out, because it would restart with another address. */
-export async function addHostAliases(context: TaskContext, workloads: readonly Fields[]): Promise<void> {
+export async function addHostAliases(context: ClusterContext, workloads: readonly Fields[]): Promise<void> {
   const servers = context.snapshot().database_servers.map(({ id }) => id);
   // The template of a Job or a pod cannot change in a second attempt.
   const clients = workloads.filter((one) => !servers.includes(idOf(one)) && !/^(?:job|pod)\//u.test(idOf(one)));

@@ -13,13 +13,15 @@ import { incomingFolder } from '../../../snapshots/store/paths.ts';
 import { writeSkopeoFolder } from '../../../snapshots/store/registry-form.ts';
 import type { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { CLAIM_PROGRAMS, findToolImage } from '../../../snapshots/store/tool-image.ts';
-import { nulSeparated, type RebuildTask, type TaskContext } from '../../../rebuild/task.ts';
+import { nulSeparated, type Runner, type TaskContext } from '../../../rebuild/task.ts';
 import { listDatabasePods } from './database-pods.ts';
 import type { Fields } from './objects.ts';
 import { askDigest, ownTag, parseRegistry, type Registry, repositoryOf, shortId, tlsOption } from './registry.ts';
 import { requestedAddress, serveImages } from './serve-images.ts';
 import { namesOf } from '../../../snapshots/image-server/served-images.ts';
 import { recordRebuiltImages } from '../../../snapshots/store/rebuilt-images.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { ClusterContext } from './cluster.ts';
 
 /** What the test of a sandbox's isolation runs. */
 const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
@@ -40,7 +42,7 @@ export const findClaimImage = (store: SnapshotStore, snapshot: Snapshot): Promis
 
 /** A move to a permanent registry needs no more of a run than this. */
 export type ImageContext = Pick<
-  TaskContext,
+  ClusterContext,
   'args' | 'values' | 'store' | 'snapshot' | 'run' | 'print' | 'env' | 'clock' | 'signal'
 >;
 
@@ -57,24 +59,25 @@ export function samplesOf({ images }: Snapshot): { id: string; name: ImageName }
  * @throws EngineError `usage`
  */
 export function registryOf({ values }: Pick<TaskContext, 'values'>): Registry {
-  const registry = parseRegistry(values['registry'] ?? '') ?? parseRegistry(values['image_server'] ?? '');
+  const registry = parseRegistry(readValue(values, 'registry')) ?? parseRegistry(readValue(values, 'image_server'));
   if (registry !== null) return registry;
   throw new EngineError('usage', 'The parameter registry is missing or invalid.', {
     hint: 'Set it to HOST[:PORT][/PREFIX].',
   });
 }
 
-export const pushImages: RebuildTask = async (context) => {
+export const pushImages: Runner<'cluster-push'> = async (context) => {
   const { args, values, store, system, print } = context;
   const snapshot = context.snapshot();
-  const isFirst = args['which'] === 'database';
-  const tool = isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : values['tool_image'];
-  const servers = (args['servers'] ?? '').split(' ');
+  const isFirst = args.which === 'database';
+  const tool =
+    isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : findValue(values, 'tool_image');
+  const servers = args.servers.split(' ');
   const ofServers = snapshot.workloads.filter(({ name }) => servers.includes(name)).flatMap(imagesOf);
   const probe =
     isFirst && !context.isLive
       ? (await findToolImage(store.images, snapshot, PROBE_PROGRAMS))?.id
-      : values['probe_image'];
+      : findValue(values, 'probe_image');
   const ofSandbox = listDatabasePods(context).map(({ image }) => image);
   const first = [tool, probe, ...[...ofServers, ...ofSandbox, ...samplesOf(snapshot)].map(({ id }) => id)];
   const images = snapshot.images.filter(({ id }) => first.includes(id) === isFirst);
@@ -84,7 +87,7 @@ export const pushImages: RebuildTask = async (context) => {
   if (context.isLive) recordRebuiltImages(store.dataDir, snapshot, context.clock.now());
   return {
     captures: {
-      [`pinned_${args['which']}`]: pinned.join(' '),
+      [`pinned_${args.which}`]: pinned.join(' '),
       ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '', image_server: served?.address ?? '' } : {}),
     },
   };
@@ -162,13 +165,16 @@ export function imageIdOf({ workloads, images }: Snapshot, workload: string, con
 const wordsOf = (...texts: (string | undefined)[]): string[] => texts.flatMap((text) => text?.match(/\S+/gu) ?? []);
 
 export const renamedRegistries = ({ values }: Pick<TaskContext, 'values'>): string[] =>
-  wordsOf(values['renamed_registries']);
+  wordsOf(findValue(values, 'renamed_registries'));
 
 export function nameInCluster(context: Pick<TaskContext, 'values'>, name: string, id: string): string {
   const parsed = parseImageName(name);
   if (parsed === null) return name;
   if (renamedRegistries(context).includes(parsed.registry)) return `${repositoryOf(registryOf(context), parsed)}@${id}`;
-  const isPinned = wordsOf(context.values['pinned_database'], context.values['pinned_others']).includes(shortId(id));
+  const isPinned = wordsOf(
+    findValue(context.values, 'pinned_database'),
+    findValue(context.values, 'pinned_others'),
+  ).includes(shortId(id));
   return isPinned && parsed.digest === null ? `${name}@${id}` : name;
 }
 

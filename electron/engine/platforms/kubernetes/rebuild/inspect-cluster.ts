@@ -35,7 +35,7 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
   const pushers = requestedAddress(request) === null ? ['skopeo'] : [];
   const programs = ['kubectl', ...pushers, ...(system.works !== undefined && 'http' in system.works ? ['curl'] : [])];
   const lacking = programs.filter((name) => findProgramPath(name, env) === null);
-  const map = parseHostMap(args['addresses'] ?? '');
+  const map = parseHostMap(args.addresses);
   const [cluster, registry, servers, tool] = await Promise.all([
     lacking.includes('kubectl') ? null : checkCluster(request, files),
     lacking.includes('skopeo') ? [] : checkImageSource(request),
@@ -138,13 +138,7 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
   };
   const providers = findProviders(request.store, snapshot);
   const choose = (what: 'storage' | 'ingress', offered: readonly Fields[] | null) =>
-    chooseClasses(
-      what,
-      needed[what],
-      withComing(`${what}class`, offered, coming),
-      args[`${what}_classes`] ?? '',
-      providers,
-    );
+    chooseClasses(what, needed[what], withComing(`${what}class`, offered, coming), args[`${what}_classes`], providers);
   const ofStorage = choose('storage', storage);
   const ofIngress = choose('ingress', ingress);
   const apis = { resources, coming, versions: versions.stdout.split('\n') };

@@ -7,10 +7,10 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
-import { type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext, type ClusterTask } from './cluster.ts';
 import { registryOf } from './images.ts';
 import { describePod, type Fields, fieldsAt, statusesOf } from './objects.ts';
 import { LOGIN_SECRET } from './planned-objects.ts';
@@ -23,6 +23,7 @@ import { CONTROLLER_LABEL } from './sandbox-controller.ts';
 import { controllerPolicy, isolationPolicy, POLICY_NAME } from './sandbox-policies.ts';
 import { waitForImageServer } from './wait-for-nodes.ts';
 import { controllersOf } from '../../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const PROBE_SECONDS = 600;
 /** A policy takes a moment to reach the nodes. */
@@ -30,13 +31,13 @@ const ATTEMPTS = 3;
 const BLOCKED = 9;
 const CONNECT = [`blocked=${BLOCKED}`, scriptFile(new URL('./connect-to-api.sh', import.meta.url))].join('\n');
 
-export const isolateNamespace: RebuildTask = async (context) => {
+export const isolateNamespace: ClusterTask = async (context) => {
   const cluster = new Cluster(context);
   const snapshot = context.snapshot();
   const registry = registryOf(context);
   // The kubeconfig may have changed since the namespace was created.
   await refuseProduction(cluster, context.store, snapshot.system);
-  const probe = snapshot.images.find(({ id }) => id === context.values['probe_image']);
+  const probe = snapshot.images.find(({ id }) => id === findValue(context.values, 'probe_image'));
   const name = parseImageName(probe?.names[0] ?? '');
   if (probe === undefined || name === null)
     throw refuseSandbox(
@@ -71,7 +72,7 @@ export const isolateNamespace: RebuildTask = async (context) => {
 };
 
 /** Without the API server, a sound controller would serve no route, and its clients would take the blame. */
-async function admitController(context: TaskContext, connects: (labels: Fields) => Promise<boolean>): Promise<void> {
+async function admitController(context: ClusterContext, connects: (labels: Fields) => Promise<boolean>): Promise<void> {
   const api = await new Cluster(context).get(
     ['service/kubernetes', 'endpointslice/kubernetes'],
     ['--namespace=default'],
@@ -85,7 +86,7 @@ async function admitController(context: TaskContext, connects: (labels: Fields) 
 }
 
 /** @throws EngineError `bad` if the pod gives no answer */
-async function runProbe(context: TaskContext, image: string, spec: Fields, labels: Fields): Promise<boolean> {
+async function runProbe(context: ClusterContext, image: string, spec: Fields, labels: Fields): Promise<boolean> {
   const name = `blackstart-probe-${randomBytes(3).toString('hex')}`;
   const limits = await readLimits(new Cluster(context));
   const probe = testPod(name, image, spec, limits, ['sh', '-c', CONNECT]);

@@ -3,9 +3,8 @@ import { hash } from 'node:crypto';
 import type { KeptItem } from '../../../../contract/rebuild.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { KEPT_MARK } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { apply } from './apply.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext } from './cluster.ts';
 import { findLaterRevisions } from './helm-records.ts';
 import { type Fields, idOf } from './objects.ts';
 
@@ -52,7 +51,7 @@ const labelOf = (system: string): string => system.slice(0, 63).replace(/[^a-z0-
  * Later Helm revisions are kept too, because the rebuild deletes them with the values that they hold.
  * @throws EngineError `bad`
  */
-export async function keepReplacedObjects(context: TaskContext, planned: readonly Fields[]): Promise<void> {
+export async function keepReplacedObjects(context: ClusterContext, planned: readonly Fields[]): Promise<void> {
   if (!context.isLive) return;
   const replacements = new Map(planned.map((one) => [idOf(one), one]));
   const deleted = (await findLaterRevisions(context)).map((name) => `secret/${name}`);
@@ -65,7 +64,7 @@ export async function keepReplacedObjects(context: TaskContext, planned: readonl
 }
 
 /** @throws EngineError `bad` */
-export async function listKeptObjects(context: TaskContext): Promise<KeptItem[]> {
+export async function listKeptObjects(context: ClusterContext): Promise<KeptItem[]> {
   const selector = `--selector=${KEPT_MARK}=${labelOf(context.system.system)}`;
   const copies = await new Cluster(context).get(['secrets'], [selector]);
   return copies.map((one) => ({ original: textAt(one, 'metadata', 'annotations', KEPT_MARK) ?? '', copy: idOf(one) }));

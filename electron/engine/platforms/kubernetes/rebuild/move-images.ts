@@ -18,6 +18,7 @@ import { checkRegistry } from './registry.ts';
 import { findPullNames } from './test-pulls.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { isStuck, podsOf } from './wait-for-pods.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const WORKLOADS = 'deployments,statefulsets,daemonsets,cronjobs';
 const ROUTES = ['ingresses', 'ingressroutes.traefik.io', 'httproutes.gateway.networking.k8s.io'];
@@ -191,7 +192,7 @@ export async function switchWorkloads(context: MoveContext, workloads: readonly 
  */
 export async function moveImages(given: MoveContext): Promise<string> {
   const cluster = new Cluster(given);
-  const { text, fix } = await checkRegistry(given, given.values['registry'] ?? '');
+  const { text, fix } = await checkRegistry(given, readValue(given.values, 'registry'));
   if (fix !== null) throw refuse(text, fix);
   const { address } = registryOf(given);
   const workloads = await cluster.get([WORKLOADS]);

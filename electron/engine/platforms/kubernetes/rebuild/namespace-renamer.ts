@@ -3,9 +3,8 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { entriesAt, listAt } from '../../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
-import { namespaceOf } from './cluster.ts';
+import { type ClusterContext, namespaceOf } from './cluster.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import { type Fields, fieldsAt } from './objects.ts';
 
@@ -23,7 +22,7 @@ export class NamespaceRenamer {
   /** Ordinary text can look like these forms, so they are only replaced if they name a stored object. */
   readonly #references = new Map<string, string>();
 
-  constructor(context: TaskContext) {
+  constructor(context: ClusterContext) {
     const { store } = context;
     const own = context.snapshot();
     this.#namespaces = renamedNamespaces(context);

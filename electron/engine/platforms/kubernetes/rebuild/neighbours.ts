@@ -4,7 +4,8 @@ import { parseJson } from '../../../base/platform/attempt.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { scratchName } from '../../../runbooks/system-file/resolved-targets.ts';
-import { namespaceOf } from './cluster.ts';
+import { type ClusterContext, namespaceOf } from './cluster.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const Neighbour = z.object({
   system: z.string(),
@@ -24,14 +25,14 @@ export function neighboursOf({ values, settings }: Pick<TaskContext, 'values' | 
 }
 
 /** In a live rebuild, the parameter addresses names each other namespace that was renamed, as in db.svc=db-2.svc. */
-export function renamedNamespaces(context: TaskContext): Map<string, string> {
+export function renamedNamespaces(context: ClusterContext): Map<string, string> {
   const own = namespaceOf(context.snapshot()).namespace;
   const names = new Map<string, string>();
-  for (const pair of Object.entries(parseHostMap(context.values['address_map'] ?? '') ?? {})) {
+  for (const pair of Object.entries(parseHostMap(readValue(context.values, 'address_map')) ?? {})) {
     const [, old, now] = /^([\w-]+)\.svc=([\w-]+)\.svc$/u.exec(pair.join('=')) ?? [];
     if (old !== undefined && now !== undefined) names.set(old, now);
   }
   for (const { old, now } of neighboursOf(context)) names.set(old, now);
-  names.set(own, context.args['namespace'] ?? own);
+  names.set(own, context.args.namespace);
   return new Map([...names].filter(([old, now]) => old !== now));
 }

@@ -1,10 +1,13 @@
 /** Reads the entrances of a rebuilt namespace. */
-import type { TaskContext } from '../../../rebuild/task.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Entrances, findEntrances, hasPort, isExposed, listSurroundings } from './entrances.ts';
 
 /** @param ids The routes. Without any, users connect to a Service of the namespace itself. */
-export async function readEntrances(context: TaskContext, ids: readonly string[], port: number): Promise<Entrances[]> {
+export async function readEntrances(
+  context: ClusterContext,
+  ids: readonly string[],
+  port: number,
+): Promise<Entrances[]> {
   const cluster = new Cluster(context);
   const found = await Promise.all((ids.length === 0 ? ['services'] : ids).map((id) => cluster.tryGet([id])));
   const routes = found

@@ -13,12 +13,13 @@ import { RECORD_COUNT } from '../../../runbooks/system-file/platforms/kubernetes
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { operatorOf } from '../../../snapshots/store/database-operators.ts';
 import { serverOfTask, isRestoredByOthers } from '../../../rebuild/database-tasks.ts';
-import { type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { resultOf, type Runner, type TaskContext } from '../../../rebuild/task.ts';
+import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt, removeFields } from './objects.ts';
 import { applyHeld, heldSecret, printHeld } from './paused.ts';
 import { classMapOf, inPhase, planObjects } from './planned-objects.ts';
 import type { PlannedObject } from './phases.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const BARMAN_PLUGIN = 'barman-cloud.cloudnative-pg.io';
 
@@ -26,7 +27,7 @@ const isCloudNativePg = ({ id }: PlannedObject): boolean => id.startsWith('clust
 
 /** Returns the run's point in time, or an empty string. PostgreSQL's configuration does not accept the suffix Z. */
 function targetTimeOf({ values }: TaskContext): string {
-  const at = Date.parse(values[RECOVERY_TIME] ?? '');
+  const at = Date.parse(readValue(values, RECOVERY_TIME));
   return Number.isNaN(at) ? '' : new Date(at).toISOString().replace('T', ' ').replace('Z', '+00');
 }
 
@@ -76,7 +77,7 @@ const askForCount = ({ commandLine }: Cluster, id: string): string =>
   `Blackstart cannot query ${id}. Count its restored records with its own client, then run: ${commandLine} annotate --overwrite ${shellWord(id)} ${RECORD_COUNT}=COUNT`;
 
 export function prepareOperatorDatabases(
-  context: TaskContext,
+  context: ClusterContext,
   planned: readonly PlannedObject[],
 ): { secrets: Fields[]; instructions: string } {
   const cluster = new Cluster(context);
@@ -121,7 +122,7 @@ function listQueried({ snapshot, system }: TaskContext): (string | undefined)[] 
 }
 
 /** Returns the problem, or null. The count is on the object, so a database that is created again has none. */
-function judgeCount(context: TaskContext, id: string, object: Fields): string | null {
+function judgeCount(context: ClusterContext, id: string, object: Fields): string | null {
   const count = textAt(object, 'metadata', 'annotations', RECORD_COUNT) ?? '';
   if (!/^\d+$/u.test(count)) return `${id} may be empty. ${askForCount(new Cluster(context), id)}`;
   if (Number(count) === 0) return describeEmpty(id);
@@ -132,11 +133,11 @@ function judgeCount(context: TaskContext, id: string, object: Fields): string | 
 const describeEmpty = (id: string): string =>
   `The database on ${id} is empty, so it has not been recovered. Delete ${id}, create it from its backups, then retry.`;
 
-async function judgeDatabase(context: TaskContext, id: string): Promise<string | null> {
+async function judgeDatabase(context: ClusterContext, id: string): Promise<string | null> {
   if (!context.isLive) return `An operator manages ${id}, so a sandbox cannot run it. Test it with a live rebuild.`;
   const [object] = (await new Cluster(context).tryGet([id])) ?? [];
   if (object === undefined)
-    return `${id} does not exist in the new cluster. Create it, then retry. ${context.values['operator_instructions'] ?? ''}`;
+    return `${id} does not exist in the new cluster. Create it, then retry. ${readValue(context.values, 'operator_instructions')}`;
   if (!canVerifyData(context.snapshot(), id)) return judgeCount(context, id, object);
   return listQueried(context).includes(id)
     ? null
@@ -157,7 +158,7 @@ function judgeClaims({ snapshot, system, settings }: TaskContext): string | null
     : `${empty.id} would start empty, because its claim ${empty.claim} is not restored. Add a backup for it. If it is only a cache, list volume:${empty.claim} under Exclusions in the system’s settings.`;
 }
 
-export const requireOperatorDatabases: RebuildTask = async (context) => {
+export const requireOperatorDatabases: ClusterTask = async (context) => {
   const stored = namespaceOf(context.snapshot()).operator_databases;
   const all = [...stored, ...inPhase(await planObjects(context), 'database')];
   for (const id of new Set(all.map((one) => one.id))) {
@@ -168,7 +169,7 @@ export const requireOperatorDatabases: RebuildTask = async (context) => {
   return problem === null ? {} : { problem };
 };
 
-export const requireData: RebuildTask = async (context) => {
+export const requireData: Runner<'cluster-filled'> = async (context) => {
   const server = serverOfTask(context);
   if (server === undefined || !isRestoredByOthers(context, server)) return {};
   const result = await context.run();

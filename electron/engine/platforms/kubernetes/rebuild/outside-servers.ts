@@ -20,8 +20,9 @@ import {
 import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
+import type { Runner, TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -49,7 +50,7 @@ export function findDatabaseHosts(
   values: Values,
 ): Record<string, string> {
   const map = new Map(
-    Object.entries(parseHostMap(values['addresses'] ?? '') ?? {}).filter(([old, now]) => old !== now),
+    Object.entries(parseHostMap(readValue(values, 'addresses')) ?? {}).filter(([old, now]) => old !== now),
   );
   return Object.fromEntries(
     listOutsideDatabases(system).flatMap((database) => {
@@ -65,22 +66,27 @@ export function findDatabaseHosts(
   );
 }
 
-export const captureDatabaseHosts: RebuildTask = async ({ snapshot, system, settings, values }) => ({
+export const captureDatabaseHosts: Runner<'cluster-database-hosts'> = async ({
+  snapshot,
+  system,
+  settings,
+  values,
+}) => ({
   captures: findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, values),
 });
 
 /** It never fails, so that the check of the target can list all problems at once. */
-export const captureServerState: RebuildTask = async ({ args, run }) => {
+export const captureServerState: Runner<'cluster-database'> = async ({ args, run }) => {
   const { ok, stdout, error } = await run(undefined, INSPECT_MS);
-  return { captures: { [args['capture'] ?? '']: JSON.stringify({ ok, stdout: stdout.slice(0, 500), error }) } };
+  return { captures: { [args.capture]: JSON.stringify({ ok, stdout: stdout.slice(0, 500), error }) } };
 };
 
 /** Returns the instructions of the manual step, if the system has one. */
 export function captureProviderRestores({ settings, values }: TaskContext): Record<string, string> {
   const lines = describeProviderRestores(
     settings,
-    parseHostMap(values['addresses'] ?? '') ?? {},
-    values[RECOVERY_TIME],
+    parseHostMap(readValue(values, 'addresses')) ?? {},
+    findValue(values, RECOVERY_TIME),
   );
   return lines.length === 0 ? {} : { operator_snapshots: asListItems(lines) };
 }

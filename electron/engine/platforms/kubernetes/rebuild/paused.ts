@@ -7,9 +7,8 @@ import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import type { QuietDatabase } from './archiving.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterContext } from './cluster.ts';
 import { listUnheld, releaseDns } from './external-dns.ts';
 import { type Fields, fieldsAt, idOf, listOf, recordsAt, removeFields, replicasOf } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
@@ -19,6 +18,7 @@ import { isMonitoring, typeOfId } from '../../../../contract/cluster-needs.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PlannedObject } from './phases.ts';
 import { writesBackups } from '../../../snapshots/inventory/jobs.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
 
 /** No node has this label, so a DaemonSet that selects it has no pods. */
 export const NO_NODE = 'blackstart/paused';
@@ -81,7 +81,7 @@ function selectArchiving(
 }
 
 export function heldSecrets(
-  context: TaskContext,
+  context: ClusterContext,
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
 ): Fields[] {
@@ -122,7 +122,7 @@ function backupOf({ name, content }: PlannedObject): Pick<PausedJob, 'backup'> {
 const SECRET_IS_GONE = 'blackstart: Its Secret cannot be read. If it was released before, confirm this item instead.';
 
 export async function listPaused(
-  context: TaskContext,
+  context: ClusterContext,
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
 ): Promise<SiteHandover['paused']> {

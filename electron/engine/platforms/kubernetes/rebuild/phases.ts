@@ -9,6 +9,7 @@ import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-fil
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { namespaceOf } from './cluster.ts';
 import type { Fields } from './objects.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /**
  * - `cluster-first`, `kube-system` and `cluster-last` are outside the namespace, and only created if they are missing.
@@ -102,8 +103,8 @@ function clusterPhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
   return actsOutside(entry) && !PASSIVE_KINDS.test(kind) ? 'held' : 'cluster-last';
 }
 
-export const listHoldBack = ({ values }: Pick<Rules, 'values'>): string[] =>
-  (values?.[HOLD_BACK] ?? '')
+export const listHoldBack = ({ values = {} }: Pick<Rules, 'values'>): string[] =>
+  readValue(values, HOLD_BACK)
     .toLowerCase()
     .split(/[\s,]+/u)
     .filter(Boolean);

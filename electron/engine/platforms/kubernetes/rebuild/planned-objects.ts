@@ -15,7 +15,7 @@ import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
 import { makeLocationReadOnly } from '../velero/locations.ts';
-import { Cluster, findResource, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, findResource, namespaceOf } from './cluster.ts';
 import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
 import { imageIdOf, nameInCluster } from './images.ts';
 import { fieldsAt, idOf, recordsAt, removeFields, withTexts } from './objects.ts';
@@ -23,12 +23,13 @@ import { type Entry, isWorkloadKind, type Phase, phaseOf, type PlannedObject } f
 import { containersOf, podSpecOf, podTemplateOf, volumesOf } from '../pod-spec.ts';
 import { NamespaceRenamer } from './namespace-renamer.ts';
 import { adaptToSandbox } from './sandbox-controller.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** Has this laptop's login, if the nodes cannot pull without one. */
 export const LOGIN_SECRET = 'blackstart-registry';
 
 export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean =>
-  values['pulls_with_login'] === 'true';
+  findValue(values, 'pulls_with_login') === 'true';
 
 const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';
 /** An object needs those before it. */
@@ -46,7 +47,7 @@ export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): Plan
   all.filter(({ phase }) => phases.includes(phase));
 
 /** @param hasCluster If false, no cluster is asked, and every object of a release is assumed to be supported. */
-export async function planObjects(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
+export async function planObjects(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
   const snapshot = context.snapshot();
   const { settings, isLive } = context;
   const { objects, releases } = readNamespace(namespaceOf(snapshot), await context.open());
@@ -80,9 +81,9 @@ export async function planObjects(context: TaskContext, hasCluster = true): Prom
 }
 
 /** Returns a function that replaces the old site's addresses and namespaces. */
-export function localiser(context: TaskContext, renamer = new NamespaceRenamer(context)): (text: string) => string {
+export function localiser(context: ClusterContext, renamer = new NamespaceRenamer(context)): (text: string) => string {
   const ofSandbox = databasePodAddresses(context);
-  const map = { ...parseHostMap(context.values['address_map'] ?? ''), ...ofSandbox };
+  const map = { ...parseHostMap(readValue(context.values, 'address_map')), ...ofSandbox };
   return (text) =>
     renamer.inText(replaceAddresses(Object.keys(ofSandbox).length === 0 ? text : withoutRequiredTls(text), map));
 }
@@ -92,7 +93,7 @@ export function localiser(context: TaskContext, renamer = new NamespaceRenamer(c
  * are left out, because the snapshot has no images for them, and a Job among them has finished.
  */
 async function findRenderedOnly(
-  context: TaskContext,
+  context: ClusterContext,
   stored: readonly StoredObject[],
   releases: readonly StoredRelease[],
   hasCluster: boolean,
@@ -131,9 +132,9 @@ async function findRenderedOnly(
   });
 }
 
-function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: TaskContext): void {
+function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: ClusterContext): void {
   const old = namespaceOf(snapshot()).namespace;
-  const now = args['namespace'];
+  const now = args.namespace;
   const metadata = fieldsAt(content, 'metadata');
   removeFields(metadata, 'namespace');
   removeFields(
@@ -153,10 +154,12 @@ function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: Ta
 
 export const classMapOf = ({ values }: Pick<TaskContext, 'values'>, what: 'storage' | 'ingress'): Map<string, string> =>
   new Map(
-    Object.entries(parsePairs(values[`${what}_class_map`] ?? '', () => true) ?? {}).filter(([old, now]) => old !== now),
+    Object.entries(parsePairs(readValue(values, `${what}_class_map`), () => true) ?? {}).filter(
+      ([old, now]) => old !== now,
+    ),
   );
 
-function adaptStorage({ content }: PlannedObject, context: TaskContext): void {
+function adaptStorage({ content }: PlannedObject, context: ClusterContext): void {
   for (const spec of claimSpecsOf(content)) {
     // The claim is filled from its backup, not from a volume or a snapshot of the old cluster.
     removeFields(spec, 'volumeName', 'dataSource', 'dataSourceRef');
@@ -174,7 +177,7 @@ function adaptStorage({ content }: PlannedObject, context: TaskContext): void {
   }
 }
 
-function adaptNetwork({ content, kind }: PlannedObject, context: TaskContext): void {
+function adaptNetwork({ content, kind }: PlannedObject, context: ClusterContext): void {
   const now = kind === 'Ingress' ? classMapOf(context, 'ingress').get(ingressClassOf(content)) : undefined;
   if (now !== undefined) {
     removeFields(valueAt(content, 'metadata', 'annotations'), INGRESS_CLASS);
@@ -189,7 +192,7 @@ function adaptNetwork({ content, kind }: PlannedObject, context: TaskContext): v
   for (const port of recordsAt(spec, 'ports')) removeFields(port, 'nodePort');
 }
 
-function adaptImages({ content, images }: PlannedObject, context: TaskContext): void {
+function adaptImages({ content, images }: PlannedObject, context: ClusterContext): void {
   if (podTemplateOf(content) === null) return;
   for (const container of containersOf(content)) {
     const id = images.get(textAt(container, 'name') ?? '');

@@ -8,7 +8,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { INGRESS_CLASS, ingressClassOf } from './classes.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { REHEARSED_CLASS } from './entrances.ts';
 import { traefikName } from './namespace-renamer.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt } from './objects.ts';
@@ -36,7 +36,7 @@ function listMiddlewares(route: Fields, namespace: string): string[] {
   return [...(ofIngress.match(/[^\s,]+/gu) ?? []), ...ofRoutes];
 }
 
-async function readMiddlewares(context: TaskContext): Promise<string[]> {
+async function readMiddlewares(context: ClusterContext): Promise<string[]> {
   const found = await new Cluster(context).tryGet(['middlewares.traefik.io'], ['--all-namespaces']);
   return (found ?? []).flatMap((one) => {
     const namespace = textAt(one, 'metadata', 'namespace') ?? '';
@@ -84,7 +84,7 @@ function isServedBy({ kind, content }: PlannedObject, controller: Snapshot): boo
   );
 }
 
-export async function planSandboxRoutes(context: TaskContext, planned: readonly PlannedObject[]): Promise<Fields[]> {
+export async function planSandboxRoutes(context: ClusterContext, planned: readonly PlannedObject[]): Promise<Fields[]> {
   const controllers = context.isLive ? [] : listRehearsedControllers(context);
   if (controllers.length === 0) return [];
   const { namespace } = new Cluster(context);

@@ -19,13 +19,15 @@ import { isAtAddress, isServing, refuseOtherAddress, serveLive } from '../../../
 import { readLiveServer } from '../../../snapshots/image-server/live-state.ts';
 import { serveSandbox } from '../../../snapshots/image-server/sandbox-server.ts';
 import { describeServed, isTagTaken, namesOf } from '../../../snapshots/image-server/served-images.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { recordsAt } from './objects.ts';
 import { checkRegistry, shortId } from './registry.ts';
+import type { ClusterArgs } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** Returns null if the run uses a registry, and an empty string if the address is to be detected. */
 export function requestedAddress({ values, isLive }: Pick<TaskContext, 'values' | 'isLive'>): string | null {
-  return parseServedRegistry(values['registry'] || (isLive ? '' : LAPTOP));
+  return parseServedRegistry(findValue(values, 'registry') || (isLive ? '' : LAPTOP));
 }
 
 /** The API server can be behind a tunnel or a load balancer, so it only counts if the nodes cannot be listed. */
@@ -83,7 +85,7 @@ export const HOW_TO_SWITCH =
 export async function checkImageSource(request: CheckRequest): Promise<RebuildFinding> {
   const requested = requestedAddress(request);
   const found = await (requested === null
-    ? checkRegistry(request, request.args['registry'] ?? '')
+    ? checkRegistry(request, request.args.registry)
     : checkServing(request, requested));
   const hasStarted = request.isLive && request.isPreflight !== true;
   return found.fix !== null && hasStarted ? { ...found, text: `${found.text} ${HOW_TO_SWITCH}` } : found;
@@ -104,7 +106,7 @@ export function serverHostOf({ serving }: TaskContext): NonNullable<TaskContext[
 }
 
 /** `pinned` are the short ids of the images that must be pulled by their digest. */
-export async function serveImages(context: TaskContext): Promise<{ address: string; pinned: string[] }> {
+export async function serveImages(context: ClusterContext): Promise<{ address: string; pinned: string[] }> {
   const host = serverHostOf(context);
   const requested = requestedAddress(context) ?? '';
   const served = describeServed(context.store.images, context.snapshot(), host.incident);
@@ -121,9 +123,9 @@ export async function serveImages(context: TaskContext): Promise<{ address: stri
 
 /** For a task that starts pods. A run can be resumed after a reboot, which has ended the server. */
 export const withImageServer =
-  (task: RebuildTask): RebuildTask =>
+  <Args extends ClusterArgs>(task: RebuildTask<Args>): RebuildTask<Args> =>
   async (context) => {
-    if (context.isLive && context.values['image_server'] && requestedAddress(context) !== null)
+    if (context.isLive && findValue(context.values, 'image_server') && requestedAddress(context) !== null)
       await serveImages(context);
     return task(context);
   };

@@ -21,6 +21,7 @@ import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
 import { testPulls } from './wait-for-nodes.ts';
 import { confineController } from './confine-controller.ts';
 import { withImageServer } from './serve-images.ts';
+import type { Runners } from '../../../rebuild/task.ts';
 
 export const KUBERNETES: PlatformRebuild = {
   tasks: {
@@ -42,7 +43,7 @@ export const KUBERNETES: PlatformRebuild = {
     'cluster-expose': expose,
     'cluster-endpoint': findClusterEndpoint,
     'cluster-request': requestClusterPage,
-  },
+  } satisfies Runners<'cluster'>,
   inspect: inspectCluster,
   probeOldSite: probeOldCluster,
   handOver: handOverCluster,

@@ -7,10 +7,10 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
-import { type RebuildTask, waitUntil } from '../../../rebuild/task.ts';
+import { waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterTask } from './cluster.ts';
 import { type ImageContext, registryOf, samplesOf } from './images.ts';
 import { describePod, type Fields, nameOf, recordsAt, RESTRICTED, statusesOf } from './objects.ts';
 import { inPhase, LOGIN_SECRET, planObjects } from './planned-objects.ts';
@@ -99,7 +99,7 @@ export async function tryPulls(
   return found.map((pod) => (outcomeOf(pod) === 'pulled' ? null : describePod(pod ?? {})));
 }
 
-export const testRegistry: RebuildTask = async (context) => {
+export const testRegistry: ClusterTask = async (context) => {
   const planned = await planObjects(context);
   const own = inPhase(planned, 'config').filter(({ content }) =>
     /^kubernetes\.io\/docker/u.test(textAt(content, 'type') ?? ''),

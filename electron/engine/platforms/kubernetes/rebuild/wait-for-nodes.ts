@@ -3,14 +3,13 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { nodeCommand } from '../../../../contract/image-server.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import { liveFolder } from '../../../snapshots/image-server/live-state.ts';
 import { scriptPath } from '../../../snapshots/image-server/node-setting.ts';
 import { sandboxFolder } from '../../../snapshots/image-server/sandbox-server.ts';
 import { servedTag } from '../../../snapshots/image-server/served-images.ts';
 import { recordServerEvent } from '../../../snapshots/image-server/server-host.ts';
 import { apply } from './apply.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
 import { registryOf, samplesOf } from './images.ts';
 import { type Fields, nameOf, recordsAt } from './objects.ts';
 import { LOGIN_SECRET } from './planned-objects.ts';
@@ -32,20 +31,20 @@ function takesPods(node: Fields, platforms: readonly string[]): boolean {
 }
 
 /** Returns the part of a pod's spec for each test. If no node is known to fit, the scheduler selects one. */
-async function listPlacements(context: TaskContext): Promise<Fields[]> {
+async function listPlacements(context: ClusterContext): Promise<Fields[]> {
   const { platforms } = namespaceOf(context.snapshot());
   const nodes = ((await new Cluster(context).tryGet(['nodes'])) ?? []).filter((node) => takesPods(node, platforms));
   if (nodes.length === 0) return [{ tolerations: [{ operator: 'Exists' }] }];
   return nodes.slice(0, MAX_NODES).map((node) => ({ nodeName: nameOf(node) }));
 }
 
-function listTestImages(context: TaskContext): string[] {
+function listTestImages(context: ClusterContext): string[] {
   const samples = samplesOf(context.snapshot());
   if (context.isLive) return samples.map(({ id, name }) => `${name.registry}/${name.path}:${servedTag(id)}`);
   return samples.slice(0, 1).map(({ id, name }) => `${repositoryOf(registryOf(context), name)}:${servedTag(id)}`);
 }
 
-async function applyLogin(context: TaskContext): Promise<void> {
+async function applyLogin(context: ClusterContext): Promise<void> {
   await apply(context, [loginSecret(findLogin(context, registryOf(context)) ?? '{}')]);
 }
 
@@ -53,7 +52,7 @@ async function applyLogin(context: TaskContext): Promise<void> {
  * Returns why a pull failed, or undefined.
  * @param mayBeDown The setting restarts k3s and RKE2, and their API server with them.
  */
-async function findPullProblem(context: TaskContext, spec: Fields, mayBeDown: boolean): Promise<string | undefined> {
+async function findPullProblem(context: ClusterContext, spec: Fields, mayBeDown: boolean): Promise<string | undefined> {
   try {
     const problems = await tryPulls(context, listTestImages(context), spec);
     return problems.find((one) => one !== null);
@@ -67,7 +66,7 @@ async function findPullProblem(context: TaskContext, spec: Fields, mayBeDown: bo
  * Does nothing if the run uses a registry.
  * @throws EngineError `bad` if the time runs out
  */
-export async function waitForImageServer(context: TaskContext): Promise<void> {
+export async function waitForImageServer(context: ClusterContext): Promise<void> {
   if (requestedAddress(context) === null) return;
   const { isLive, store, clock, signal, print } = context;
   const { address } = isLive ? await serveImages(context) : registryOf(context);
@@ -98,7 +97,7 @@ export async function waitForImageServer(context: TaskContext): Promise<void> {
   print(`A pull from this laptop succeeded on ${pluralize(placements.length, 'node', 'nodes')}.`);
 }
 
-export const testPulls: RebuildTask = async (context) => {
+export const testPulls: ClusterTask = async (context) => {
   if (requestedAddress(context) === null) return testRegistry(context);
   if (context.isLive) {
     await waitForImageServer(context);

@@ -1,8 +1,8 @@
 /** Waits for the pods of a rebuild. */
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
-import { type TaskContext, waitUntil } from '../../../rebuild/task.ts';
-import { Cluster } from './cluster.ts';
+import { waitUntil } from '../../../rebuild/task.ts';
+import { Cluster, type ClusterContext } from './cluster.ts';
 import {
   describePod,
   type Fields,
@@ -60,7 +60,7 @@ export const isStuck = (pod: Fields): boolean =>
   });
 
 /** Returns the problem, or null. */
-export function waitUntilGone(context: TaskContext, ids: readonly string[]): Promise<string | null> {
+export function waitUntilGone(context: ClusterContext, ids: readonly string[]): Promise<string | null> {
   return waitUntil(context, WAIT_SECONDS, async () => {
     const all = await new Cluster(context).get(['pods']);
     const [pod] = ids.flatMap((id) => podsOf(all, id));
@@ -107,7 +107,7 @@ function judgeWorkload(found: readonly Fields[], id: string, until: Goal): { rea
 
 /** @param until A database only has to run, because its probe may need the accounts or the data. */
 export async function waitForPods(
-  context: TaskContext,
+  context: ClusterContext,
   ids: readonly string[],
   until: Goal,
 ): Promise<{ problem: string | null; found: Fields[] }> {

@@ -3,11 +3,11 @@
  * of that server. So a rebuild creates them early, ignoring failures, and enforces them when the pods are ready.
  */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { waitUntil } from '../../../rebuild/task.ts';
 import { APPLY } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { isWebhookKind } from '../cluster-wide-fields.ts';
 import { findPresence, type Presence } from './cluster-wide.ts';
-import { Cluster, namespaceOf } from './cluster.ts';
+import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Fields, fieldsAt, listOf, recordsAt } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
 import type { PlannedObject } from './phases.ts';
@@ -38,7 +38,7 @@ function withCurrentCa(content: Fields, current: Fields | undefined): Fields {
 
 /** Returns null if the configurations cannot be read. */
 async function findUnenforced(
-  context: TaskContext,
+  context: ClusterContext,
   planned: readonly PlannedObject[],
 ): Promise<Presence<PlannedObject>[] | null> {
   const cluster = new Cluster(context);
@@ -55,8 +55,11 @@ const listCas = (content: Fields | undefined): string[] =>
  * Returns production's version of each configuration that is still unenforced, or null if they cannot be read. In another
  * namespace, production's certificate has the wrong name, so its webhook would refuse the requests of the whole cluster.
  */
-export async function listToEnforce(context: TaskContext, planned: readonly PlannedObject[]): Promise<Fields[] | null> {
-  const isRenamed = namespaceOf(context.snapshot()).namespace !== context.args['namespace'];
+export async function listToEnforce(
+  context: ClusterContext,
+  planned: readonly PlannedObject[],
+): Promise<Fields[] | null> {
+  const isRenamed = namespaceOf(context.snapshot()).namespace !== context.args.namespace;
   const unenforced = await findUnenforced(context, planned);
   if (unenforced === null) return null;
   return unenforced
@@ -65,7 +68,10 @@ export async function listToEnforce(context: TaskContext, planned: readonly Plan
 }
 
 /** Returns the action items for the hand-over. */
-export async function describeUnenforced(context: TaskContext, planned: readonly PlannedObject[]): Promise<string[]> {
+export async function describeUnenforced(
+  context: ClusterContext,
+  planned: readonly PlannedObject[],
+): Promise<string[]> {
   const unenforced = await findUnenforced(context, planned);
   if (unenforced === null) return [`Check that no webhook configuration still has the label ${UNENFORCED}`];
   return unenforced.map(({ entry }) =>
@@ -77,7 +83,7 @@ export async function describeUnenforced(context: TaskContext, planned: readonly
 }
 
 /** A ready pod takes a moment to be reachable through its Service. Any other refusal is left to the real request. */
-export async function waitForWebhooks(context: TaskContext, objects: readonly Fields[]): Promise<void> {
+export async function waitForWebhooks(context: ClusterContext, objects: readonly Fields[]): Promise<void> {
   if (objects.length === 0) return;
   const input = JSON.stringify(listOf(objects));
   await waitUntil(context, WEBHOOK_SECONDS, async () => {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { STAGED_VELERO_CLAIM, StagedVeleroClaim } from '../../../../contract/velero.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { type ContextOf, type Runner, waitUntil } from '../../../rebuild/task.ts';
 import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
 import { type Fields, nameOf, namespaceOfObject } from '../rebuild/objects.ts';
 import { findWritableLocation } from './locations.ts';
@@ -13,24 +13,26 @@ import { RESTORE_MARK } from './restore-objects.ts';
 /** By default, Velero syncs a location every minute. */
 const SYNC_SECONDS = 300;
 
-export const readStagedClaim = ({ args }: TaskContext): StagedVeleroClaim =>
-  StagedVeleroClaim.parse(JSON.parse(readFileSync(join(args['staged'] ?? '', STAGED_VELERO_CLAIM), 'utf8')));
+export type VeleroContext = ContextOf<'velero-restore'>;
 
-export const restoreIdOf = ({ args }: Pick<TaskContext, 'args'>): string =>
-  `blackstart-${hash('sha256', `${args['namespace']}/${args['claim']}`).slice(0, 12)}`;
+export const readStagedClaim = ({ args }: VeleroContext): StagedVeleroClaim =>
+  StagedVeleroClaim.parse(JSON.parse(readFileSync(join(args.staged, STAGED_VELERO_CLAIM), 'utf8')));
+
+export const restoreIdOf = ({ args }: Pick<VeleroContext, 'args'>): string =>
+  `blackstart-${hash('sha256', `${args.namespace}/${args.claim}`).slice(0, 12)}`;
 
 export const veleroPhaseOf = (object: unknown): string => textAt(object, 'status', 'phase') ?? 'New';
 
 export const hasFinished = (restore: unknown): boolean =>
   ['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation'].includes(veleroPhaseOf(restore));
 
-export const listVeleroObjects = (context: TaskContext, kind: string, filter: string): Promise<Fields[]> =>
+export const listVeleroObjects = (context: VeleroContext, kind: string, filter: string): Promise<Fields[]> =>
   new Cluster(context).get([`${kind}.velero.io`], ['--all-namespaces', filter]);
 
-export const listRestores = (context: TaskContext): Promise<Fields[]> =>
+export const listRestores = (context: VeleroContext): Promise<Fields[]> =>
   listVeleroObjects(context, 'restores', `--selector=${RESTORE_MARK}=${restoreIdOf(context)}`);
 
-export async function findSyncedBackup(context: TaskContext): Promise<Fields | undefined> {
+export async function findSyncedBackup(context: VeleroContext): Promise<Fields | undefined> {
   const { backup, started, completed } = readStagedClaim(context);
   const named = await listVeleroObjects(context, 'backups', `--field-selector=metadata.name=${backup}`);
   const timeOf = (object: Fields, field: string): string => textAt(object, 'status', field) ?? '';
@@ -43,7 +45,7 @@ export async function findSyncedBackup(context: TaskContext): Promise<Fields | u
 const asLabel = (name: string): string =>
   name.length <= 63 ? name : name.slice(0, 57) + hash('sha256', name).slice(0, 6);
 
-async function findReasonToWait(context: TaskContext): Promise<string | null> {
+async function findReasonToWait(context: VeleroContext): Promise<string | null> {
   const { backup, claim } = readStagedClaim(context);
   const unsynced = `Velero in this cluster has not synced the backup ${backup}. Check its bucket with: velero backup-location get`;
   if ((await findSyncedBackup(context)) === undefined) return unsynced;
@@ -64,13 +66,13 @@ async function findReasonToWait(context: TaskContext): Promise<string | null> {
 }
 
 /** Production's own cluster must keep writing its backups. */
-async function isProduction(context: TaskContext): Promise<boolean> {
+async function isProduction(context: VeleroContext): Promise<boolean> {
   const snapshot = context.store.latest(context.system.system);
   const id = await new Cluster(context).id();
   return context.isLive && id !== null && snapshot !== null && id === namespaceOf(snapshot).cluster_id;
 }
 
-async function lacksNodeAgent(context: TaskContext, backup: Fields): Promise<boolean> {
+async function lacksNodeAgent(context: VeleroContext, backup: Fields): Promise<boolean> {
   const { method } = readStagedClaim(context).claim;
   if (method !== 'files' && method !== 'data-mover') return false;
   const found = await new Cluster(context).tryGet(
@@ -80,7 +82,7 @@ async function lacksNodeAgent(context: TaskContext, backup: Fields): Promise<boo
   return found?.length === 0;
 }
 
-export const requireVeleroBackup: RebuildTask = async (context) => {
+export const requireVeleroBackup: Runner<'velero-find'> = async (context) => {
   const reason = await waitUntil(context, SYNC_SECONDS, () => findReasonToWait(context));
   if (reason !== null) return { problem: reason };
   const backup = (await findSyncedBackup(context)) ?? {};

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import type { VeleroClaim } from '../../../../contract/velero.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { type Runner, waitUntil } from '../../../rebuild/task.ts';
 import { claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
 import { apply } from '../rebuild/apply.ts';
 import { toSentence } from '../../../../contract/wording.ts';
@@ -23,6 +23,7 @@ import {
   readStagedClaim,
   requireVeleroBackup,
   restoreIdOf,
+  type VeleroContext,
   veleroPhaseOf,
 } from './find-backup.ts';
 import {
@@ -45,25 +46,25 @@ const Plan = z.object({
   replacesClaim: z.boolean(),
   objects: z.array(z.record(z.string(), z.unknown())),
 });
-const planFileOf = ({ args }: TaskContext): string => join(args['staged'] ?? '', 'velero-plan.json');
-const readPlan = (context: TaskContext) => Plan.parse(JSON.parse(readFileSync(planFileOf(context), 'utf8')));
+const planFileOf = ({ args }: VeleroContext): string => join(args.staged, 'velero-plan.json');
+const readPlan = (context: VeleroContext) => Plan.parse(JSON.parse(readFileSync(planFileOf(context), 'utf8')));
 
 const isSnapshot = ({ method }: VeleroClaim): boolean => method !== 'files' && method !== 'empty';
 
-async function readClaim(context: TaskContext): Promise<Fields | undefined> {
-  const [claim] = await new Cluster(context).get([`persistentvolumeclaim/${context.args['claim']}`]);
+async function readClaim(context: VeleroContext): Promise<Fields | undefined> {
+  const [claim] = await new Cluster(context).get([`persistentvolumeclaim/${context.args.claim}`]);
   return claim;
 }
 
 /** An earlier attempt may have deleted the claim. The one in the backup then takes its place. */
-function emptyClaim(context: TaskContext, existing: Fields | undefined, source: VeleroClaim): Fields {
+function emptyClaim(context: VeleroContext, existing: Fields | undefined, source: VeleroClaim): Fields {
   const spec = Object.fromEntries(entriesAt(existing ?? source, 'spec'));
   removeFields(spec, 'volumeName', 'dataSource', 'dataSourceRef');
   const mapped = classMapOf(context, 'storage').get(textAt(spec, 'storageClassName') || NO_CLASS);
   if (existing === undefined && mapped !== undefined) spec['storageClassName'] = mapped;
   const kept = entriesAt(existing, 'metadata', 'annotations').filter(([key]) => !key.includes('kubernetes.io/'));
   const metadata = {
-    name: context.args['claim'],
+    name: context.args.claim,
     labels: valueAt(existing, 'metadata', 'labels') ?? source.labels,
     annotations: { ...Object.fromEntries(kept), [RESTORE_MARK]: 'started' },
   };
@@ -76,8 +77,8 @@ function objectsOf(request: RestoreRequest, source: VeleroClaim): Fields[] {
   return [inNamespace(request.claim, request.namespace), ...restore];
 }
 
-const prepare: RebuildTask = async (context) => {
-  const { claim: name = '', namespace = '', occupied, previous = '' } = context.args;
+const prepare: Runner<'velero-prepare'> = async (context) => {
+  const { claim: name, namespace, occupied, previous } = context.args;
   const { backup, claim: source, neighbours } = readStagedClaim(context);
   if (isSnapshot(source) && source.name !== name)
     return { problem: `Velero cannot restore the snapshot of the claim ${source.name} as ${name}. Fix the step.` };
@@ -113,7 +114,7 @@ const prepare: RebuildTask = async (context) => {
 };
 
 /** Also removes the finished Restores of this claim, so that nightly rehearsals do not accumulate them. */
-const clear: RebuildTask = async (context) => {
+const clear: Runner<'velero-clear'> = async (context) => {
   const claim = readPlan(context).replacesClaim ? await readClaim(context) : undefined;
   await apply(context, (await listRestores(context)).concat(claim ?? []));
   if (claim === undefined) return {};
@@ -125,7 +126,7 @@ const clear: RebuildTask = async (context) => {
 };
 
 /** Velero also reports "Completed" if it has skipped the volume, so only the volume's own result counts. */
-async function judgeFiles(context: TaskContext, restore: string, volume: string): Promise<string | null> {
+async function judgeFiles(context: VeleroContext, restore: string, volume: string): Promise<string | null> {
   const all = await listVeleroObjects(context, 'podvolumerestores', `--selector=${RESTORE_NAME}=${restore}`);
   const own = all.find((one) => textAt(one, 'spec', 'volume') === volume);
   if (veleroPhaseOf(own) === 'Completed') return null;
@@ -133,7 +134,7 @@ async function judgeFiles(context: TaskContext, restore: string, volume: string)
 }
 
 async function judgeSnapshot(
-  context: TaskContext,
+  context: VeleroContext,
   restore: Fields,
   { method, name }: VeleroClaim,
 ): Promise<string | null> {
@@ -152,7 +153,7 @@ async function judgeSnapshot(
   return (await waitForPods(context, [`pod/${claimPodName(name)}`], 'running')).problem;
 }
 
-const restoreClaim: RebuildTask = async (context) => {
+const restoreClaim: Runner<'velero-restore'> = async (context) => {
   const { name, objects } = readPlan(context);
   const { claim } = readStagedClaim(context);
   await apply(context, objects);
@@ -178,7 +179,7 @@ const restoreClaim: RebuildTask = async (context) => {
   return {};
 };
 
-export const VELERO_TASKS: Readonly<Record<string, RebuildTask>> = {
+export const VELERO_TASKS = {
   'velero-find': requireVeleroBackup,
   'velero-prepare': prepare,
   'velero-clear': clear,

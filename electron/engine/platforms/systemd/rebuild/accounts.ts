@@ -4,6 +4,7 @@ import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/sys
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const SANDBOX_IDS = 65_536;
 
@@ -49,8 +50,8 @@ export const createAccounts: RebuildTask = (context) =>
   );
 
 export function withNewOwners({ values }: Pick<TaskContext, 'values'>, files: readonly ConfigFile[]): ConfigFile[] {
-  const users = parseIdMap(values[USER_MAP] ?? '');
-  const groups = parseIdMap(values[GROUP_MAP] ?? '');
+  const users = parseIdMap(readValue(values, USER_MAP));
+  const groups = parseIdMap(readValue(values, GROUP_MAP));
   return files.map((file) => ({
     ...file,
     uid: users.get(file.uid) ?? file.uid,

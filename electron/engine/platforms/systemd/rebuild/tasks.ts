@@ -17,6 +17,7 @@ import {
   nulSeparated,
   type RebuildTask,
   resultOf,
+  type Runners,
   type TaskContext,
 } from '../../../rebuild/task.ts';
 import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
@@ -28,6 +29,7 @@ import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
@@ -76,7 +78,7 @@ const putBack: RebuildTask = async (context) => {
     if (!result.ok) return resultOf(result);
   }
   if (!context.snapshot().files.some(({ path, kind }) => kind !== 'folder' && isInData(path))) return {};
-  const addresses = parseAddressMap(context.values['address_map'] ?? '') ?? {};
+  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
   const files = filesOf(context, await context.open()).map((file) => withNewAddresses(file, addresses));
   for (const folder of folders) {
     // The command expects names that start with "./", as in a program's archive.
@@ -184,7 +186,7 @@ export const SYSTEMD: HostPlatform = {
     'systemd-enable': withWords((context) => namesOf(released(context).filter((unit) => unit.is_enabled))),
     'systemd-start': startUnits,
     'systemd-running': verifyRunning,
-  },
+  } satisfies Runners<'programs' | 'systemd'>,
   inspection: inspectServices,
   judge: judgeServices,
   files: filesOf,

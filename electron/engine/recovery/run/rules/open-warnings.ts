@@ -9,13 +9,14 @@ import { describeHostMismatch } from '../../../runbooks/system-file/health-check
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
   if (runState.mode !== 'live') return listLostAttributes(runState);
   const values = valuesInScope(runState, '');
   const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
-  const certificate = values[HEALTH_CERTIFICATE] ?? values['certificate_warning'];
-  const warnings = [mismatch ?? '', values['snapshot_age_warning'] ?? '', certificate ?? ''];
+  const certificate = findValue(values, HEALTH_CERTIFICATE) ?? findValue(values, 'certificate_warning');
+  const warnings = [mismatch ?? '', readValue(values, 'snapshot_age_warning'), certificate ?? ''];
   return [
     ...warnings.filter((text) => text !== ''),
     ...listStaleCopies(runState).map(describeStaleCopy),

@@ -5,6 +5,7 @@ import type { RunCoverage } from '../../../../contract/recovery-time.ts';
 import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
+import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -47,12 +48,12 @@ function isUnread({ captures, rowsDone, exitCodes, fault, plan: { block } }: Ste
 export function showsSystemFault(step: StepEnd): boolean {
   const { state, attempts, missing, stopped, captures, isLinkLost } = step;
   const { block } = step.plan;
-  const tasks = actionsOf(block).map(({ task }) => task?.name);
+  const actions = actionsOf(block);
   const isOfTarget =
     block.at?.verb === 'check-target' ||
-    tasks.includes('cluster-push') ||
-    actionsOf(block).some(({ task, title }) => task?.name === 'velero-find' && !step.rowsDone.includes(title)) ||
-    (tasks.includes('cluster-isolate') && !(IS_ISOLATED in captures));
+    actions.some((action) => hasTask(action, 'cluster-push')) ||
+    actions.some((action) => hasTask(action, 'velero-find') && !step.rowsDone.includes(action.title)) ||
+    (actions.some((action) => hasTask(action, 'cluster-isolate')) && !(IS_ISOLATED in captures));
   const hasBegun = !isOfTarget && !isLinkLost && !isUnread(step);
   return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
 }

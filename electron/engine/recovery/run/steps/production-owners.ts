@@ -14,6 +14,7 @@ import {
   listingOfTarget,
   type ProductionListing,
 } from '../../../rebuild/production-listing.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const IDS_IN_REHEARSAL = 65_536;
 
@@ -49,7 +50,7 @@ export const findProductionAccess = (context: RunContext, listing: ProductionLis
 export function findProductionWriter(context: RunContext, { plan }: StepState): string {
   const system = runbookOf(context.runState.plan, plan.scope).system?.definition;
   if (system === undefined) return '';
-  const id = context.templateVariables(plan.scope).values['snapshot_id'] ?? '';
+  const id = readValue(context.templateVariables(plan.scope).values, 'snapshot_id');
   const snapshot = attempt(() => new SnapshotCatalog(context.dataDir).get(system.system, id));
   return snapshot === null ? '' : writerOfTarget(system, plan.block.at?.name ?? '', snapshot);
 }

@@ -11,6 +11,7 @@ import type { RunContext } from './run-context.ts';
 import { readRestores } from './measured-restores.ts';
 import { modeRule } from '../rules/mode-rules.ts';
 import { actionsOf } from '../../../../contract/step.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 function listCompany(
   { runState }: RunContext,
@@ -35,12 +36,12 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
   if (actionsOf(compare.plan.block).length === 0) return undefined;
   const { system } = runbookOf(context.runState.plan, scope).front;
   const { values } = context.templateVariables(scope);
-  const restorePoint = Date.parse(values['restore_point_at'] ?? '') || context.clock.now();
+  const restorePoint = Date.parse(readValue(values, 'restore_point_at')) || context.clock.now();
   // A task that polls asks for it repeatedly, and it can have megabytes.
   const baselines = new Map<string, SelectedBaseline | null>();
   return {
     access: rebuiltHostOf(context, compare),
-    baseline(id = values['snapshot_id'] ?? '') {
+    baseline(id = readValue(values, 'snapshot_id')) {
       if (!baselines.has(id)) baselines.set(id, selectBaseline(context.dataDir, { system, id }, restorePoint));
       return baselines.get(id) ?? null;
     },

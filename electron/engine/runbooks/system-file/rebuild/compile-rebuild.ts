@@ -9,11 +9,13 @@ import { composeTarget, containerEngineOf } from '../platforms/compose/compose-t
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { hostActions, reviewedPackageActions } from './host-actions.ts';
-import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
 import { systemdTarget } from '../platforms/systemd/systemd-target.ts';
 import { jobsTarget } from '../platforms/jobs/jobs-target.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { withOwnPage } from '../health-check.ts';
+import { task } from './declared-tasks.ts';
+import { taskCaptures } from './task-values.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',

@@ -7,7 +7,8 @@ import { parentNameOf } from '../targets/parent-name.ts';
 import type { ResolvedTargets } from '../resolved-targets.ts';
 import { settingsActions } from './database-settings.ts';
 import { listOutsideDatabases } from '../platforms/kubernetes/outside-databases.ts';
-import { decryptCommand, type RebuildSite, task } from './rebuild-target.ts';
+import { decryptCommand, type RebuildSite } from './rebuild-target.ts';
+import { task } from './declared-tasks.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */
 export function listDatabases(resolver: ResolvedTargets, host: string): string[] {

@@ -4,7 +4,8 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { databaseOf } from '../../../databases/registry.ts';
 import { projectName, serviceContainers } from '../targets/compose.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
-import { decryptCommand, forEachInput, type RebuildSite, task } from './rebuild-target.ts';
+import { decryptCommand, forEachInput, type RebuildSite } from './rebuild-target.ts';
+import { task } from './declared-tasks.ts';
 
 /** The command's input is the server's workload. Returns null in or beside a cluster, whose servers are never read. */
 function restartCommand({ host }: RebuildSite, { parent }: ResolvedTarget): string[] | null {

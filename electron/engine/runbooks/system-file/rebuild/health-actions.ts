@@ -1,13 +1,15 @@
 /** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
 import { HEALTH_CHECK, type HealthCheck } from '../../../../contract/application.ts';
-import { HEALTH_CERTIFICATE, type SnapshotTask } from '../../../../contract/rebuild.ts';
+import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import type { EnvValue, StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, withoutSql } from '../health-check.ts';
-import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import type { RebuildSite, SiteActions } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { tokenEnv, withToken } from '../health-check-token.ts';
+import type { TaskArgs, WithTask } from './declared-tasks.ts';
+import { taskCaptures } from './task-values.ts';
 
 /** The last line of stderr if the page could only be read without verifying the certificate. */
 export const UNVERIFIED_MARK = 'certificate-not-verified';
@@ -34,7 +36,7 @@ export function healthActions(site: RebuildSite, actions: SiteActions): StepActi
 export function requestAction(
   { auth, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<HealthCheck, { http: string }>,
   from: (argv: string[], env: Record<string, EnvValue>) => string[],
-  { name, args }: SnapshotTask,
+  taskFor: (page: TaskArgs['health-request']) => WithTask,
 ): StepAction {
   const curl = [
     'curl',
@@ -59,7 +61,7 @@ export function requestAction(
     title: 'Request the page from the new site',
     run: from(script(REQUEST, ...withToken(curl, auth)), tokenEnv(auth)),
     by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
-    ...task(name, { ...args, status: String(status), contains, within }),
+    ...taskFor({ status: String(status), contains, within }),
     ...taskCaptures({ [HEALTH_CERTIFICATE]: 'string' }),
   };
 }

@@ -2,9 +2,11 @@
 import { TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
-import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import type { RebuildSite, SiteActions } from './rebuild-target.ts';
 import { listKeptCommand } from './keep-files.ts';
 import { modelOf } from '../platforms/models.ts';
+import { task } from './declared-tasks.ts';
+import { taskCaptures } from './task-values.ts';
 
 /** Only a snapshot without containers names packages. They come before the accounts, because they create some. */
 export function reviewedPackageActions({ system, there }: RebuildSite): StepAction[] {
@@ -57,10 +59,11 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
         ...task('health-endpoint', { url: works.http }),
         ...taskCaptures(ENDPOINT_CAPTURES),
       },
-      requestAction(works, (argv, env) => placer.at(host, argv, { env, readsInput: true }), {
-        name: 'health-request',
-        args: {},
-      }),
+      requestAction(
+        works,
+        (argv, env) => placer.at(host, argv, { env, readsInput: true }),
+        (page) => task('health-request', page),
+      ),
     ],
   };
 }

@@ -2,7 +2,8 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { keepFiles } from './keep-files.ts';
-import { decryptCommand, forEachInput, type RebuildSite, task } from './rebuild-target.ts';
+import { decryptCommand, forEachInput, type RebuildSite } from './rebuild-target.ts';
+import { task } from './declared-tasks.ts';
 
 /** An existing folder is left alone, because other software may own it. */
 const CREATE_FOLDER = [
@@ -23,7 +24,7 @@ export function installFiles(site: RebuildSite): StepAction[] {
       by_hand: 'The input is UID:GID, mode and path of each folder in snapshot.json.',
       ...task('folders'),
     },
-    keepFiles(site, 'keep-files'),
+    keepFiles(site, task('keep-files')),
     {
       title: 'Extract the configuration, secrets and certificates',
       run: site.there(EXTRACT, true),
@@ -39,7 +40,7 @@ export function installFiles(site: RebuildSite): StepAction[] {
  */
 export function reinstallFiles(site: RebuildSite, folders: 'database' | 'all'): StepAction[] {
   return [
-    keepFiles(site, 'keep-files-in-data', { folders }),
+    keepFiles(site, task('keep-files-in-data', { folders })),
     {
       title: 'Put back the configuration inside restored folders',
       run: site.there(EXTRACT, true),

@@ -4,8 +4,9 @@
  */
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { FIND_STATE_FOLDER, type RebuildSite, task } from './rebuild-target.ts';
+import { FIND_STATE_FOLDER, type RebuildSite } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { WithTask } from './declared-tasks.ts';
 
 const FIND_COPIES = ['set -e', FIND_STATE_FOLDER, 'd=$d/blackstart-kept/$1'];
 
@@ -21,12 +22,12 @@ export const keepCommand = (system: string): string[] => script(KEEP, system);
 /** Also lists the copies of earlier attempts and rebuilds. */
 export const listKeptCommand = (system: string): string[] => script(LIST, system);
 
-/** @param name The task that lists the files which the next action extracts. */
-export function keepFiles({ system, there }: RebuildSite, name: string, args: Record<string, string> = {}): StepAction {
+/** @param lister The task that lists the files which the next action extracts. */
+export function keepFiles({ system, there }: RebuildSite, lister: WithTask): StepAction {
   return {
     title: 'Keep a copy of each file that will be replaced',
     run: there(keepCommand(system.system), true),
     by_hand: 'The input is one line for each file that the next command extracts: its SHA-256, a space, and its path.',
-    ...task(name, args),
+    ...lister,
   };
 }

@@ -9,6 +9,7 @@ import type { SystemFile } from '../../../../contract/system.ts';
 import { asShellLine } from '../targets/command-wrappers.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
+import type { ClusterArgs } from './declared-tasks.ts';
 
 /** Every action must be repeatable, because each attempt of a step starts at its first action. */
 export interface RebuildTarget {
@@ -28,7 +29,7 @@ export interface RebuildTarget {
 /** What differs between a host and a cluster. */
 export interface SiteActions {
   /** Tell the tasks that all platforms share how to reach the site. */
-  args: Record<string, string>;
+  args: Partial<ClusterArgs>;
   /** Only installs the packages that the operator has agreed to. The last action runs the task `check-target`. */
   inspect(): StepAction[];
   /** How to verify manually that the old site is down. */
@@ -51,17 +52,6 @@ export interface RebuildSite {
   databases: readonly ResolvedTarget[];
   /** Wraps a command for the host. */
   there: (argv: readonly string[], readsInput?: boolean) => string[];
-}
-
-export const task = (name: string, args: Record<string, string> = {}): Pick<StepAction, 'task'> => ({
-  task: { name, args },
-});
-
-/** Declares the values that a task returns. */
-export function taskCaptures(types: Readonly<Record<string, 'string' | 'bool'>>): Pick<StepAction, 'capture'> {
-  return {
-    capture: Object.fromEntries(Object.entries(types).map(([name, type]) => [name, { json: `/${name}`, type }])),
-  };
 }
 
 /** Runs the lines once for every `count` NUL-terminated values on stdin, so no name is ever parsed by a shell. */

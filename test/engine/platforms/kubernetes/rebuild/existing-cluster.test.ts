@@ -88,7 +88,7 @@ it('does not enforce a webhook whose certificate names another namespace', async
   answerWith([asUnenforced(stored, 'shop')]);
   expect(await listToEnforce(context, planned)).toHaveLength(1);
   answerWith([asUnenforced(stored, 'other')]);
-  const renamed = { ...context, args: { namespace: 'other' } };
+  const renamed = { ...context, args: { context: 'dr', namespace: 'other' } };
   expect(await listToEnforce(renamed, planned)).toEqual([]);
   expect(await describeUnenforced(renamed, planned)).toEqual([expect.stringContaining('/nginx')]);
 });

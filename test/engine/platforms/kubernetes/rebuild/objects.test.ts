@@ -19,7 +19,6 @@ import { listPaused } from '../../../../../electron/engine/platforms/kubernetes/
 import { phaseOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/phases.ts';
 import { localiser, planObjects } from '../../../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
 import { parseRegistry } from '../../../../../electron/engine/platforms/kubernetes/rebuild/registry.ts';
-import type { TaskContext } from '../../../../../electron/engine/rebuild/task.ts';
 import { runTask } from '../../../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/store.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../../support/kubernetes-snapshots.ts';
@@ -27,6 +26,8 @@ import { SAMPLE_KEY, storeSnapshot } from '../../../../support/snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { containersOf, podSpecOf } from '../../../../../electron/engine/platforms/kubernetes/pod-spec.ts';
 import { judgeApis } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
+import type { ClusterContext } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
+import { parseTaskArgs } from '../../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 
 useCheapScryptStandIn();
 
@@ -61,7 +62,7 @@ const opened = await snapshots.open(snapshot, SAMPLE_KEY);
 const settings = { kubernetes: 'shop', on: 'cluster' };
 const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
 
-const contextOf = (more: Partial<TaskContext> = {}): TaskContext => ({
+const contextOf = (more: Partial<ClusterContext> = {}): ClusterContext => ({
   args: { context: 'dr', namespace: 'shop' },
   values: {},
   defaults: {},
@@ -83,13 +84,13 @@ const contextOf = (more: Partial<TaskContext> = {}): TaskContext => ({
   ...more,
 });
 
-const plan = async (more?: Partial<TaskContext>) =>
+const plan = async (more?: Partial<ClusterContext>) =>
   Object.fromEntries((await planObjects(contextOf(more))).map((one) => [one.id, one]));
 
 describe('the objects of a rebuild', () => {
   it('follow a new database host and a new namespace, and nothing that only resembles them', async () => {
     const planned = await plan({
-      args: { namespace: 'dr' },
+      args: { context: 'dr', namespace: 'dr' },
       values: { address_map: 'db.example.com=db2.example.net' },
     });
     const text = 'postgres://a@db2.example.net/shop mydb.example.com db.example.com.au web.dr.svc web.shop.example.com';
@@ -99,7 +100,7 @@ describe('the objects of a rebuild', () => {
 
   it('only get other image names if the cluster cannot pull the old ones, or the tag is taken', async () => {
     const [db, web] = snapshot.images.map(({ id }) => id);
-    const names = async (values: TaskContext['values']) => {
+    const names = async (values: ClusterContext['values']) => {
       const planned = await plan({ values: { registry: 'new.example.com/dr', ...values } });
       return ['statefulset/db', 'cronjob/report'].map((id) => containersOf(planned[id]?.content ?? {})[0]?.['image']);
     };
@@ -214,7 +215,7 @@ describe("an operator's database", () => {
       hosts: ['pg-rw'],
     }));
     const localise = localiser(
-      contextOf({ args: { namespace: 'dr' }, snapshot: () => ({ ...snapshot, database_servers }) }),
+      contextOf({ args: { context: 'dr', namespace: 'dr' }, snapshot: () => ({ ...snapshot, database_servers }) }),
     );
     expect(localise('postgres://pg-rw.shop:5432/shop')).toBe('postgres://pg-rw.dr:5432/shop');
   });
@@ -227,15 +228,13 @@ describe("an operator's database", () => {
     }));
     const places = { primary: { pod: 'service/pg-rw', on: 'cluster' }, db: { postgres: 'shop', on: 'primary' } };
     const count = (tables: string) =>
-      runTask(
-        'cluster-filled',
-        contextOf({
-          args: { place: 'db' },
-          system: { system: 'shop', places },
-          run: async () => answer(tables),
-          snapshot: () => ({ ...snapshot, database_servers }),
-        }),
-      );
+      runTask('cluster-filled', {
+        ...contextOf(),
+        args: { place: 'db' },
+        system: { system: 'shop', places },
+        run: async () => answer(tables),
+        snapshot: () => ({ ...snapshot, database_servers }),
+      });
     for (const tables of ['0\n', '']) expect((await count(tables)).problem).toContain('is empty');
     expect(await count('3\n')).toEqual({});
   });
@@ -294,6 +293,7 @@ describe('the cluster check', () => {
     const check = async (stdout: string, map: Record<string, string>) => {
       const request = {
         ...contextOf(),
+        args: parseTaskArgs('check-target', contextOf().args),
         snapshot: { ...snapshot, database_servers },
         now: Date.now(),
         restorePoint: null,

@@ -8,8 +8,8 @@ import { systemClock } from '../../../../../electron/engine/base/platform/clock.
 import type { KubernetesObject } from '../../../../../electron/engine/snapshots/store/kubernetes-files.ts';
 import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../../support/snapshots.ts';
-import type { TaskContext } from '../../../../../electron/engine/rebuild/task.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
+import type { ClusterContext } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
 
 const KUBECTL_STAND_IN = `#!/bin/sh
 for last; do :; done
@@ -31,7 +31,7 @@ export async function rebuildOf(objects: KubernetesObject[] = [], runtime: Parti
     state.minutes += 1;
     state.onPause();
   };
-  const context: TaskContext = {
+  const context: ClusterContext = {
     args: { context: 'dr', namespace: 'shop' },
     values: {},
     defaults: {},

@@ -13,13 +13,13 @@ import { failWith, quoteAll } from '../../shell-syntax.ts';
 import { demand, NOT_ROOT } from '../../check-script.ts';
 import type { ScriptParts } from '../../host-scripts.ts';
 import type { OpenedSnapshot } from '../../../../snapshots/store/source.ts';
+import { hasTask } from '../../../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 export function composeScripts(rebuild: Rebuild): ScriptParts {
   const { engine } = projectOf(rebuild.snapshot);
   return {
     platform: COMPOSE,
     target: (site) => composeTarget(site, engine),
-    notRecorded: ['compose-load', 'compose-loaded', 'compose-running'],
     softwareTests: () => [
       ...(engine === 'docker' ? [NOT_ROOT] : []),
       demand('^engine ', `${engine} is not installed, or does not respond.`),
@@ -45,7 +45,7 @@ async function verifyContainers(
   recorder: Recorder,
 ): Promise<string[]> {
   await recorder.linesOf(target.describe());
-  const list = target.start().find(({ task }) => task?.name === 'compose-running')?.run ?? [];
+  const list = target.start().find((action) => hasTask(action, 'compose-running'))?.run ?? [];
   const paused = pausedServices(snapshot, settings);
   const tests = snapshot.workloads
     .filter(({ name, is_running }) => is_running && !paused.includes(name))

@@ -53,7 +53,7 @@ export class ComposeSteps extends HostSteps {
   load(list: StepList): void {
     const { procedure, snapshot } = this.rebuild;
     const { images } = procedure.facts.store;
-    const wanted = selectImages({ args: {}, snapshot: () => snapshot });
+    const wanted = selectImages({ args: { which: 'others', databases: '' }, snapshot: () => snapshot });
     const parts = () => images.archiveParts(snapshot, wanted);
     for (const name of ['oci-layout', 'index.json', 'manifest.json'])
       procedure.file(`index/${name}`, () => parts().index[name] ?? '');

@@ -1,8 +1,7 @@
 /** Stores the objects for a cluster in the kit. The registry and the classes are filled in when they are applied. */
-import { namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
+import { type ClusterContext, namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
 import { samplesOf } from '../../../../platforms/kubernetes/rebuild/images.ts';
 import { type Fields, listOf } from '../../../../platforms/kubernetes/rebuild/objects.ts';
-import type { TaskContext } from '../../../../rebuild/task.ts';
 import { decrypt, type OpenSnapshot, type Procedure } from '../../procedure.ts';
 import { offlineContext, type Rebuild } from '../../recorder.ts';
 import { FILES, quoteAll, variable } from '../../shell-syntax.ts';
@@ -12,7 +11,7 @@ export const REGISTRY_MARK = 'registry.blackstart.invalid';
 const classMark = (what: string): string => `blackstart.invalid/${what}/`;
 
 /** @param hasMarks If false, the objects have the registries and classes of production. */
-export function clusterContext(rebuild: Rebuild, open: OpenSnapshot, hasMarks: boolean): TaskContext {
+export function clusterContext(rebuild: Rebuild, open: OpenSnapshot, hasMarks: boolean): ClusterContext {
   const { namespace, needs } = namespaceOf(rebuild.snapshot);
   const marked = (what: string, names: readonly string[]): string =>
     names.map((name) => `${name}=${classMark(what)}${name}`).join(',');
@@ -24,7 +23,7 @@ export function clusterContext(rebuild: Rebuild, open: OpenSnapshot, hasMarks: b
     storage_class_map: marked('storage', needs.storage_classes),
     ingress_class_map: marked('ingress', needs.ingress_classes),
   };
-  return offlineContext(rebuild, { open, args: { namespace }, values: hasMarks ? values : {} });
+  return { ...offlineContext(rebuild, { open, values: hasMarks ? values : {} }), args: { context: '', namespace } };
 }
 
 /** Prints the objects of one file. An empty variable keeps the class of production. */

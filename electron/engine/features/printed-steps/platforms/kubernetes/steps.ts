@@ -6,7 +6,7 @@ import { PUSH } from '../../../../runbooks/system-file/platforms/kubernetes/clus
 import { restoredTargetOf } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listOutsideDatabases } from '../../../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { canStop, planQuietly } from '../../../../platforms/kubernetes/rebuild/apply-tasks.ts';
-import { namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
+import { type ClusterContext, namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
 import { withoutDns } from '../../../../platforms/kubernetes/rebuild/external-dns.ts';
 import { releaseSecrets } from '../../../../platforms/kubernetes/rebuild/helm-records.ts';
 import { type Fields, fieldsAt } from '../../../../platforms/kubernetes/rebuild/objects.ts';
@@ -14,7 +14,6 @@ import { asStopped, withoutAcme } from '../../../../platforms/kubernetes/rebuild
 import { inPhase, planObjects } from '../../../../platforms/kubernetes/rebuild/planned-objects.ts';
 import { ownTag, repositoryOf } from '../../../../platforms/kubernetes/rebuild/registry.ts';
 import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../../../rebuild/task.ts';
 import { parseImageName } from '../../../../snapshots/store/image-name.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../../snapshots/store/registry-form.ts';
@@ -40,7 +39,7 @@ import { findProviders } from '../../../../snapshots/links/cluster-providers.ts'
 import { baselineText } from '../../baseline-text.ts';
 import type { PlannedObject } from '../../../../platforms/kubernetes/rebuild/phases.ts';
 
-type Select = (planned: PlannedObject[], context: TaskContext) => Fields[] | Promise<Fields[]>;
+type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | Promise<Fields[]>;
 
 const APPLIED = ['config', 'workload', 'custom', 'expose'];
 

@@ -15,7 +15,6 @@ export function systemdScripts(rebuild: Rebuild): ScriptParts {
   return {
     platform: SYSTEMD,
     target: systemdTarget,
-    notRecorded: ['systemd-programs', 'systemd-put-back', 'systemd-running', 'systemd-keep-programs'],
     softwareTests: () => softwareTests(rebuild),
     finishInstall: (files) => ownersByName(rebuild, files),
     verifyRunning: async () => verifyUnits(rebuild),

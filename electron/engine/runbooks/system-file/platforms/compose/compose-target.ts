@@ -5,16 +5,12 @@ import { composeProgram, serviceContainers, STOP_KEPT } from '../../targets/comp
 import { script } from '../../../../databases/core/load-target.ts';
 import { installFiles, reinstallFiles } from '../../rebuild/install-files.ts';
 import { MARK_PAUSED } from '../../rebuild/paused-services.ts';
-import {
-  forEachInput,
-  type RebuildSite,
-  type RebuildTarget,
-  task,
-  taskCaptures,
-} from '../../rebuild/rebuild-target.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget } from '../../rebuild/rebuild-target.ts';
 import { scriptFile } from '../../../../base/shell/script-file.ts';
 import type { BackupImport, SystemFile } from '../../../../../contract/system.ts';
 import { TargetError } from '../../targets/target-behaviour.ts';
+import { task } from '../../rebuild/declared-tasks.ts';
+import { taskCaptures } from '../../rebuild/task-values.ts';
 
 type Engine = 'docker' | 'podman';
 

@@ -1,7 +1,8 @@
 /** Installs the jobs of a host, paused. It needs neither cron nor systemd on the target. */
 import { installFiles } from '../../rebuild/install-files.ts';
-import { forEachInput, type RebuildSite, type RebuildTarget, task } from '../../rebuild/rebuild-target.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget } from '../../rebuild/rebuild-target.ts';
 import { installPrograms } from '../systemd/systemd-target.ts';
+import { task } from '../../rebuild/declared-tasks.ts';
 
 const IF_SYSTEMD = '[ -d /run/systemd/system ] || exit 0';
 const STOP_TIMER = [IF_SYSTEMD, 'systemctl cat -- "$1" >/dev/null 2>&1 || exit 0', 'systemctl disable --now -- "$1"'];

@@ -6,7 +6,7 @@ import { type ResolvedTarget, TargetError } from '../../targets/target-behaviour
 import { machineOf } from '../../resolved-targets.ts';
 import type { StepPlacer } from '../../step-placer.ts';
 import { clusterArgs } from './cluster-access.ts';
-import { task } from '../../rebuild/rebuild-target.ts';
+import { task } from '../../rebuild/declared-tasks.ts';
 
 /** Returns the actions unchanged unless the target is a claim, or is in one. */
 export function withClaimPod(placer: StepPlacer, place: ResolvedTarget, actions: StepAction[]): StepAction[] {

@@ -2,10 +2,18 @@
 import type { Step } from '../../../../../contract/runbook.ts';
 import { actionsOf, isRebuild, stageRequestOf, type StepAction } from '../../../../../contract/step.ts';
 import { claimPodName } from '../../targets/claim.ts';
-import { task } from '../../rebuild/rebuild-target.ts';
+import { hasTask, parseTaskArgs, task, type TaskArgs } from '../../rebuild/declared-tasks.ts';
 
-const claimArgsOf = ({ block }: Step): Record<string, string> | undefined =>
-  actionsOf(block).find((action) => ['claim-pod', 'velero-prepare'].includes(action.task?.name ?? ''))?.task?.args;
+function claimArgsOf({ block }: Step): TaskArgs['claim-pod'] | undefined {
+  for (const action of actionsOf(block)) {
+    if (hasTask(action, 'claim-pod')) return parseTaskArgs('claim-pod', action.task?.args);
+    if (!hasTask(action, 'velero-prepare')) continue;
+    // Nothing is staged yet when the dry run starts.
+    const { staged: _staged, ...args } = parseTaskArgs('velero-prepare', action.task?.args);
+    return args;
+  }
+  return undefined;
+}
 
 /**
  * Returns the first step that changes the system, and the restores into a claim that are certain to follow it. A rebuild
@@ -31,7 +39,9 @@ export function addClaimDryRuns(compiled: readonly Step[], source: readonly Step
   if (first?.block.kind !== 'run' || restores.length === 0) return;
   const dryRuns = new Map<string, StepAction>();
   for (const restore of restores) {
-    const { claim = '', staged: _staged, ...cluster } = claimArgsOf(restore) ?? {};
+    const args = claimArgsOf(restore);
+    if (args === undefined) continue;
+    const { claim, ...cluster } = args;
     const stopped = source
       .slice(0, compiled.indexOf(restore))
       .flatMap(({ written }) => (written?.kind === 'stop' ? written.what : []));

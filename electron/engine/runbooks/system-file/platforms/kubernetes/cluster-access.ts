@@ -1,5 +1,6 @@
 /** How the actions of a rebuild reach its cluster. */
 import { TargetError, type ResolvedTarget } from '../../targets/target-behaviour.ts';
+import type { ClusterArgs } from '../../rebuild/declared-tasks.ts';
 
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
@@ -24,11 +25,10 @@ export const APPLY = [
 ];
 
 /**
- * Returns the arguments with which a task reads the cluster. `kubeconfigs` is a value for KUBECONFIG, and `kubeconfig`
- * the file that the operator named, if any.
+ * Returns the arguments with which a task reads the cluster.
  * @throws TargetError
  */
-export function clusterArgs({ name, definition, parent }: ResolvedTarget): Record<string, string> {
+export function clusterArgs({ name, definition, parent }: ResolvedTarget): ClusterArgs {
   if (typeof definition !== 'object' || !('kubernetes' in definition) || (parent?.definition ?? 'laptop') !== 'laptop')
     throw new TargetError(
       `Target ${name} is not a cluster that this laptop reaches directly.`,

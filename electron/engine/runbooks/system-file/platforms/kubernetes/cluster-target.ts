@@ -1,5 +1,5 @@
 /** Rebuilds a namespace. The images come from this laptop, directly or through a registry that the operator names. */
-import { CLUSTER_PARAMS, HOLD_BACK, IS_ISOLATED, TARGET_CAPTURES } from '../../../../../contract/rebuild.ts';
+import { IS_ISOLATED, TARGET_CAPTURES } from '../../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import { engineOfKind } from '../../../../databases/registry.ts';
 import type { ResolvedTarget } from '../../targets/target-behaviour.ts';
@@ -14,10 +14,10 @@ import {
   type RebuildSite,
   type RebuildTarget,
   type SiteActions,
-  task,
-  taskCaptures,
 } from '../../rebuild/rebuild-target.ts';
 import { toArgv } from '../../targets/command-wrappers.ts';
+import { task, type TaskArgs, type TaskGroups, type TaskTaking, type WithTask } from '../../rebuild/declared-tasks.ts';
+import { taskCaptures } from '../../rebuild/task-values.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 export const PUSH = [
@@ -39,9 +39,6 @@ const hasSnapshots = ({ system }: RebuildSite): boolean => Object.keys(providerS
 export function clusterActions(site: RebuildSite): SiteActions {
   const { placer, host } = site;
   const args = clusterArgs(host);
-  const params = Object.fromEntries(
-    ['addresses', HOLD_BACK, ...Object.keys(CLUSTER_PARAMS)].map((name) => [name, `{{${name}}}`]),
-  );
   return {
     args,
     inspect: () => [
@@ -58,7 +55,14 @@ export function clusterActions(site: RebuildSite): SiteActions {
         title: 'Verify the snapshot, and inspect the cluster and the registry',
         by_hand:
           'Compare runtime in snapshot.json with the output of kubectl version, api-resources, auth can-i --list, and get nodes,storageclasses,ingressclasses. The namespace must not hold the system, and skopeo login must succeed for the registry.',
-        ...task('check-target', { ...args, ...params }),
+        ...task('check-target', {
+          ...args,
+          addresses: '{{addresses}}',
+          hold_back: '{{hold_back}}',
+          registry: '{{registry}}',
+          storage_classes: '{{storage_classes}}',
+          ingress_classes: '{{ingress_classes}}',
+        }),
         ...taskCaptures(TARGET_CAPTURES),
       },
     ],
@@ -79,24 +83,34 @@ export function clusterActions(site: RebuildSite): SiteActions {
         ...task('cluster-endpoint', { ...args, url: works.http }),
         ...taskCaptures({ ...ENDPOINT_CAPTURES, health_forward: 'string' }),
       },
-      requestAction(works, (argv, env) => toArgv({ argv, env }), { name: 'cluster-request', args }),
+      requestAction(
+        works,
+        (argv, env) => toArgv({ argv, env }),
+        (page) => task('cluster-request', { ...args, ...page }),
+      ),
     ],
   };
 }
+
+type ObjectTask = Extract<TaskGroups['cluster'], TaskTaking<TaskArgs['cluster-start-database']>>;
 
 export function clusterTarget(site: RebuildSite): RebuildTarget {
   const { system, placer, host, there } = site;
   const args = clusterArgs(host);
   const objects = `the objects in: ${decryptCommand(site, 'files.tar.age')}`;
   const servers = site.databases.flatMap(({ name }) => restoredTargetOf(system, name)?.server ?? []).join(' ');
-  const own = (name: string): Pick<StepAction, 'task'> => task(`cluster-${name}`, { ...args, servers });
-  const apply = (title: string, name: string, byHand: string): StepAction => ({
+  const own = (name: ObjectTask): WithTask => task(name, { ...args, servers });
+  const apply = (title: string, name: ObjectTask, byHand: string): StepAction => ({
     title,
     run: there(APPLY, true),
     by_hand: byHand,
     ...own(name),
   });
-  const look = (title: string, name: string, byHand: string): StepAction => ({ title, by_hand: byHand, ...own(name) });
+  const look = (title: string, name: ObjectTask, byHand: string): StepAction => ({
+    title,
+    by_hand: byHand,
+    ...own(name),
+  });
   const removePods = (purpose: string): string[] =>
     there(['kubectl', 'delete', 'pods', `--selector=${TEMPORARY_LABEL}=${purpose}`]);
   return {
@@ -122,12 +136,12 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
               // The objects name their own namespaces.
               run: there([...APPLY, '--namespace='], true),
               by_hand: "The input is Traefik's missing CRDs, and read-only roles for the namespaces of the rehearsal.",
-              ...own('confine'),
+              ...own('cluster-confine'),
             },
             {
               ...apply(
                 'Isolate the namespace',
-                'isolate',
+                'cluster-isolate',
                 'The input is a NetworkPolicy, and pods that try to connect to the API server before and after it.',
               ),
               ...taskCaptures({ [IS_ISOLATED]: 'bool' }),
@@ -136,7 +150,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         : []),
       apply(
         'Create the namespace, and apply its accounts, Secrets, ConfigMaps and Services',
-        'config',
+        'cluster-config',
         `The input is ${objects}. Replace the addresses of the old site, and add Helm's release Secrets. First copy each existing Secret and ConfigMap that differs.`,
       ),
       ...(placer.resolver.isRehearsal
@@ -146,7 +160,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
               title: 'Create the missing roles in kube-system',
               run: there([...APPLY, '--namespace=kube-system'], true),
               by_hand: 'The input is the objects under cluster_wide in snapshot.json that have a namespace, if any.',
-              ...own('system-roles'),
+              ...own('cluster-system-roles'),
             },
           ]),
       {
@@ -154,13 +168,13 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         run: there(['kubectl', 'delete', '--ignore-not-found', '--filename=-'], true),
         by_hand:
           "The input is the snapshot's Jobs, bare pods and autoscalers, and later revisions of its Helm releases.",
-        ...own('remove'),
+        ...own('cluster-remove'),
       },
       { title: 'Remove the test pods of an earlier attempt', run: removePods('pull') },
       {
         ...apply(
           'Test under which names the cluster pulls the images',
-          'pull',
+          'cluster-pull',
           'The input is a pod for each registry of the old site, with a tag that only the new registry has. If it cannot be pulled, rename those images to {{registry}}/PATH@DIGEST.',
         ),
         ...taskCaptures({ renamed_registries: 'string', pulls_with_login: 'bool' }),
@@ -169,7 +183,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
       {
         ...apply(
           'Create the claims, and apply the workloads without starting them',
-          'stopped',
+          'cluster-stopped',
           'The input is the claims with their new classes, and the workloads with no replicas or suspended. Wait until none has a pod.',
         ),
         ...taskCaptures({
@@ -181,31 +195,31 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     startDatabase: () => [
       apply(
         'Start the database',
-        'start-database',
+        'cluster-start-database',
         'The input is its workload with one replica, and archive_mode=off.',
       ),
     ],
     start: () => [
       look(
         "Verify that the operators' databases were created",
-        'operators',
+        'cluster-operators',
         `Run kubectl get for each of operator_databases in snapshot.json. One without SQL needs a count above 0 in its annotation ${RECORD_COUNT}.`,
       ),
       ...requireData(site),
       { title: 'Remove the temporary pods', run: removePods('claim') },
       apply(
         'Start the workloads that are not paused',
-        'start',
+        'cluster-start',
         'The input is the custom resources and the workloads. Jobs, and what is under paused in the system file, stay stopped.',
       ),
       look(
         'Wait for the pods, and verify their images',
-        'running',
+        'cluster-running',
         'The imageID of each container must be a digest in snapshot.json.',
       ),
       apply(
         'Apply the Ingresses and autoscalers',
-        'expose',
+        'cluster-expose',
         'The input is the remaining objects, except those of GitOps controllers, ACME clients and backup schedules.',
       ),
     ],

@@ -3,12 +3,13 @@ import { PREVIOUS } from '../../../../../contract/stage-request.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import { isOnCluster } from '../../../../../contract/system.ts';
 import type { LoadTarget } from '../../../../databases/core/load-target.ts';
-import { task, taskCaptures } from '../../rebuild/rebuild-target.ts';
 import { NoSandbox } from '../../resolved-targets.ts';
 import type { StepPlacer } from '../../step-placer.ts';
 import { isClaim } from '../../targets/claim.ts';
 import { TargetError } from '../../targets/target-behaviour.ts';
 import { APPLY, clusterArgs, TEMPORARY_LABEL } from './cluster-access.ts';
+import { task } from '../../rebuild/declared-tasks.ts';
+import { taskCaptures } from '../../rebuild/task-values.ts';
 
 /** The objects name their namespaces, because some are in Velero's. */
 const ANY_NAMESPACE = '--namespace=';

@@ -3,15 +3,11 @@ import type { StepAction } from '../../../../../contract/step.ts';
 import { script } from '../../../../databases/core/load-target.ts';
 import { POSTGRES_OVERRIDES } from '../../../../databases/postgres/packaged.ts';
 import { installFiles } from '../../rebuild/install-files.ts';
-import {
-  forEachInput,
-  type RebuildSite,
-  type RebuildTarget,
-  task,
-  taskCaptures,
-} from '../../rebuild/rebuild-target.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget } from '../../rebuild/rebuild-target.ts';
 import { keepFiles } from '../../rebuild/keep-files.ts';
 import { scriptFile } from '../../../../base/shell/script-file.ts';
+import { task, type TaskGroups } from '../../rebuild/declared-tasks.ts';
+import { taskCaptures } from '../../rebuild/task-values.ts';
 
 /** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
 export const USER_MAP = 'uid_map';
@@ -59,22 +55,22 @@ const SHOW_STATE = ['for unit; do state=$(systemctl is-active -- "$unit") || tru
 const PROGRAMS = "each program's path on one line, then its layer from {{data_dir}}/snapshots/images";
 
 const actionsOn =
-  (site: RebuildSite) =>
-  (title: string, name: string, command: readonly string[], input: string): StepAction => ({
+  <Group extends 'programs' | 'systemd'>(site: RebuildSite) =>
+  (title: string, name: TaskGroups[Group], command: readonly string[], input: string): StepAction => ({
     title,
     run: site.there(command, true),
     by_hand: `The input is ${input}.`,
-    ...task(`systemd-${name}`),
+    ...task(name),
   });
 
 /** Creates the accounts, and extracts the programs that no package owns. Neither needs systemd. */
 export function installPrograms(site: RebuildSite): StepAction[] {
-  const action = actionsOn(site);
+  const action = actionsOn<'programs'>(site);
   return [
     {
       ...action(
         'Create missing groups',
-        'groups',
+        'systemd-groups',
         forEachInput(2, [CREATE_GROUP]),
         'the name and gid of each group in snapshot.json',
       ),
@@ -83,19 +79,19 @@ export function installPrograms(site: RebuildSite): StepAction[] {
     {
       ...action(
         'Create missing accounts',
-        'accounts',
+        'systemd-accounts',
         forEachInput(6, [CREATE_ACCOUNT]),
         'the name, uid, group, other groups, home and shell of each account in snapshot.json. If an id differs on this host, use the new one for all files and data',
       ),
       ...taskCaptures({ [USER_MAP]: 'string' }),
     },
-    keepFiles(site, 'systemd-keep-programs'),
-    action('Extract the programs', 'programs', script([...EXTRACT_PROGRAM, tar()]), PROGRAMS),
+    keepFiles(site, task('systemd-keep-programs')),
+    action('Extract the programs', 'systemd-programs', script([...EXTRACT_PROGRAM, tar()]), PROGRAMS),
   ];
 }
 
 export function systemdTarget(site: RebuildSite): RebuildTarget {
-  const action = actionsOn(site);
+  const action = actionsOn<'systemd'>(site);
   return {
     describe: () => [],
     loadImages: (which) =>
@@ -104,7 +100,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         : [
             action(
               'Stop and pause the units, if they exist',
-              'pause',
+              'systemd-pause',
               withInput([`drop_in=${PAUSE_DROP_IN}`, PAUSE_UNITS]),
               'the units in snapshot.json, except database servers',
             ),
@@ -113,21 +109,21 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
     install: () => [
       action(
         "Disable the proxy's default site",
-        'defaults',
+        'systemd-defaults',
         forEachInput(1, REMOVE_DEFAULTS),
         'nginx.service or apache2.service, if snapshot.json lists it',
       ),
       ...installFiles(site),
       action(
         'Set the owners and modes of the folders',
-        'owners',
+        'systemd-owners',
         forEachInput(3, ['chown -- "$1" "$3"', 'chmod -- "$2" "$3"']),
         'UID:GID, mode and path of each folder in snapshot.json',
       ),
       { title: 'Reload systemd', run: site.there(['systemctl', 'daemon-reload']) },
       action(
         'Create the runtime folders',
-        'tmpfiles',
+        'systemd-tmpfiles',
         ['xargs', '-0', '-r', 'systemd-tmpfiles', '--create', '--'],
         'the files below /etc/tmpfiles.d in snapshot.json',
       ),
@@ -135,7 +131,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
     startDatabase: () => [
       action(
         'Start the database',
-        'database',
+        'systemd-database',
         forEachInput(3, START_SERVER),
         'the unit of each server, the path of postgresql.conf, and "enable" if it starts at boot',
       ),
@@ -143,26 +139,31 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
     start: () => [
       action(
         'Put back programs and settings that the backup of their folder lacks',
-        'put-back',
+        'systemd-put-back',
         script([...EXTRACT_PROGRAM, tar(' --skip-old-files')]),
         `${PROGRAMS}. Skip this if none is inside a data folder`,
       ),
       action(
         'Release the units that are not paused',
-        'release',
+        'systemd-release',
         withInput(RELEASE),
         'the units in snapshot.json, except timers, those in snapshot.paused, and jobs that are not in snapshot.not_paused',
       ),
       action(
         'Enable the units',
-        'enable',
+        'systemd-enable',
         ['xargs', '-0', '-r', 'systemctl', 'enable', '--'],
         'those of them that were enabled',
       ),
-      action('Start the units', 'start', withInput([START_UNITS]), 'those of them that were running or enabled'),
+      action(
+        'Start the units',
+        'systemd-start',
+        withInput([START_UNITS]),
+        'those of them that were running or enabled',
+      ),
       action(
         'Verify the state of the units',
-        'running',
+        'systemd-running',
         withInput(SHOW_STATE),
         'all units. Those that were running must be active, and no paused one may be',
       ),

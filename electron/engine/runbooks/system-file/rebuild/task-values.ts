@@ -1,0 +1,42 @@
+/** Names the parameters and captures that the tasks of a rebuild share. Those of one target have computed names instead. */
+import type { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
+import type {
+  HEALTH_CERTIFICATE,
+  IS_ISOLATED,
+  REBUILD_PARAMS,
+  SITE_HANDOVER,
+  SNAPSHOT_CAPTURES,
+  TARGET_CAPTURES,
+} from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+
+type CaptureName =
+  | keyof typeof SNAPSHOT_CAPTURES
+  | keyof typeof TARGET_CAPTURES
+  | typeof HEALTH_CERTIFICATE
+  | typeof IS_ISOLATED
+  | typeof SITE_HANDOVER
+  | `health_${'endpoint' | 'scheme' | 'url' | 'forward'}`
+  | `compose_${'folder' | 'project' | 'options' | 'pause_folder' | 'preparers' | 'started'}`
+  | `${'uid' | 'gid'}_map`
+  | `pinned_${'database' | 'others'}`
+  | `${'tool' | 'probe'}_image`
+  | `operator_${'instructions' | 'snapshots'}`
+  | 'image_server'
+  | 'renamed_registries'
+  | 'pulls_with_login';
+type ValueName = CaptureName | keyof typeof REBUILD_PARAMS | typeof RECOVERY_TIME;
+type Values = Readonly<Record<string, string>>;
+
+/** Declares the values that a task returns. */
+export function taskCaptures(types: Partial<Record<CaptureName, 'string' | 'bool'>>): Pick<StepAction, 'capture'> {
+  return {
+    capture: Object.fromEntries(Object.entries(types).map(([name, type]) => [name, { json: `/${name}`, type }])),
+  };
+}
+
+/** A value is missing on paper, after a skipped step, and in a run that started before the value existed. */
+export const findValue = (values: Values, name: ValueName): string | undefined => values[name];
+
+/** For a value that means the same whether it is missing or empty. */
+export const readValue = (values: Values, name: ValueName): string => values[name] ?? '';
