@@ -11,6 +11,7 @@ import { SystemComparisons } from './production-comparison.ts';
 import { ServerStatus } from './not-protected.ts';
 import { Typed } from './method-shapes.ts';
 import { DiskSpace } from './disk-space.ts';
+import { Finding } from './findings.ts';
 
 export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
@@ -54,6 +55,21 @@ export const NightlySystem = z.object({
 });
 export type NightlySystem = z.infer<typeof NightlySystem>;
 
+/** Something could not be read or checked, so a new fault could go unnoticed. */
+export function isUnfinished({ refresh, problems, prerequisites }: NightlySystem): boolean {
+  if (refresh === null) return problems.length > 0;
+  const isUnchecked = Object.values(prerequisites).some(({ state }) => state === 'not-checked');
+  return isUnchecked || refresh.error !== null || refresh.baseline_error !== undefined || problems.length > 0;
+}
+
+export const NightlyFinding = Finding.extend({
+  /** The previous nightly run did not have it. */
+  is_new: z.boolean(),
+  /** What it does to the outcome of the run. */
+  outcome: Outcome,
+});
+export type NightlyFinding = z.infer<typeof NightlyFinding>;
+
 export const NightlyResult = z.object({
   outcome: Outcome,
   summary: z.string(),
@@ -64,6 +80,8 @@ export const NightlyResult = z.object({
   not_included: z.array(z.string()),
   /** Absent if the run did not finish. */
   systems: z.array(NightlySystem).optional(),
+  /** The open findings. Absent if the run did not finish, and in the results of earlier versions. */
+  findings: z.array(NightlyFinding).optional(),
   /** What else runs on the systems' servers. Absent if no system is read from a server. */
   servers: z.array(ServerStatus).optional(),
   /** Escrowed keys that are not reliable, or may not decrypt the backups. Absent if there are none. */

@@ -53,8 +53,3 @@ export const describeIncomplete = (servers: readonly ServerStatus[]): string[] =
   servers.flatMap(({ server, problems }) =>
     problems.map((text) => `The inventory of ${server} may be incomplete. ${text}`),
   );
-
-export const describeServers = (servers: readonly ServerStatus[]): string[] => [
-  ...describeUnprotected(servers),
-  ...describeIncomplete(servers),
-];

@@ -82,7 +82,12 @@ it('reports something new through the read-only key, and then adds only that', S
   await startProject('blog');
   const night = await readServer('prove', '--all');
   expect(night.ids).toEqual(['project:blog', 'port:9100']);
-  expect(night.stdout).toContain('1 new item is not protected.');
+  expect(JSON.parse(night.stdout)).toMatchObject({
+    findings: expect.arrayContaining([
+      expect.objectContaining({ id: 'project:blog', outcome: 'warn' }),
+      expect.objectContaining({ id: 'port:9100', outcome: 'pass' }),
+    ]),
+  });
 
   await host.run(`sed -i '/^capabilities=/s/ inventory / /' /usr/local/bin/blackstart-read-wiki`);
   await run('system', 'refresh', '--skip-checks');

@@ -23,10 +23,10 @@ import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { addTill, openFolder } from '../support/till.ts';
 import { forEachPrerequisite } from '../../electron/contract/prerequisites.ts';
-import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
 import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
+import { isUnfinished } from '../../electron/contract/nightly.ts';
 
 useCheapScryptStandIn();
 
@@ -69,7 +69,7 @@ it('a system without snapshots is "Data only" in the nightly result, which still
   expect([status, result.outcome]).toEqual([0, 'pass']);
   expect(metrics).toContain('blackstart_system_verdict{system="till",verdict="data-only"} 1');
   expect(metrics).toContain('blackstart_system_prerequisite{system="till",prerequisite="tls",state="ok"} 0');
-  expect(formatMessage(result)).toContain('- Till: Data only (Backups OK, Keys Not checked, TLS Not checked, Images');
+  expect(formatMessage(result)).toContain('New:\n- Till: Data only. Backups restore, but only to an existing server.');
   expect(JSON.stringify(toWebhookDocument(result))).not.toContain(result.systems?.[0]?.prerequisites.backups.summary);
 });
 
@@ -168,10 +168,11 @@ it('a new snapshot that the nightly run cannot rehearse puts the system at risk,
     await folder.close();
   };
   await pass(ids[0]);
-  const [till = expect.fail()] = (await night(cli)).result.systems ?? [];
+  const { result } = await night(cli);
+  const [till = expect.fail()] = result.systems ?? [];
   expect(till).toMatchObject({ verdict: 'at-risk', rehearsal: { outcome: 'unknown' } });
   expect(till.because).toContain(`${ids[1]}. The snapshot key is locked or missing. Unlock`);
-  expect(alarmOf({ ...till, refresh: till.refresh && { ...till.refresh, error: null } })).toBe('warn');
+  expect(formatSubject(result)).toMatch(/^At risk: Till/u);
   expect((await pageOf(cli)).row).toMatchObject({ because: till.because, fix: { action: 'rehearse' } });
   await pass(ids[1]);
   expect((await pageOf(cli)).row.verdict).not.toBe('at-risk');
@@ -199,9 +200,10 @@ it('a failed measurement of production raises a warning, and its cause stays on 
   const prerequisites = forEachPrerequisite((one) => ({ ...till.prerequisites[one], state: 'ok' as const }));
   const measured = { ...till, verdict: 'ready' as const, prerequisites, refresh, rehearsal: null, problems: [] };
   const unmeasured = { ...measured, refresh: { ...refresh, baseline_error: 'Cannot list /srv/payroll.' } };
-  expect([alarmOf(measured), alarmOf(unmeasured)]).toEqual(['pass', 'warn']);
+  expect([measured, unmeasured].map(isUnfinished)).toEqual([false, true]);
+  expect([result.outcome, formatSubject(result)]).toEqual(['warn', expect.stringMatching(/^Server unreachable/u)]);
   const sent = JSON.stringify(toWebhookDocument({ ...result, systems: [unmeasured] }));
-  expect(sent).toContain('- Till: Production was not measured.');
+  expect(sent).toContain('Production was not measured.');
   expect(sent).not.toContain('payroll');
 });
 
@@ -219,7 +221,7 @@ it('a difference is listed, raises the nightly alarm without its log, and counts
   for (const control of ['\u001b', '\u202e', '\nlong']) expect(listed.stdout).not.toContain(control);
 
   const { status, result } = await night(cli);
-  expect([status, formatMessage(result)]).toEqual([1, expect.stringContaining('- Till: Different: Service resizer')]);
+  expect([status, formatMessage(result)]).toEqual([1, expect.stringContaining('- Till: Not ready. Service resizer')]);
   expect(JSON.stringify(result)).toContain(LOG_LINE);
   expect(JSON.stringify(toWebhookDocument(result))).not.toContain(LOG_LINE);
 

@@ -133,6 +133,6 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   terminal.line(
     `Last result, ${formatUtcDateTime(last.ended_at)}${isOverdue ? ' (overdue: more than two days ago)' : ''}:`,
   );
-  printNightlyResult(terminal, last);
+  printNightlyResult(session, last);
   return isActive && !isOverdue && isNightlyRunSuccessful(last) ? EXIT.good : EXIT.bad;
 }

@@ -170,7 +170,7 @@ export async function runNightlyTests(session: Session, options: Options, signal
   if (result.systems === undefined && failure !== EXIT.locked)
     attempt(() => recordUnfinishedNightlyRun(session.writer().journal, delivered.summary));
   terminal.document(delivered);
-  printNightlyResult(terminal, delivered);
+  printNightlyResult(session, delivered);
   return isNightlyRunSuccessful(delivered) ? EXIT.good : failure;
 }
 

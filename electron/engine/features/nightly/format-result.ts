@@ -1,29 +1,32 @@
 /**
  * Formats the nightly result for external channels. It contains only names, outcomes and times, never backup contents.
  */
-import { isVerified, type NightlyItem, type NightlyResult, type NightlySystem } from '../../../contract/nightly.ts';
+import {
+  isUnfinished,
+  isVerified,
+  type NightlyFinding,
+  type NightlyItem,
+  type NightlyResult,
+  type NightlySystem,
+} from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import {
   forEachPrerequisite,
   Prerequisite,
-  PREREQUISITE_LABELS,
   PrerequisiteState,
-  STATE_LABELS,
   Verdict,
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { alarmOf } from './alarm.ts';
-import { describeComparisons, listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
+import { listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
-import { describeServers } from '../../../contract/not-protected.ts';
+import { labelOf, nameOwners } from '../../../contract/findings.ts';
 
 const MAX_LINES = 100;
-/** One system must not push the others out of a short message. */
-const MAX_DIFFERENCES = 10;
+const MAX_PER_CODE = 10;
 const LEFT_OUT = 'It was not refreshed or checked, because its files changed after they were signed.';
 const UNFINISHED = 'Some of the work on its snapshots did not finish.';
 
@@ -34,16 +37,19 @@ const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   unknown: 'Backups NOT verified',
 };
 
-export function formatSubject({ outcome, host, backups, systems = [] }: NightlyResult): string {
-  const alarm = backups.some(({ ransomware }) => ransomware !== undefined) ? `: ${RANSOMWARE.toLowerCase()}` : '';
-  const cause =
-    outcome === 'pass' || backups.some((item) => item.outcome === outcome)
-      ? []
-      : systems.filter((one) => alarmOf(one) === outcome);
-  const names = joinWithAnd(cause.map(({ system }) => systemName(system)));
-  const headline =
-    cause.length === 0 ? HEADLINES[outcome] : `${outcome === 'fail' ? 'NOT READY' : 'At risk'}: ${names}`;
-  return `${headline}${alarm} (Blackstart on ${host})`;
+export const formatSubject = (result: NightlyResult): string => `${headlineOf(result)} (Blackstart on ${result.host})`;
+
+function headlineOf({ outcome, backups, systems = [], findings = [] }: NightlyResult): string {
+  if (backups.some(({ ransomware }) => ransomware !== undefined))
+    return `${HEADLINES[outcome]}: ${RANSOMWARE.toLowerCase()}`;
+  if (outcome === 'pass') return HEADLINES.pass;
+  const causes = findings.filter((finding) => finding.outcome === outcome);
+  const names = joinWithAnd([...new Set(causes.flatMap((one) => one.server ?? one.systems.map(systemName)))]);
+  if (backups.some((item) => item.outcome === outcome)) return `${HEADLINES[outcome]}${names && `: ${names}`}`;
+  if (outcome === 'fail') return `NOT READY${names && `: ${names}`}`;
+  if (names !== '') return `At risk: ${names}`;
+  if (systems.some(({ refresh }) => refresh?.error != null)) return 'Server unreachable or not readable';
+  return systems.some(isUnfinished) ? 'Not everything was checked' : HEADLINES[outcome];
 }
 
 export function nameItem({ runbook, check, copy }: NightlyItem): string {
@@ -63,38 +69,55 @@ function listNamedDifferences(comparisons: NightlySystem['comparisons']) {
   return open.map(({ subject, part, item, difference: { id, effect } }) => ({ id, effect, subject, part, item }));
 }
 
-function describeComparison(comparisons: NightlySystem['comparisons']): string[] {
-  const listed = listComparisons(comparisons);
-  if (listed.length === 0) return [];
-  const named = listNamedDifferences(comparisons).slice(0, MAX_DIFFERENCES);
-  return [describeComparisons(listed), ...named.map(({ item }) => `Different: ${escapeInvisible(joinLines(item))}`)];
+/** Leaves out what can quote data. */
+function toSentFinding({ evidence: _evidence, brief, ...finding }: NightlyFinding): NightlyFinding {
+  return { ...finding, text: brief ?? finding.text };
 }
 
-function describeSystem(nightly: NightlySystem): string[] {
-  const { system, verdict, prerequisites, refresh, rehearsal, problems, comparisons } = nightly;
-  const states = Prerequisite.options.map(
-    (one) => `${PREREQUISITE_LABELS[one]} ${STATE_LABELS[prerequisites[one].state]}`,
-  );
+function describeFindings(title: string, findings: readonly NightlyFinding[]): string[] {
+  const lines = [...Map.groupBy(findings.map(toSentFinding), nameOwners)].flatMap(([owners, own]) => {
+    // One system's many differences must not push the others out of a short message.
+    const shown = [...Map.groupBy(own, ({ code }) => code).values()].flatMap((same) => same.slice(0, MAX_PER_CODE));
+    const more = own.length > shown.length ? [`${own.length - shown.length} more of these.`] : [];
+    const actions = new Set(own.flatMap(({ action }) => (action === null ? [] : `To do: ${action.title}.`)));
+    const texts = shown.map((finding) => {
+      const since = finding.is_new || finding.since === null ? '' : ` since ${finding.since.slice(0, 10)}`;
+      return `${labelOf(finding)}${since}. ${finding.text}`;
+    });
+    return [...texts, ...more, ...actions].map((line) => escapeInvisible(joinLines(`- ${owners}: ${line}`)));
+  });
+  return lines.length === 0 ? [] : [title, ...lines];
+}
+
+function describeSystem({ system, verdict, refresh, rehearsal, problems }: NightlySystem): string {
   return [
-    `${VERDICT_LABELS[verdict]} (${states.join(', ')})`,
-    ...describeComparison(comparisons),
+    `- ${systemName(system)}: ${VERDICT_LABELS[verdict]}.`,
     ...(refresh === null || refresh.outcome === 'unchanged' ? [] : [describeRefresh({ ...refresh, error: null })]),
     ...(refresh?.baseline_error === undefined ? [] : ['Production was not measured.']),
     ...(rehearsal === null ? [] : [`The rehearsal ${REHEARSALS[rehearsal.outcome]}.`]),
     ...(problems.length === 0 ? [] : [refresh === null ? LEFT_OUT : UNFINISHED]),
-  ].map((line) => `- ${systemName(system)}: ${line}`);
+  ].join(' ');
 }
 
-function listLines({ summary, backups, not_included, systems = [], keys = [], servers = [] }: NightlyResult): string[] {
-  const alarms = systems.filter((one) => alarmOf(one) !== 'pass');
+function listLines({
+  summary,
+  backups,
+  not_included,
+  systems = [],
+  keys = [],
+  findings = [],
+}: NightlyResult): string[] {
+  const { added = [], known = [] } = Object.groupBy(findings, ({ is_new }) => (is_new ? 'added' : 'known'));
   return [
     summary,
-    ...alarms.flatMap(describeSystem),
-    ...describeServers(servers).map((line) => `- ${line}`),
+    ...describeFindings('New:', added),
+    ...describeFindings('Still open:', known),
+    ...(findings.length === 0 ? [] : ['Results:']),
+    ...systems.filter(isUnfinished).map(describeSystem),
     ...keys.map(({ key, text }) => `- Key ${key}: ${text}`),
     ...backups.map((item) => `- ${nameItem(item)}: ${item.brief}`),
     ...not_included.map((at) => `- Not included: ${at}`),
-    ...systems.filter((one) => !alarms.includes(one)).flatMap(describeSystem),
+    ...systems.filter((one) => !isUnfinished(one)).map(describeSystem),
   ];
 }
 
@@ -122,6 +145,7 @@ export function toWebhookDocument(result: NightlyResult): object {
   return {
     text: `${formatSubject(result)}\n${formatMessage(result)}`,
     ...result,
+    findings: result.findings?.map(toSentFinding),
     backups: result.backups.map(({ summary: _summary, ...item }) => item),
     systems: result.systems?.map(({ system, verdict, prerequisites, refresh, rehearsal, comparisons }) => ({
       system,

@@ -28,7 +28,7 @@ import { listNightlyApplications, type NightlyApplication, rehearseUnattended } 
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backups/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
-import { matchesRestorePoint, readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { isFaulty, matchesRestorePoint, readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -42,7 +42,7 @@ import {
   pruneUnneeded,
   rehearseSnapshots,
 } from './night-snapshots.ts';
-import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
+import { type SnapshotWork, withFindings } from './night-systems.ts';
 import { withEscrowedKeys } from './night-keys.ts';
 import { refreshSystem } from '../refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
@@ -53,7 +53,6 @@ import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
-import { withServers } from './night-servers.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
@@ -61,6 +60,12 @@ import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { checkRemoteDisks } from './night-disk-space.ts';
 import { hasSandbox } from '../system-plan/sandbox-target.ts';
+import { isOpen } from '../../../contract/findings.ts';
+import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
+import { findingsOfCheck } from '../../findings/of-check.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { refreshInventories } from '../servers/refresh-inventory.ts';
+import { readServerStatus } from '../servers/server-status.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -169,15 +174,33 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     ),
     not_included: [...skipped, ...new Set(loose)],
   };
-  const complete = withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
-  return withWrongClock(await withServers(complete, folder, refreshed, request.signal), folder);
+  const earlierScans = readServerStatus(folder, ownRunbooksIn(folder.library.list()));
+  const scanned = withWarning(result, await scanServers(folder, refreshed, request.signal));
+  const complete = withEscrowedKeys(await withFindings(scanned, folder, work, earlierScans), folder);
+  const { wrong } = judgeClock(folder.journal, folder.options.clock);
+  return withWarning(complete, wrong && warnOfClock(wrong));
 }
 
-function withWrongClock(result: NightlyResult, { journal, options }: DataFolder): NightlyResult {
-  const { wrong } = judgeClock(journal, options.clock);
-  if (wrong === null) return result;
+function withWarning(result: NightlyResult, warning: string | null): NightlyResult {
+  if (warning === null) return result;
   const outcome = result.outcome === 'pass' ? 'warn' : result.outcome;
-  return { ...result, outcome, summary: `${result.summary} ${warnOfClock(wrong)}` };
+  return { ...result, outcome, summary: `${result.summary} ${warning}` };
+}
+
+/** Returns why the scan failed, or null. */
+async function scanServers(
+  folder: DataFolder,
+  refreshed: ReadonlyMap<OwnSystemFile, RefreshResult>,
+  signal: AbortSignal,
+): Promise<string | null> {
+  // A failed refresh is reported already, and more failed logins could get this laptop banned.
+  const reached = [...refreshed].flatMap(([file, { error }]) => (error === null ? file : []));
+  try {
+    if (refreshed.size > 0) await refreshInventories(folder, reached, signal);
+    return null;
+  } catch (thrown) {
+    return `The servers were not scanned. ${describeError(thrown)}`;
+  }
 }
 
 /** Returns the work by system. All systems are checked first, so that one rehearsal serves all that are due. */
@@ -365,10 +388,30 @@ async function proveLatest(
   const advice =
     secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck(
-    { ...result, summary: `${result.summary}${advice}`, outcome: result.outcome },
+    withoutAcceptedWarnings(
+      folder,
+      { runbook, check },
+      { ...result, summary: `${result.summary}${advice}`, outcome: result.outcome },
+    ),
     check,
     wrongClock === undefined,
   );
+}
+
+function withoutAcceptedWarnings(
+  { readiness, journal }: DataFolder,
+  { runbook, check }: Pick<OwnBackup, 'runbook' | 'check'>,
+  result: ProbeResult,
+): ProbeResult {
+  const latest =
+    result.outcome === 'warn' ? readiness.view(runbook).checks.find(({ id }) => id === check.id) : undefined;
+  if (latest === undefined) return result;
+  const { system } = runbook.front;
+  const findings = applyAcceptances(
+    findingsOfCheck(system, { ...latest, ...result }),
+    readAcceptances(journal, system),
+  );
+  return findings.some(isOpen) ? result : { ...result, outcome: 'pass' };
 }
 
 /** A check without queries passes on an empty database, and one without an age limit misses a stalled backup job. */
@@ -382,7 +425,7 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
   if (isAgeKnown && (check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
     warnings.push(`The backup is ${days} days old. Check the backup job, or add \`max_age\` to the check.`);
   if (!isVerified(result.outcome) || warnings.length === 0) return result;
-  return warn([result.summary, ...warnings].join(' '), result.evidence);
+  return warn([result.summary, ...warnings].join(' '), { ...result.evidence, weakness: warnings.join(' ') });
 }
 
 /** Returns null if no test is due or there is no older backup. */
@@ -405,8 +448,10 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const access = { secrets, signal, hosts, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
-    // A backup from a past attack must not trigger the alert again.
-    const alarms = readRestoreTestMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
+    // A backup from a past attack, or one that failed while it was the latest, must not alert again.
+    const alarms = readRestoreTestMarks(folder.journal).filter(
+      (mark) => mark.fault === 'ransomware' || (mark.check !== null && isFaulty(mark)),
+    );
     const place = { at: backup.source.at, check: own.check.id };
     const suspicions = request.suspicions().get(own.runbook.front.system) ?? [];
     const older = backup.copies
@@ -421,12 +466,13 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const paths = scopeOf(own.check, own.runbook);
     const others = listOtherBackups(folder.library.runbooks(), own.runbook);
     const scope = paths && { ...paths, ofOthers: pathsRestoredBy(others, named.at) };
-    return proveCopy(
+    const result = await proveCopy(
       folder,
       own,
       { ...access, scope, reads, backup, copy, by, choice: { by: 'chance', among } },
       'lowered',
     );
+    return withoutAcceptedWarnings(folder, own, result);
   });
 }
 
@@ -457,6 +503,7 @@ function describeBriefly({ outcome, evidence }: ProbeResult): string {
   if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
   if (outcome === 'warn' && unopened !== undefined)
     return 'verified with a warning (a database in the backup was not restored)';
+  if (typeof evidence['weakness'] === 'string') return `verified with a warning. ${evidence['weakness']}`;
   if (isVerified(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;

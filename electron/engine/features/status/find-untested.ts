@@ -70,7 +70,8 @@ function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Findi
   const check = actionFor(system, 'check');
   if (unchecked === 'backups') {
     const title = checks.some(({ kind }) => kind === 'backup') ? 'Test the backups of' : 'Add a backup check for';
-    return untested(prerequisites.backups.summary, actionFor(system, 'check', title));
+    const brief = 'Its backups have no current result.';
+    return { ...untested(prerequisites.backups.summary, actionFor(system, 'check', title)), brief };
   }
   const open = required.state === 'not-checked' ? required.summary : '';
   if (unchecked === undefined) return open === '' ? null : untested(open, check);

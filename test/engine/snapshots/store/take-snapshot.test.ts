@@ -36,7 +36,7 @@ import { openFolder } from '../../../support/till.ts';
 import { describeUpgrade, selectSnapshot } from '../../../../electron/engine/rebuild/select-snapshot.ts';
 import { findUpgrade } from '../../../../electron/engine/snapshots/store/upgrades.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
-import { alarmOf } from '../../../../electron/engine/features/nightly/alarm.ts';
+import { isUnfinished } from '../../../../electron/contract/nightly.ts';
 
 useCheapScryptStandIn();
 
@@ -80,7 +80,7 @@ it('keeps the time of the last match and warns, after an unexpected error or an 
   const { result } = await trySnapshot(folder, options, () => Promise.reject(new TypeError('Unexpected')));
   expect(result).toMatchObject({ outcome: 'failed', snapshot: stored.snapshot });
   const alarm = (refresh: typeof result, keys: 'ok' | 'not-checked') =>
-    alarmOf({
+    isUnfinished({
       system: 'shop',
       verdict: 'data-only',
       because: '',
@@ -89,7 +89,7 @@ it('keeps the time of the last match and warns, after an unexpected error or an 
       problems: [],
       prerequisites: forEachPrerequisite((one) => ({ state: one === 'keys' ? keys : 'ok', summary: '' })),
     });
-  expect([alarm(stored, 'ok'), alarm(result, 'ok'), alarm(stored, 'not-checked')]).toEqual(['pass', 'warn', 'warn']);
+  expect([alarm(stored, 'ok'), alarm(result, 'ok'), alarm(stored, 'not-checked')]).toEqual([false, true, true]);
 });
 
 describe('a snapshot', () => {
