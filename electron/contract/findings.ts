@@ -46,6 +46,7 @@ const OF_READINESS = [
   'dependency',
   'kit-locked',
   'laptop-disk',
+  'exceeds-rto',
   'wrong-clock',
   'stopped',
   'refresh-failed',

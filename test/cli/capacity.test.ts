@@ -62,7 +62,8 @@ it('counts the upload of the selected files against the RTO', async () => {
   const { stdout, stderr } = await run('rehearse', 'wiki');
   expect(stdout, stderr).toMatch(/20 min.* with the upload at 56 kbit\/s \(entered\); RTO.*: missed/u);
   expect((await status()).last_drill?.status).toBe('missed');
-  expect((await run('status')).stdout).toMatch(/exceeds the RTO[^]*--fetch-on-target/u);
+  expect((await run('status')).stdout).toContain('which exceeds the RTO of 10 min');
+  expect((await run('status', 'wiki')).stdout).toMatch(/exceeds the RTO[^]*--fetch-on-target/u);
   expect((await run('system', 'objectives', 'wiki', '--link-speed', '1G')).stdout).not.toContain('exceeds');
   await run('system', 'objectives', 'wiki', '--link-speed', 'none');
   expect((await status()).transfer?.speed).toBeNull();

@@ -15,7 +15,9 @@ it('names the command that runs the checks, and runs them on Enter', { timeout: 
   const cli = await addTill();
   await callCommand({ cwd: cli.folder, env: { PASSPHRASE } }, ...ENROLL, '--data-dir', cli.data);
   const recover = ['recover', 'till', '--operator', 'Kim', '--incident-start', 'now'];
-  expect((await cli.run('status')).stdout).toContain('unknown (RPO 1 d), until a backup is verified on this laptop');
+  expect((await cli.run('status', 'till')).stdout).toContain(
+    'unknown (RPO 1 d), until a backup is verified on this laptop',
+  );
   expect(errorOf(await cli.run(...recover, '--json'))).toMatchObject({
     code: 'waiting',
     message: expect.stringContaining('not run on this laptop'),
@@ -34,7 +36,7 @@ it('names the command that runs the checks, and runs them on Enter', { timeout: 
   await person.at('Step 1 of 1');
   person.kill();
   await person.end();
-  expect((await cli.run('status')).stdout).toMatch(/Backups +OK[^]*Data loss: +\d/u);
+  expect((await cli.run('status', 'till')).stdout).toMatch(/Backups +OK[^]*Data loss: +\d/u);
 });
 
 it.each([

@@ -240,9 +240,9 @@ it.runIf(mayMount)('names the copy on a drive in the warning about backups on th
   writeSystem(join(laptop.folder, 'shop'), { backups }, { whole: runbookText('whole', steps) });
   await linkSystem(laptop, 'shop');
   await pack(laptop, join(laptop.folder, 'kit'), '--with-backups');
-  expect((await laptop.run('status')).stdout).toContain('location of all backups');
+  expect((await laptop.run('status')).stdout).toContain(': all backups.');
   await pack(laptop, join(usb.path, 'kit'), '--with-backups');
-  expect((await laptop.run('status')).stdout).toContain('location of new backups');
+  expect((await laptop.run('status')).stdout).toContain('newer than the recovery kit');
 });
 
 it('restores each of them on another laptop, straight from the drive', async () => {

@@ -113,7 +113,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const input = 'CREATE DATABASE unused; CREATE DATABASE payroll;\n\\c payroll\nCREATE TABLE wages AS SELECT 1;';
     await old.run('cd /; runuser -u postgres -- psql -q', { input });
     expect((await add('billing', '--no-rehearse')).shown).toContain('Not protected: database payroll');
-    const unprotected = (await cli.run('status')).stdout.match(/(?<=! database:\S+\/)\w+/gu);
+    const unprotected = (await cli.run('status')).stdout.match(/(?<=\[database:\S+\/)\w+/gu);
     expect(unprotected).toEqual(['payroll']);
     await old.destroy();
     const mails = lab.mail.messages.length;
@@ -122,7 +122,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const rehearsal = await rehearseAndVisit();
     expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
     expectMatch(rehearsal);
-    expect((await cli.run('status')).stdout).toContain('Billing: Ready');
+    expect((await cli.run('status')).stdout).toMatch(/Billing +Ready/u);
 
     const fresh = await lab.startHost({ systemd: true });
     await takeBillingUid(fresh);

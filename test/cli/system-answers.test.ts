@@ -9,7 +9,7 @@ import { addTill, openFolder, proveNights } from '../support/till.ts';
 
 it('status says "Data only" of a system whose backups restore, and what its recovery time covers', async () => {
   const cli = await addTill();
-  const status = async (): Promise<string> => (await cli.run('status')).stdout;
+  const status = async (): Promise<string> => (await cli.run('status', 'till')).stdout;
   expect(await status()).toMatch(/Till: Not checked\.[^]*Data loss: +unknown \(RPO 1 d\)/u);
   await cli.run('ready', 'till-restore');
   expect(await status()).toMatch(/Till: Data only\..*\n +Backups +OK[^]*Recovery time: not measured \(RTO 2 h\)/u);

@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { NightlyResult } from '../../electron/contract/nightly.ts';
+import { isUnfinished, NightlyResult } from '../../electron/contract/nightly.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import {
   formatMessage,
@@ -26,7 +26,6 @@ import { forEachPrerequisite } from '../../electron/contract/prerequisites.ts';
 import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
-import { isUnfinished } from '../../electron/contract/nightly.ts';
 
 useCheapScryptStandIn();
 
@@ -73,6 +72,16 @@ it('a system without snapshots is "Data only" in the nightly result, which still
   expect(JSON.stringify(toWebhookDocument(result))).not.toContain(result.systems?.[0]?.prerequisites.backups.summary);
 });
 
+it('a nightly message says which findings are new, and a finding keeps its start', async () => {
+  const cli = await addTill();
+  const [first] = (await night(cli)).result.findings ?? [];
+  const { result } = await night(cli);
+  expect([first?.is_new, result.findings]).toMatchObject([true, [{ id: first?.id, is_new: false }]]);
+  expect(formatMessage(result)).toMatch(/Still open:\n- Till: Data only since \d.*\n- Till: To do: Add a snapshot/u);
+  const refused = await cli.run('system', 'accept', 'till', first?.id ?? '', '--reason', 'No time', '--by', 'Kim Lee');
+  expect(refused.stderr).toContain('cannot be accepted');
+});
+
 it('not-needed records and withdraws a reason, and changes nothing else', async () => {
   const cli = await addTill();
   const before = readFileSync(systemFile(cli), 'utf8');
@@ -107,7 +116,7 @@ secrets: { backup_key: { sources: [{ file: key.txt }] } }
   );
   const { notify, places, row } = await pageOf(cli);
   expect([notify, places.at(-1)?.title]).toEqual([['The boss'], 'the database till']);
-  expect(row.single_points.find(({ code }) => code === 'key-on-laptop')?.text).toContain('secret backup_key');
+  expect(row.findings.find(({ code }) => code === 'key-on-laptop')?.evidence).toContain('secret backup_key');
 });
 
 it('data without a backup is a nightly alarm until it is excluded, and old snapshots go with their backups', async () => {

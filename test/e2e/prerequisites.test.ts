@@ -90,9 +90,11 @@ it('the first nightly run rehearses the snapshot, which makes the system ready',
   expect(systems, stdout).toMatchObject([
     { verdict: 'ready', refresh: { outcome: 'unchanged' }, rehearsal: { outcome: 'pass' } },
   ]);
-  expect((await cli.run('status')).stdout).toContain('The only known location of the snapshot key');
+  expect((await cli.run('status')).stdout).toContain('Shop: the snapshot key');
   expect([status, backups.length, lab.mail.messages.length]).toEqual([0, 2, 1]);
-  expect((await cli.run('status')).stdout).toMatch(/^Shop is ready[^]*, full rehearsal on this laptop \(RTO 2 h\)/u);
+  expect((await cli.run('status', 'shop')).stdout).toMatch(
+    /^Shop: Ready[^]*, full rehearsal on this laptop \(RTO 2 h\)/u,
+  );
 });
 
 it('the window shows drift, refreshes the snapshot, and records what is not needed', LONG, async () => {

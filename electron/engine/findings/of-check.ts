@@ -102,7 +102,7 @@ function toFinding(system: string, check: CheckResult, { outcome, text, action, 
     pass: null,
   };
   const isDecidable = own.id !== undefined || (outcome === 'warn' && check.outcome !== 'overridden');
-  return createFinding(system, {
+  const draft: FindingDraft = {
     ...own,
     code: outcome === 'unknown' ? 'not-checked' : (own.code ?? general),
     level: LEVELS[outcome],
@@ -112,5 +112,10 @@ function toFinding(system: string, check: CheckResult, { outcome, text, action, 
     since: check.checked_at,
     action: action === undefined ? actions[outcome] : actionFor(system, action),
     ...(isDecidable && { can_accept: true }),
-  });
+  };
+  const { path } = check.evidence;
+  // A corrupt repository fails the tests of all of its systems in the same way.
+  if (isOfBackup && outcome === 'fail' && own.id === undefined && typeof path === 'string')
+    return createFinding(system, { ...draft, is_shared: true }, `${path} ${text}`);
+  return createFinding(system, draft);
 }

@@ -13,6 +13,7 @@ import {
 } from './backup-history.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
 import { providerSnapshotsOf } from '../../runbooks/system-file/platforms/kubernetes/provider-snapshots.ts';
+import type { MissingBackup } from './missing-backups.ts';
 
 export interface BackupTests {
   lostSeconds: number | null;
@@ -25,7 +26,7 @@ export interface BackupTests {
       })
     | null;
   /** The backups that are not at their location now. */
-  missing?: readonly PrerequisiteResult[];
+  missing?: readonly MissingBackup[];
   ransomware?: RansomwareAlarm;
   /** Why its current backups are suspect. */
   suspicion?: Suspicion;
@@ -72,7 +73,7 @@ export function judgeBackupTests(
 }
 
 /** The age of a verified backup says nothing about the data loss once that backup is gone. */
-export function withMissingBackups(tests: BackupTests, missing: readonly PrerequisiteResult[]): BackupTests {
+export function withMissingBackups(tests: BackupTests, missing: readonly MissingBackup[]): BackupTests {
   const isGone = missing.some(({ state }) => state === 'failed');
   return isGone ? { ...tests, missing, lostSeconds: null, latest: '' } : { ...tests, missing };
 }

@@ -2,12 +2,15 @@
 import { describeLaptopShortage } from '../../../contract/disk-space.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
-import { type RecoveryTime, withRequiredSpeed } from '../../../contract/recovery-time.ts';
+import { expectedSeconds, isWithinRto, type RecoveryTime, withRequiredSpeed } from '../../../contract/recovery-time.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { forecastTransfer, type PastRun } from '../../rebuild/forecast-transfer.ts';
 import { findLaptopShortage, type RecoverySizes } from '../../rebuild/restored-sizes.ts';
 import { hasSandbox } from '../system-plan/sandbox-target.ts';
+import type { Finding } from '../../../contract/findings.ts';
+import { formatDuration } from '../../../contract/wording.ts';
+import { actionFor, createFinding } from '../../findings/create-finding.ts';
 
 export interface CapacityFacts {
   freeBytes: number;
@@ -70,4 +73,17 @@ export function judgeCapacity(
       rehearsal: needsSandbox ? describeLaptopShortage('a full rehearsal', sizes.rehearsal, free) : null,
     },
   };
+}
+
+/** The system can still be recovered, so this is a note. */
+export function findExceededRto(system: string, { recovery_time: time }: Capacity['figures']): Finding[] {
+  if (time === null || time.rto_s === null || isWithinRto(time) !== false) return [];
+  const note = createFinding(system, {
+    code: 'exceeds-rto',
+    level: 'note',
+    subject: 'Recovery time',
+    text: `A recovery takes about ${formatDuration(expectedSeconds(time))}, which exceeds the RTO of ${formatDuration(time.rto_s)}.`,
+    action: actionFor(system, 'open', 'Review the recovery time of'),
+  });
+  return [note];
 }

@@ -57,20 +57,23 @@ export function listPrerequisiteFindings(facts: PrerequisiteFacts): Finding[] {
 /** A check names the cause, so it comes first among equals. Only an attack is more important. */
 function withBackupTests({ system, backups }: PrerequisiteFacts, ofChecks: readonly Finding[]): Finding[] {
   const { problem, ransomware, missing = [] } = backups;
-  const create = ({ state, summary }: PrerequisiteResult, code: FindingCode): Finding =>
+  const create = ({ state, summary }: PrerequisiteResult, code: FindingCode, more: Partial<Finding> = {}): Finding =>
     createFinding(system, {
       code,
       level: LEVELS[state] ?? 'not-checked',
       prerequisite: 'backups',
       text: summary,
       action: actionFor(system, 'open', `${state === 'failed' ? 'Fix' : 'Review'} the backups of`),
+      ...more,
     });
-  const others = [...missing.map((result) => create(result, 'backup-missing')), ...ofChecks];
+  const others = [
+    ...missing.map((result) => create(result, 'backup-missing', { subject: result.path, is_shared: true })),
+    ...ofChecks,
+  ];
   if (problem === null) return others;
   if (ransomware !== undefined) {
     const { accept_id: id } = ransomware;
-    const alarm: Finding = { ...create(problem, 'ransomware'), ...(id !== null && { id, can_accept: true }) };
-    return [alarm, ...others];
+    return [create(problem, 'ransomware', id === null ? {} : { id, can_accept: true }), ...others];
   }
   if (problem.code === 'suspect' || problem.code === 'after-attack')
     return [create(problem, 'suspect-backup'), ...others.filter(({ code }) => code !== 'ransomware')];

@@ -5,6 +5,8 @@ import type { SystemBackup } from '../../recovery/point-selection/backup-series.
 import { type FilledRunbook, isUrl } from './filled-runbook.ts';
 import { siteOfBackup } from '../../runbooks/system-file/site-of.ts';
 
+export type MissingBackup = PrerequisiteResult & { path: string };
+
 const ABSENCES: Readonly<Record<Absence['kind'], (path: string) => string>> = {
   missing: (path) => `${path} does not exist`,
   empty: (path) => `the folder ${path} is empty`,
@@ -40,7 +42,7 @@ export function judgeMissingBackups(
   backups: readonly SystemBackup[],
   runbooks: readonly FilledRunbook[],
   mounts: readonly Mount[],
-): PrerequisiteResult[] {
+): MissingBackup[] {
   return backups.flatMap((backup) => {
     const locations = inspectLocations(backup, runbooks, mounts);
     const [first] = locations;
@@ -49,6 +51,7 @@ export function judgeMissingBackups(
     const isGone = !locations.includes(null);
     const where = isGone ? '' : ' from its first location';
     return {
+      path: first.path,
       state: stateOf(backup, first, isGone && (backup.isNeeded || backups.length === 1)),
       summary: `Backup “${backup.title}” is missing${where}: ${ABSENCES[first.kind](first.path)}. Mount its drive or share, or correct its location.`,
     };

@@ -17,8 +17,7 @@ import type { KitStatus } from '../../../contract/kit.ts';
 import { readBackupsInKit, readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
-import { judgeMissingBackups } from './missing-backups.ts';
-import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
+import { judgeMissingBackups, type MissingBackup } from './missing-backups.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 import type { ServerStatus } from '../../../contract/not-protected.ts';
@@ -51,7 +50,7 @@ export interface LaptopFacts {
   storedFindings(system: string, runbooks: readonly Runbook[]): Finding[];
   serverFindings(server: ServerStatus): Finding[];
   firstSeen: FirstSeen;
-  missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
+  missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): MissingBackup[];
   /** @param runbooks Those of all the user's own systems. */
   servers?: ((runbooks: readonly Runbook[]) => ServerStatus[]) | undefined;
   capacity?: CapacityFacts;

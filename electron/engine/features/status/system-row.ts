@@ -39,7 +39,7 @@ import { hasFailedComparison, isComplete } from '../../../contract/recovery-time
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
-import { judgeCapacity } from './judge-capacity.ts';
+import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { toSinglePoints } from '../../../contract/single-points.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
@@ -148,7 +148,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const checks = distinctChecks(reports);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const judged = judgeSystem({
-    stored: facts.storedFindings(system, runbooks),
+    stored: [...facts.storedFindings(system, runbooks), ...findExceededRto(system, figures)],
     shortages,
     hasSandbox: hasSandbox(definition),
     system,

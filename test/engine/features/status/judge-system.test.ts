@@ -20,6 +20,7 @@ import { needsRepeating } from '../../../../electron/engine/features/nightly/rep
 import { judgeUnloaded, withDatabaseLoss } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 import { listOwnLosses } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
 import type { VerdictFacts } from '../../../../electron/engine/features/status/verdict-facts.ts';
+import { mergeFindings } from '../../../../electron/contract/findings.ts';
 
 const NOW = Date.parse('2026-09-22T08:00:00Z');
 const OLD = '20260901T020000Z-00000001';
@@ -204,6 +205,48 @@ describe('a prerequisite', () => {
       prerequisites: { tls: { state: 'not-needed', summary: 'It ends at the balancer.' } },
     });
     expect(states([...others, check('tls', { outcome: 'fail' })], [], { notNeeded })[2]).toBe('failed');
+  });
+});
+
+describe('the findings', () => {
+  const observations = [
+    { outcome: 'warn', text: 'It expires soon.' },
+    { outcome: 'unknown', text: 'The chain was not read.' },
+  ];
+  const acceptingAll = (checks: CheckResult[]) => {
+    const ids = judge(checks, [run(1)]).findings.map(({ id }) => id);
+    const acceptances = new Map(ids.map((id) => [id, { by: 'Kim', at: iso(NOW), reason: 'Known' }]));
+    return { comparisons: { acceptances, load: () => null } };
+  };
+
+  it('keep a lesser problem beside a worse one, also after its result has expired', () => {
+    const checks = five({
+      keys: { outcome: 'fail', summary: 'Wrong key.' },
+      tls: { outcome: 'warn', expired: true, evidence: { observations } },
+    });
+    const { findings } = judge([...checks, check('disk', { outcome: 'fail', summary: 'Full.' })]);
+    expect(findings.map(({ text }) => text)).toEqual(['Wrong key.', 'Disk: Full.', 'It expires soon.']);
+  });
+
+  it.each<[Partial<CheckResult>, string]>([
+    [{ outcome: 'warn' }, 'ready'],
+    [{ outcome: 'warn', evidence: { observations } }, 'data-only'],
+    [{ outcome: 'fail' }, 'not-ready'],
+    [{ outcome: 'fail', evidence: { observations } }, 'not-ready'],
+  ])('end with an acceptance only if they are warnings: %j', (tls, verdict) => {
+    expect(judge(five({ tls }), [run(1)], acceptingAll(five({ tls }))).verdict).toBe(verdict);
+  });
+
+  it('return when an accepted warning changes', () => {
+    const warning = (summary: string) => five({ tls: { outcome: 'warn', summary } });
+    expect(judge(warning('Two are weak.'), [run(1)], acceptingAll(warning('One is weak.'))).verdict).toBe('at-risk');
+  });
+
+  it('list a corrupt repository once, for its systems and those that depend on them', () => {
+    const corrupt = [check('backup', { outcome: 'fail', evidence: { path: '/nas/all', fault: 'damaged' } })];
+    const dependencies = ['crm', 'wiki'].map((system) => ({ system, ...judge(corrupt, [], { system }) }));
+    const rows = [...dependencies, judge(five(), [run(1)], { dependencies })];
+    expect(mergeFindings(rows.flatMap(({ findings }) => findings))).toMatchObject([{ systems: ['crm', 'wiki'] }]);
   });
 });
 
