@@ -77,7 +77,7 @@ it('a nightly message says which findings are new, and a finding keeps its start
   const [first] = (await night(cli)).result.findings ?? [];
   const { result } = await night(cli);
   expect([first?.is_new, result.findings]).toMatchObject([true, [{ id: first?.id, is_new: false }]]);
-  expect(formatMessage(result)).toMatch(/Still open:\n- Till: Data only since \d.*\n- Till: To do: Add a snapshot/u);
+  expect(formatMessage(result)).toMatch(/Still open:\n- Till: Data only since \d.*\n- Till: To do: Run the checks/u);
   const refused = await cli.run('system', 'accept', 'till', first?.id ?? '', '--reason', 'No time', '--by', 'Kim Lee');
   expect(refused.stderr).toContain('cannot be accepted');
 });

@@ -8,8 +8,8 @@ export type FindingDraft = Pick<Finding, 'code' | 'level' | 'text'> & Partial<Fi
 
 /** The id follows from the code, the level and the subject. Without a subject, any change of the text makes a new finding. */
 export function createFinding(system: string, draft: FindingDraft, identity = draft.subject ?? draft.text): Finding {
-  const { code, level, is_shared } = draft;
-  const id = hash('sha256', JSON.stringify([is_shared ?? system, code, level, identity])).slice(0, 12);
+  const { code, level, prerequisite, is_shared } = draft;
+  const id = hash('sha256', JSON.stringify([is_shared ?? system, code, level, prerequisite, identity])).slice(0, 12);
   return { id, subject: systemName(system), systems: [system], since: null, action: null, ...draft };
 }
 

@@ -97,7 +97,10 @@ function listKnown(facts: VerdictFacts): Finding[] {
 /** One finding replaces those of all checks without a result. A failure must be fixed before anything is tested. */
 function withNextTest(facts: VerdictFacts, known: readonly Finding[], prerequisites: Prerequisites): Finding[] {
   const { system, lockedSystems = [], dependencies = [], links, rpoSeconds } = facts;
-  const found = known.filter(({ level, prerequisite }) => level !== 'not-checked' || prerequisite === undefined);
+  const found = known.filter(
+    ({ level, prerequisite }) =>
+      level !== 'not-checked' || prerequisite === undefined || prerequisites[prerequisite].state === 'warning',
+  );
   if (lockedSystems.includes(system)) {
     // These checks need the secrets in the kit.
     const others = found.filter(({ code }) => code !== 'prerequisite' && code !== 'required-check');

@@ -222,19 +222,29 @@ describe('the findings', () => {
   it('keep a lesser problem beside a worse one, also after its result has expired', () => {
     const checks = five({
       keys: { outcome: 'fail', summary: 'Wrong key.' },
-      tls: { outcome: 'warn', expired: true, evidence: { observations } },
+      tls: { outcome: 'warn', expired: true, summary: 'It expires soon.' },
     });
     const { findings } = judge([...checks, check('disk', { outcome: 'fail', summary: 'Full.' })]);
-    expect(findings.map(({ text }) => text)).toEqual(['Wrong key.', 'Disk: Full.', 'It expires soon.']);
+    expect(findings.map(({ text }) => text)).toEqual([
+      'Wrong key.',
+      'disk: Full.',
+      'It expires soon.',
+      'The last result has expired.',
+    ]);
   });
 
   it.each<[Partial<CheckResult>, string]>([
     [{ outcome: 'warn' }, 'ready'],
-    [{ outcome: 'warn', evidence: { observations } }, 'data-only'],
+    [{ outcome: 'unknown', evidence: { observations } }, 'data-only'],
     [{ outcome: 'fail' }, 'not-ready'],
     [{ outcome: 'fail', evidence: { observations } }, 'not-ready'],
   ])('end with an acceptance only if they are warnings: %j', (tls, verdict) => {
     expect(judge(five({ tls }), [run(1)], acceptingAll(five({ tls }))).verdict).toBe(verdict);
+  });
+
+  it('keep the same text apart for each prerequisite', () => {
+    const never = { outcome: 'unknown', checked_at: null } as const;
+    expect(states(five({ keys: never, images: never }))).toEqual(['ok', 'not-checked', 'ok', 'not-checked', 'ok']);
   });
 
   it('return when an accepted warning changes', () => {
