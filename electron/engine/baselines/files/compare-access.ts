@@ -49,6 +49,21 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): 
   return rows.length === 0 && pairs.length > 0 ? [matching(cells)] : rows;
 }
 
+/** Most programs create their pipes when they start, often with a process id in the name. */
+export function comparePipes({ item, pipes = [] }: MeasuredTree, rebuilt: MeasuredTree): ComparisonRow[] {
+  const withoutNumbers = (path: string): string => path.replace(/\d+/gu, '0');
+  const present = new Set(rebuilt.pipes?.map(withoutNumbers));
+  const missing = distinct(pipes.filter((path) => !present.has(withoutNumbers(path))));
+  if (missing.length === 0 || rebuilt.incomplete !== undefined) return [];
+  const cells: Cells = {
+    part: 'files',
+    item: `Named pipes in ${nameOfItem(item)}`,
+    production: listSome(missing),
+    found: 'Missing: a restore does not create named pipes. If the application needs them, use mkfifo',
+  };
+  return [different(cells, { identity: [item, 'pipes', ...distinct(missing.map(withoutNumbers))], effect: 'at-risk' })];
+}
+
 /** An owner can always change the mode. */
 function canWrite({ uid, groups }: Account, entry: TreeEntry): boolean {
   return uid === 0 || uid === entry.uid || (entry.mode & (groups.includes(entry.gid) ? 0o020 : 0o002)) !== 0;

@@ -5,7 +5,7 @@ import { detectApplications } from '../../applications/detect.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, matching, notCompared } from '../rows.ts';
 import { backupRules, isMeasuredAfter } from './backup-rules.ts';
-import { compareAccess, compareMount } from './compare-access.ts';
+import { compareAccess, compareMount, comparePipes } from './compare-access.ts';
 import { compareLayer } from './container-layer.ts';
 import { contentRows } from './content-rows.ts';
 import { traceFiles } from './findings.ts';
@@ -73,7 +73,8 @@ function compareTree(
   if (found?.kind !== 'tree') return [absentRow(expected, occasion)];
   const isBackup = occasion.subject === 'backup';
   // The content of a rebuilt system is compared with its backup.
-  if (!isBackup && occasion.reference === 'production') return compareAccess(expected, found);
+  if (!isBackup && occasion.reference === 'production')
+    return [...compareAccess(expected, found), ...comparePipes(expected, found)];
   if (found.incomplete !== undefined) return [notCompared(cells, found.incomplete)];
 
   // Only a baseline from after the backup shows what still exists.

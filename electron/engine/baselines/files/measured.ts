@@ -69,6 +69,8 @@ export const MeasuredTree = z.object({
   key_id: Text,
   /** Why the listing is incomplete. */
   incomplete: Text.optional(),
+  /** Its named pipes. A backup's are not listed, because a restore never creates one. */
+  pipes: list(Text).optional(),
   /** The paths in a claim that no container sees, because of a subPath or another mount on top. */
   hidden: list(Text).optional(),
   host: z

@@ -397,3 +397,14 @@ onLinux('the read script', () => {
     expect(ask('file_digests', data, '0', './link', './ledger').stdout.match(/\.\/\w+/gu)).toEqual(['./ledger']);
   });
 });
+
+it('names a pipe that the rebuilt application has not created again', async () => {
+  const volume = new Volume('mkfifo log/commands debug-17');
+  const measure = () => measureFolder(join(volume.top, 'data'), { item });
+  const expected = await measure();
+  volume.run('rm log/commands; mv debug-17 debug-204');
+  const rows = compareFiles({ expected, found: await measure(), history: [] }, { ...OCCASION, subject: 'live' });
+  expect(rows.filter(({ result }) => result === 'different')).toMatchObject([
+    { production: 'log/commands', difference: { effect: 'at-risk' } },
+  ]);
+});

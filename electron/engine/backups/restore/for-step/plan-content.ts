@@ -65,10 +65,12 @@ export function planContent(listing: FileListing, rules: ContentRules): PlannedC
     isInside(path, top) && (named?.has(relativeTo(top, path).split('/', 1)[0] ?? '') ?? true);
   const owners = assignOwners(listing, top, rules);
   const plan = new Map<string, PlannedPath>();
+  const specials: string[] = [];
   const total = { files: 0, bytes: 0 };
   for (const [path, listed] of listing.paths) {
-    if (listed.type === 'special' || (path !== top && !isSelected(path))) continue;
-    plan.set(path, { listed, owner: owners.onTarget(path, listed) });
+    if (path !== top && !isSelected(path)) continue;
+    if (listed.type === 'special') specials.push(relativeTo(top, path));
+    else plan.set(path, { listed, owner: owners.onTarget(path, listed) });
     if (listed.type !== 'file') continue;
     total.files += 1;
     total.bytes += listed.size;
@@ -81,7 +83,9 @@ export function planContent(listing: FileListing, rules: ContentRules): PlannedC
     files: String(total.files),
   };
   const what = names === null ? 'The folder is restored' : `The restore is limited to ${listSome(names)}`;
-  return { top, plan, input: { facts, notes: [`${what} from /${top} in the backup.`, ...ofOwners.notes] } };
+  const notes = [`${what} from /${top} in the backup.`, ...ofOwners.notes];
+  if (specials.length > 0) notes.push(`Named pipes, sockets and devices are not restored: ${listSome(specials)}.`);
+  return { top, plan, input: { facts, notes } };
 }
 
 export function selectFromListing(listing: FileListing, rules: ContentRules): SelectedContent {

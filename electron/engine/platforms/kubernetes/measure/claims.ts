@@ -41,8 +41,13 @@ export function measureClaims(
         views = opened;
         const unseen = findHidden(views, item, request);
         let { incomplete } = unseen;
-        for (const view of views) incomplete = (await listView(view, parentsOf(view, views), onEntry)) ?? incomplete;
-        return { ...unseen, incomplete, failure: incomplete ?? 'It could not be listed.' };
+        const pipes: string[] = [];
+        for (const view of views) {
+          const listed = await listView(view, parentsOf(view, views), onEntry);
+          incomplete = listed.incomplete ?? incomplete;
+          pipes.push(...(listed.pipes ?? []).slice(0, FILE_LIMITS.list - pipes.length));
+        }
+        return { ...unseen, incomplete, pipes, failure: incomplete ?? 'It could not be listed.' };
       },
       async readDetails({ digests }) {
         for (const view of views) await readDigests(view, digests, request.key);
@@ -59,8 +64,11 @@ function parentsOf(view: ClaimView, views: readonly ClaimView[]): string[] {
   return ['', ...lineageOf(view.root)].filter((path) => path !== view.root && !isListed(path));
 }
 
-/** Returns why the listing is incomplete, if it is. */
-async function listView(view: ClaimView, parents: readonly string[], onEntry: OnEntry): Promise<string | undefined> {
+async function listView(
+  view: ClaimView,
+  parents: readonly string[],
+  onEntry: OnEntry,
+): Promise<Omit<Listing, 'failure'>> {
   const { host, header, target, root } = view;
   const folders: TreeEntry[] = [];
   const parser = new RecordParser((entry) => {
@@ -82,7 +90,9 @@ async function listView(view: ClaimView, parents: readonly string[], onEntry: On
   ];
   const onOutput = (chunk: Buffer): void => parser.take(chunk);
   const answer = await host.ask('claim_tree', [target, String(LISTING_S), ...skipped], { ...LISTING_LIMITS, onOutput });
-  return explainIncomplete(answer) ?? (parser.isComplete ? undefined : 'The output of stat was not understood.');
+  const incomplete =
+    explainIncomplete(answer) ?? (parser.isComplete ? undefined : 'The output of stat was not understood.');
+  return { incomplete, pipes: parser.pipes.map((path) => pathInClaim(view, path)) };
 }
 
 /** A backup can have paths that no container sees. That is only harmless if production's containers did not either. */

@@ -1,6 +1,6 @@
 /** Parses what `stat` prints in a container. No side effects. */
 import { StringDecoder } from 'node:string_decoder';
-import type { TreeEntry } from '../../../baselines/files/measured.ts';
+import { FILE_LIMITS, type TreeEntry } from '../../../baselines/files/measured.ts';
 
 export const RECORD_END = '//\n';
 const MAX_RECORD = 64 * 1024;
@@ -11,6 +11,7 @@ const RECORD = new RegExp(
   'su',
 );
 const TYPES: Readonly<Record<number, TreeEntry['type']>> = { 0x4: 'folder', 0x8: 'file', 0xa: 'link' };
+const PIPE_MODE = /^1[\da-f]{3} /u;
 
 const milliseconds = (seconds = '', fraction = ''): number => Number(seconds) * 1000 + Number(fraction);
 
@@ -38,6 +39,7 @@ export function parseRecord(record: string): TreeEntry | 'special' | null {
 }
 
 export class RecordParser {
+  readonly pipes: string[] = [];
   readonly #decoder = new StringDecoder();
   readonly #onEntry: (entry: TreeEntry) => void;
   #rest = '';
@@ -54,9 +56,12 @@ export class RecordParser {
   take(chunk: Buffer): void {
     const records = `${this.#rest}${this.#decoder.write(chunk)}`.split(RECORD_END);
     this.#rest = (records.pop() ?? '').slice(-MAX_RECORD);
-    for (const entry of records.map(parseRecord)) {
+    for (const record of records) {
+      const entry = parseRecord(record);
       if (entry === null) this.#hasInvalidRecord = true;
       else if (entry !== 'special') this.#onEntry(entry);
+      else if (PIPE_MODE.test(record) && this.pipes.length < FILE_LIMITS.list)
+        this.pipes.push(record.slice(record.indexOf('/'), FILE_LIMITS.path));
     }
   }
 }

@@ -61,6 +61,7 @@ describe('a claim', () => {
     const { claim, measure } = filledClaim();
     const mounts = [{ mountPath: claim }];
     const production = await measure([webPod({ distroless: mounts, [shell]: mounts })]);
+    expect(production.files).toMatchObject([{ pipes: ['app/pipe'] }]);
     expect(entriesOf(production)).toEqual(entriesOf(await asBackup(claim)));
     expect(listGaps(production, DEPLOYMENT, SETTINGS)).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** Parses the answer to `tree` as it arrives. It reads bytes and only decodes the paths, because it runs for every file. */
-import type { Account, TreeEntry } from '../../../../baselines/files/measured.ts';
+import { type Account, FILE_LIMITS, type TreeEntry } from '../../../../baselines/files/measured.ts';
 
 export interface ListingHeader {
   at: number;
@@ -14,6 +14,7 @@ const TYPES: Readonly<Record<number, TreeEntry['type']>> = {
   [codeOf('l')]: 'link',
 };
 const MAX_RECORD = 1024 ** 2;
+const PIPE = codeOf('p');
 const ZERO = codeOf('0');
 const MINUS = codeOf('-');
 const POINT = codeOf('.');
@@ -24,6 +25,7 @@ const TICK_MS = 10;
 
 export class ListingParser {
   header: ListingHeader | undefined;
+  readonly pipes: string[] = [];
   readonly #onEntry: (entry: TreeEntry, header: ListingHeader) => void;
   /** The folders above the current entry, by depth. */
   readonly #folders: TreeEntry[] = [];
@@ -60,7 +62,8 @@ export class ListingParser {
   }
 
   #readEntry(end: number, header: ListingHeader): void {
-    const type = TYPES[this.#bytes[this.#at] ?? 0];
+    const code = this.#bytes[this.#at] ?? 0;
+    const type = TYPES[code];
     this.#at += 1;
     const depth = this.#readNumber(10);
     const size = this.#readNumber(10);
@@ -69,6 +72,8 @@ export class ListingParser {
     const uid = this.#readNumber(10);
     const gid = this.#readNumber(10);
     const mode = this.#readNumber(8);
+    if (code === PIPE && this.pipes.length < FILE_LIMITS.list)
+      this.pipes.push(this.#bytes.toString(undefined, this.#at, end).slice(0, FILE_LIMITS.path));
     if (type === undefined || this.#at > end || depth > this.#folders.length) return;
     const parent = depth === 0 ? undefined : this.#folders[depth - 1];
     const since = parent === undefined ? 0 : existsSince(ctime, parent, header);

@@ -28,7 +28,7 @@ export interface LocatedItem {
 
 export type OnEntry = (entry: TreeEntry, header: ListingHeader) => void;
 
-export interface Listing extends Pick<MeasuredTree, 'incomplete' | 'hidden'> {
+export interface Listing extends Pick<MeasuredTree, 'incomplete' | 'hidden' | 'pipes'> {
   /** The reason to give if nothing was listed. Null if the folder is known to be missing. */
   failure: string | null;
 }
@@ -83,7 +83,7 @@ function sourceOnHost(host: ProductionHost, request: TreeRequest, { item, path, 
       const answer = await host.ask('tree', [path, String(LISTING_S), ...skipped], { ...LISTING_LIMITS, onOutput });
       // In production, the engine may keep its volumes where this login cannot see them.
       if (answer.status === STATUS.noFolder && request.site !== 'production') return { failure: null };
-      return { failure: explainFailure(answer, path), incomplete: explainIncomplete(answer) };
+      return { failure: explainFailure(answer, path), incomplete: explainIncomplete(answer), pipes: parser.pipes };
     },
     readDetails: (wanted) => readDetails(host, path ?? '', wanted, request.key),
   };
