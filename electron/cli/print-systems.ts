@@ -159,7 +159,12 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     path,
     error: error?.toEnvelope() ?? null,
   }));
-  const provided = findRequirements(folder.dataDir, validRunbooksOf(named), system.disk_space);
+  const provided = findRequirements(
+    folder.dataDir,
+    validRunbooksOf(named),
+    system.disk_space,
+    system.loadComparisons().rebuild,
+  );
   terminal.document({
     system: toSystemJson(system),
     requirements: provided?.requirements,

@@ -51,6 +51,10 @@ export const ComparisonRow = z.object({
   difference: Difference.optional(),
   /** Makes a row that is not a difference a finding. */
   raises: Finding.pick({ code: true, level: true }).optional(),
+  /** Set if the dates in a database show that it is older than its backup. Data loss counts from this time. */
+  content_at: Time.optional(),
+  /** What a service tried to reach when it failed in a rehearsal: a host name, or "the internet". */
+  needs: Text.optional(),
 });
 export type ComparisonRow = z.infer<typeof ComparisonRow>;
 
@@ -81,6 +85,8 @@ export const ComparisonSummary = z.object({
   at_risk: z.array(Difference.shape.id),
   /** A difference with the effect `not-ready` had not been accepted. */
   has_failed: z.boolean(),
+  /** A service needs the internet, so it never started in this rehearsal. */
+  has_unstarted: z.boolean().optional(),
 });
 export type ComparisonSummary = z.infer<typeof ComparisonSummary>;
 
@@ -96,10 +102,10 @@ export type DifferentRow = ComparisonRow & { difference: Difference };
 export const isOpenDifference = (row: ComparisonRow): row is DifferentRow =>
   row.difference !== undefined && row.difference.accepted === undefined;
 
-/** A rebuild can match without these, so whatever reports the match must name them. */
-export const listUncomparedUrls = (rows: readonly ComparisonRow[]): string[] =>
-  rows.flatMap(({ part, result, item }) =>
-    part === 'sites' && result === 'not-compared' && /^https?:/u.test(item) ? item : [],
+/** A rebuild can match without these sites and services, so whatever reports the match must name them. */
+export const listUntried = (rows: readonly ComparisonRow[]): string[] =>
+  rows.flatMap(({ part, result, item, needs }) =>
+    needs !== undefined || (part === 'sites' && result === 'not-compared' && /^https?:/u.test(item)) ? item : [],
   );
 
 /** Returns the worst effect of the differences that nobody has accepted. */

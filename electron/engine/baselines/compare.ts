@@ -1,5 +1,6 @@
 /** Compares two measurements. No side effects. */
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
+import { noteNewerDatabases } from './database-newer.ts';
 import { compareDatabases } from './databases/compare.ts';
 import { compareFiles } from './files/compare.ts';
 import type { Measurement } from './measurement.ts';
@@ -13,7 +14,8 @@ export function compareMeasurements(compared: Compared<Measurement>, occasion: O
     ...compareDatabases(partOf(compared, 'databases'), occasion),
     ...compareFiles(partOf(compared, 'files'), occasion),
   ];
-  if (occasion.subject === 'backup' || occasion.reference === 'backup') return arrangeRows(data);
+  if (occasion.subject === 'backup') return arrangeRows([...data, ...noteNewerDatabases(compared, occasion)]);
+  if (occasion.reference === 'backup') return arrangeRows(data);
   return arrangeRows([
     ...compareSites(partOf(compared, 'sites'), occasion),
     ...compareServices(partOf(compared, 'services'), occasion),

@@ -38,9 +38,10 @@ export function different(cells: Cells, { identity, effect, data_item, log }: Fo
   return { ...shortenCells(cells), result: 'different', difference };
 }
 
-function rankOf({ result, difference }: ComparisonRow): number {
+function rankOf({ result, difference, raises }: ComparisonRow): number {
   if (difference !== undefined) return difference.effect === 'not-ready' ? 0 : 1;
-  return result === 'not-compared' ? 2 : 3;
+  if (raises !== undefined) return 2;
+  return result === 'not-compared' ? 3 : 4;
 }
 
 /** Puts the worst rows first, and lists each difference once. One row with their worst result replaces those over the limit. */

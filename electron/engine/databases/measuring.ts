@@ -3,7 +3,7 @@
  * a lock, and reads a bounded sample of each table. Any I/O goes through a callback.
  */
 import type { Units } from '../../contract/prove.ts';
-import type { DatabaseContent, MeasuredSetting, ServerContent } from './core/measured-content.ts';
+import type { DatabaseContent, MeasuredObject, MeasuredSetting, ServerContent } from './core/measured-content.ts';
 
 export type Measuring = ServerMeasuring | FileMeasuring;
 
@@ -18,10 +18,12 @@ interface SharedMeasuring {
   hasImplicitTables?: true;
   /**
    * Lists the tables of a restored backup. Each line has the measured name and the name for `SqlDialect.quote`, both as
-   * JSON, then `MeasuredTable.position`, and optionally the query for `MeasuredTable.texts` as JSON. An engine has this
-   * exactly if it has SQL.
+   * JSON, then `MeasuredTable.position`, and optionally the queries for `texts` and `last_rowid` as JSON. An engine has
+   * this exactly if it has SQL.
    */
   listRestored?(query: Query): Promise<string>;
+  /** The options without which the engine's dump program leaves out a kind of object. */
+  dumpOptions?: Partial<Record<MeasuredObject['kind'], string>>;
   /** Counts the rows in a table of a restored backup that a measurement leaves out because they expire. */
   countExpiring?(query: Query, table: string): Promise<number>;
 }

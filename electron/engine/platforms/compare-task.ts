@@ -41,8 +41,9 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
   await comparing.record(recorded);
   const open = comparison.rows.filter(isOpenDifference);
   if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
-  if (uncompared.length > 0) print('The rebuild was not fully compared with production.');
-  if (open.length === 0 && uncompared.length === 0) print('The rebuild has no open difference from production.');
+  const isPartial = uncompared.length > 0 || rows.some(({ raises }) => raises?.code === 'not-started');
+  if (isPartial) print('The rebuild was not fully compared with production.');
+  if (open.length === 0 && !isPartial) print('The rebuild has no open difference from production.');
   return {};
 };
 

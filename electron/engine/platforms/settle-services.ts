@@ -149,7 +149,7 @@ function explainSites(
       if (isServed(site)) return site;
       const cause = offline.find((name) => name === site.service || (site.page !== null && isUnreachable(site)));
       if (cause !== undefined)
-        return { ...site, unmeasured: 'Its service needs the internet, which a rehearsal lacks.' };
+        return { ...site, unmeasured: 'Its service needs the internet, which a rehearsal lacks.', is_cut_off: true };
       return { ...site, log: await readLogOf(readers, instances, site.service, options) };
     }),
   );

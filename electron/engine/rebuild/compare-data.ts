@@ -3,7 +3,8 @@ import type { RestoredTarget } from '../../contract/check.ts';
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { DataItem } from '../../contract/snapshot.ts';
 import { compareMeasurements } from '../baselines/compare.ts';
-import { withOrigins } from '../baselines/databases/origins.ts';
+import { noteNewerDatabases } from '../baselines/database-newer.ts';
+import { withLatestDates, withOrigins } from '../baselines/databases/origins.ts';
 import { type Measurement, NOTHING_MEASURED } from '../baselines/measurement.ts';
 import type { Occasion } from '../baselines/occasion.ts';
 import { treesOf } from '../baselines/files/measured.ts';
@@ -47,9 +48,11 @@ export function compareData(sides: DataSides): DataRows {
   const uncovered = findUncovered(deployment, targets, excluded).filter(({ id }) => !restoredIds.has(id));
   const backups = mergeRestores(restores.map((restore) => withVeleroFiles(restore, sides.rebuilt)));
   const results = [...restored.map((item) => compareItem(item, backups, sides)), compareSurroundings(sides)];
-  const production = select(sides.selected.baseline.measurement, (id) => uncovered.some((item) => item.id === id));
+  const { baseline, history } = sides.selected;
+  const notes = noteNewerDatabases({ expected: baseline.measurement, found: backups, history }, occasion);
+  const production = select(baseline.measurement, (id) => uncovered.some((item) => item.id === id));
   return {
-    rows: [...results.flatMap(({ rows }) => rows), ...compareBackup(production, NOTHING_MEASURED, sides)],
+    rows: [...results.flatMap(({ rows }) => rows), ...compareBackup(production, NOTHING_MEASURED, sides), ...notes],
     uncompared: results.flatMap(({ uncompared }) => uncompared),
     ofRebuild: results.flatMap(({ ofRebuild }) => ofRebuild),
   };
@@ -117,7 +120,7 @@ function compareItem(item: DataItem, backups: Measurement, sides: DataSides): Da
 
   // A database that was restored as files or imported has no measured backup, so it is compared with production itself.
   const isDirect = backup.databases.some(({ kind }) => kind === 'unmeasured');
-  if (isDirect) backup.databases = [];
+  backup.databases = isDirect ? [] : withLatestDates(backup.databases, rebuilt.databases);
   const lacking = compareBackup(isDirect ? { ...production, databases: [] } : production, backup, sides);
 
   // A database server rewrites its files when it starts, so its databases are compared instead.

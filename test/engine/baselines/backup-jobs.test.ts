@@ -59,12 +59,15 @@ it('needs the write-ahead log beside a plain copy of an SQLite file', async () =
   const sqlite = "sqlite3 till.db '.dbconfig no_ckpt_on_close on'";
   shop.addSqlite('till.db');
   shop.run(`${FILL}; ${sqlite} 'CREATE TABLE sales AS SELECT value FROM generate_series(1, 90); PRAGMA journal_mode = wal'
-    sleep 0.02; ${sqlite} 'INSERT INTO sales VALUES (91), (92)'
+    sleep 0.02; ${sqlite} 'INSERT INTO sales VALUES (91), (92)'; sleep 0.05
     tar -cf "$BACKUPS/all.tar" .; tar -cf "$BACKUPS/plain.tar" --exclude='till.db-*' .
     cp -a . ../copy; rm ../copy/till.db*; ${sqlite} '.backup ../copy/till.db'; tar -cf "$BACKUPS/online.tar" -C ../copy .`);
   await measure(shop);
   const check = async (at: string) => (await shop.check({ site: { at, only: '.' } })).rows;
-  expect(itemsWith('different', await check('plain.tar'))).toEqual(['File /site/till.db-wal']);
+  expect(itemsWith('different', await check('plain.tar'))).toEqual([
+    'File /site/till.db-wal',
+    'Table sales in till.db',
+  ]);
   for (const at of ['all.tar', 'online.tar']) {
     const rows = await check(at);
     expect(itemsWith('different', rows)).toEqual([]);
@@ -88,4 +91,22 @@ it('compares a physical backup and dumps whose faults only dates or an earlier b
     while [ -e postmaster.pid ]; do sleep 0.05; done; tar -cf "$BACKUPS/cluster.tar" .`);
   const { rows } = await shop.check({ cluster: { at: 'cluster.tar', only: '.' } });
   expect(rows).toContainEqual(expect.objectContaining({ item: 'Database shop', result: 'matches' }));
+});
+
+it('notes a database that was dumped after files were added that the archive lacks', async () => {
+  const shop = new MeasuredShop();
+  await shop.startPostgres();
+  shop.sql('CREATE TABLE scans AS SELECT 1 AS n');
+  shop.run(`${FILL}; pg_dump >"$BACKUPS/first.sql"; sleep 0.05; tar -cf "$BACKUPS/early.tar" .; sleep 0.05
+    echo east >maps/east.bin; sleep 0.05; tar -cf "$BACKUPS/late.tar" .; pg_dump >"$BACKUPS/last.sql"`);
+  await measure(shop);
+  const notesOf = async (files: string, dump: string) => {
+    const { rows } = await shop.check({ site: { at: files, only: '.' }, shop: { at: dump } });
+    return rows.filter(({ raises }) => raises !== undefined);
+  };
+  expect(await notesOf('early.tar', 'last.sql')).toMatchObject([
+    { production: '1 file added in between', raises: { code: 'database-newer', level: 'note' } },
+  ]);
+  expect(await notesOf('early.tar', 'first.sql')).toEqual([]);
+  expect(await notesOf('late.tar', 'last.sql')).toEqual([]);
 });

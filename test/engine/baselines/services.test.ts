@@ -86,7 +86,8 @@ describe('services', () => {
     ],
     ['is stopped in production', EXITED, { state: 'missing' }, 'expected'],
     ['runs once', { is_one_shot: true }, { ...EXITED, exit_status: 0 }, 'expected'],
-    ['needs the internet', {}, { ...EXITED, log: [offline, '    at lookup (dns.js:1)'] }, 'expected'],
+    ['needs the internet', {}, { ...EXITED, log: [offline, '    at lookup (dns.js:1)'] }, 'not-compared'],
+    ['is unhealthy in production too', { health: 'unhealthy' }, { health: 'unhealthy' }, 'not-compared'],
     ['fails after an update check', {}, { ...EXITED, log: [offline, 'Bad key file'] }, 'different'],
     ['cannot resolve another service', {}, { ...EXITED, log: ['main.go:7 lookup db: no such host'] }, 'different'],
     [
@@ -103,6 +104,14 @@ describe('services', () => {
     expect(resultsOf({}, { state: 'missing' }, { ...REHEARSAL, paused: ['web'] })).toBe('expected');
     expect(resultsOf({ ports: [PORT, { ...PORT, port: 9229 }] }, {}, REHEARSAL, [{}])).toBe('matches');
     expect(resultsOf({}, { ...EXITED, log: [offline] }, { ...REHEARSAL, subject: 'live' })).toBe('different');
+  });
+
+  it('raises a finding for a service that never started, with the host that it needs', () => {
+    const log = ['curl: (6) Could not resolve host: plugins.example.org'];
+    const compared = { expected: [service({})], found: [service({ ...looping(6), log })], history: [] };
+    expect(compareServices(compared, REHEARSAL)).toMatchObject([
+      { raises: { code: 'not-started', level: 'at-risk' }, needs: 'plugins.example.org' },
+    ]);
   });
 
   it('does not excuse a failure with an outage during the measurement', () => {
@@ -122,7 +131,9 @@ describe('services', () => {
     expect(partsOf(looping(9), site(GATEWAY))).toEqual(['services']);
     expect(partsOf(looping(9), site(html('Desk')))).toEqual([]);
     expect(partsOf({}, site(GATEWAY))).toEqual([]);
-    expect(partsOf({}, site(html('Desk')), { ...site(), unmeasured: 'It needs the internet.' })).toEqual(['sites']);
+    const unmeasured = { ...site(), unmeasured: 'It was not requested.' };
+    expect(partsOf({}, site(html('Desk')), unmeasured)).toEqual(['sites']);
+    expect(partsOf({}, site(html('Desk')), { ...unmeasured, is_cut_off: true })).toEqual([]);
   });
 
   it('masks secrets in a log before it shortens the lines', () => {

@@ -13,12 +13,13 @@ import { databaseOf } from '../../../electron/engine/databases/registry.ts';
 import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { BackupSamples } from '../../../electron/engine/snapshots/checks/data/backup-samples.ts';
 import { judgeServerRestores } from '../../../electron/engine/snapshots/checks/judge-server-restores.ts';
-import { measureLocalDatabase } from '../../support/measure-databases.ts';
+import { compareMeasured, measureLocalDatabase } from '../../support/measure-databases.ts';
 import { mongoArchive } from '../../support/mongo-dump.ts';
 import { installMongoDb } from '../../support/mongodb.ts';
 import { makeBench } from '../../support/probe.ts';
 import { installPrograms, programFolder } from '../../support/conda-programs.ts';
 import { isLongRun } from '../../support/property-seed.ts';
+import { backUp, contentAges } from '../baselines/databases/dumps.ts';
 import { execute, PASSWORD, type RunningDatabase, startMongoDb, startRedis } from './fixtures.ts';
 
 type Reachable = Pick<RunningDatabase, 'target' | 'env'>;
@@ -157,6 +158,18 @@ describe('MongoDB', { timeout: 600_000 }, () => {
     const log = execute(['sh', '-c', mongodb.server.readScript], env).toString().trim();
     expect(log).toMatch(/\/log$/u);
     expect(existsSync(log)).toBe(false);
+  });
+
+  it('dates a dump by its documents', async () => {
+    const server = await startMongoDb(folder);
+    const local = { engine: 'mongodb', name: 'shop', env: server.env } as const;
+    const insert = (length: number, oldestHours: number) =>
+      server.ask(`db.visits.insertMany(Array.from({length: ${length}},
+        (_, n) => ({createdAt: new Date(Date.now() - (${oldestHours} - n) * 36e5)})))`);
+    insert(2500, 2572);
+    const backup = await backUp(local, mongodb.formats[0], () => server.dump());
+    insert(72, 72);
+    expect(contentAges(compareMeasured(await measureLocalDatabase(local), backup))).toEqual([3]);
   });
 
   const shells = isLongRun ? ['mongo', 'mongosh'] : ['mongo'];

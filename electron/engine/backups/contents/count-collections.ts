@@ -1,7 +1,8 @@
 /** Lists the collections of a restored MongoDB with their document counts and latest timestamps. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { DATES_PER_TABLE, toDisplayName, WRITTEN, type RestoredQuery } from './count-tables.ts';
+import { WRITTEN } from '../../databases/core/row-dates.ts';
+import { isScanned, toDisplayName, type RestoredQuery } from './count-tables.ts';
 
 /** Other date fields may hold appointments, which look recent regardless of the backup's age. */
 const isWritingTime = (field: string): boolean =>
@@ -13,7 +14,7 @@ export async function countCollections(query: RestoredQuery, onCounted: (table: 
   for (const name of await list('collections')) {
     const word = /^[\w.-]+$/u.test(name) ? name : JSON.stringify(name);
     const fields = (await list(`dates ${word}`)).filter(isWritingTime);
-    const named = fields.filter((field) => field !== '_id').slice(0, DATES_PER_TABLE);
+    const named = fields.filter((field) => field !== '_id').filter(isScanned);
     let newest: CountedTable['newest'] = null;
     for (const column of named.length > 0 ? named : fields) {
       const question = `newest ${word} ${column}`;

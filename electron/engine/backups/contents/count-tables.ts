@@ -1,18 +1,19 @@
 /** Lists the tables of a restored database with exact row counts and latest timestamps. Each table is scanned once. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
+import { CREATED, isPlanned, WRITTEN } from '../../databases/core/row-dates.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
 export type RestoredQuery = (sql: string) => Promise<string>;
 
 /** Tables are batched because each query needs a new process or connection. */
 const TABLES_PER_QUERY = 50;
-export const DATES_PER_TABLE = 3;
-/** Date columns that do not record when a row was written. */
-const PLANNED = /expir|until|deadline|schedul|birth|renew|(?<![a-z])(?:due|next|valid|ends?|dob|born)(?![a-z])/iu;
-export const WRITTEN = /creat|updat|modif|insert|chang|edit/iu;
+const DATES_PER_TABLE = 3;
 /** Allows for a name that gives only the day (24 h), plus the largest UTC offset (14 h). */
 const AFTER_BACKUP_MS = 38 * 3_600_000;
+
+/** A baseline prefers the date of creation, so that column is always read. */
+export const isScanned = (column: string, index: number): boolean => index < DATES_PER_TABLE || CREATED.test(column);
 
 interface Table {
   name: string;
@@ -69,12 +70,12 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
     dates: columns
       .flatMap(({ name: column, type }) => {
         const instant = dialect.instant(dialect.quote(column), type);
-        return instant === null || PLANNED.test(column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
+        return instant === null || isPlanned(column)
           ? []
           : [{ column: toDisplayName(column), quoted: dialect.quote(column), instant }];
       })
       .toSorted((a, b) => Number(WRITTEN.test(b.column)) - Number(WRITTEN.test(a.column)))
-      .slice(0, DATES_PER_TABLE),
+      .filter(({ column }, index) => isScanned(column, index)),
   }));
 }
 

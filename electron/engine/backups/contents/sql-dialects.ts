@@ -1,5 +1,6 @@
 /** Per-database SQL for listing tables and reading timestamps. */
 import { mysqlName, sqlName } from '../../../contract/quoting.ts';
+import { isTimeName } from '../../databases/core/row-dates.ts';
 import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
 import { MYSQL_ROWS } from './row-sql/mysql-rows.ts';
@@ -34,14 +35,6 @@ export interface SqlDialect {
 /** Accepts Unix times from 2001 to 2286 in seconds, milliseconds or microseconds. */
 const asSeconds = (column: string): string =>
   `CASE WHEN ${column} BETWEEN 1e9 AND 1e10 THEN ${column} WHEN ${column} BETWEEN 1e12 AND 1e13 THEN ${column} / 1000 WHEN ${column} BETWEEN 1e15 AND 1e16 THEN ${column} / 1000000 END`;
-
-/**
- * Numeric and text columns count as timestamps only if their name suggests it, because IDs can also have ten digits.
- */
-const isTimeName = (column: string): boolean =>
-  /(?<![a-z])(?:at|on|ts|when|unix|day)\W?$|time|(?<![a-z])date|created|updated|modified|edited|changed|added|placed/iu.test(
-    column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'),
-  ) && !/(?:by|id)\W?$/iu.test(column);
 
 export const POSTGRES: SqlDialect = {
   client: POSTGRES_CLIENT,

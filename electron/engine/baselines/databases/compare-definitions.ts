@@ -5,12 +5,16 @@ import type { MeasuredObject, MeasuredSetting } from '../../databases/core/measu
 import { engineOf } from '../../databases/registry.ts';
 import type { Occasion } from '../occasion.ts';
 import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
-import type { DatabasePair } from './compare-tables.ts';
 import { judgeAbsence, latestRestoredOrder } from './judge-missing.ts';
 import type { MeasuredServer } from './measured.ts';
-import { explained, LOST, rowOf } from './verdict.ts';
+import type { DatabasePair } from './timeline.ts';
+import { LOST, rowOf, type Verdict } from './verdict.ts';
 
 const NO_ACCESS = 'The administrator could not log in locally, so they were not read.';
+const STAND_IN_LOCALE: Verdict = {
+  is: 'undecided',
+  reason: "The rehearsal's stand-in server has only this laptop's locales.",
+};
 
 function cellsOf(item: string, production: string, found: string): Cells {
   return { part: 'databases', item, production, found };
@@ -67,7 +71,7 @@ export function compareLocale({ wanted, found, occasion }: DatabasePair): Compar
   if (wanted.locale === undefined || found.locale === undefined) return [];
   if (normalizeLocale(wanted.locale) === normalizeLocale(found.locale)) return [];
   const isStandIn = occasion.subject === 'rehearsal' && usesPackages(occasion);
-  const verdict = isStandIn ? explained("the rehearsal's stand-in server has only this laptop's locales") : LOST;
+  const verdict = isStandIn ? STAND_IN_LOCALE : LOST;
   const cells = cellsOf(`Locale of ${wanted.name}`, wanted.locale, found.locale);
   return [rowOf(cells, verdict, { identity: [wanted.item, 'locale', wanted.locale, found.locale], effect: 'at-risk' })];
 }
@@ -79,7 +83,10 @@ export function compareObjects({ wanted, found, timeline }: DatabasePair): Compa
     const cells = cellsOf(`Schema objects in ${wanted.name}`, 'Unknown', 'Unknown');
     return [notCompared(cells, 'There are more views, routines, triggers and indexes than a baseline can hold.')];
   }
-  const present = new Set(found.objects.map(idOf));
+  // The rebuilt application starts a new row history with its first update.
+  const isRestored = ({ kind, created_by: since = 0 }: MeasuredObject): boolean =>
+    kind !== 'row history' || since < (found.period?.endedMs ?? Infinity) + 1000;
+  const present = new Set(found.objects.filter(isRestored).map(idOf));
   const known = new Set(wanted.objects.map(idOf));
   const surplusKinds = new Set(found.objects.filter((object) => !known.has(idOf(object))).map(({ kind }) => kind));
   const before = new Map(timeline.before?.objects?.map((object) => [idOf(object), object]));
@@ -90,9 +97,12 @@ export function compareObjects({ wanted, found, timeline }: DatabasePair): Compa
     .filter((object) => !present.has(idOf(object)))
     .map((missing) => {
       const id = idOf(missing);
-      const mayBeRenamed = missing.kind !== 'extension' && surplusKinds.has(missing.kind);
+      const mayBeRenamed = !['extension', 'row history'].includes(missing.kind) && surplusKinds.has(missing.kind);
       const verdict = judgeAbsence({ missing, earlier: before.get(id), mayBeRenamed, restoredOrder }, timeline);
-      const cells = cellsOf(`${capitalize(id)} in ${wanted.name}`, 'Present', 'Missing');
+      const option = verdict.is === 'lost' ? engineOf(wanted.engine).measuring.dumpOptions?.[missing.kind] : undefined;
+      const absence = option === undefined ? 'Missing' : `Missing: a dump only has it with ${option}`;
+      const title = missing.kind === 'row history' ? `Row history of ${missing.name}` : capitalize(id);
+      const cells = cellsOf(`${title} in ${wanted.name}`, 'Present', absence);
       return rowOf(cells, verdict, { identity: [wanted.item, id], effect: 'at-risk', data_item: wanted.item });
     });
 }

@@ -3,7 +3,7 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { countOf } from '../../../contract/wording.ts';
 import type { DatabaseContent } from '../../databases/core/measured-content.ts';
 import { type Cells, different } from '../rows.ts';
-import type { DatabasePair } from './compare-tables.ts';
+import type { DatabasePair } from './timeline.ts';
 
 function privilegesOf(database: DatabaseContent | undefined, account: string): Set<string> | null {
   const entry = database?.privileges?.find((one) => one.account === account);

@@ -1,22 +1,24 @@
 /** Compares the tables of one database. No side effects. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
-import { capitalize, countOf } from '../../../contract/wording.ts';
+import { capitalize, countOf, formatDuration, formatUtcDateTime, HOUR_MS, iso } from '../../../contract/wording.ts';
 import { exactly, type MeasuredTable } from '../../databases/core/measured-content.ts';
 import { engineOf } from '../../databases/registry.ts';
+import { listSome } from '../files/labels.ts';
 import type { Occasion } from '../occasion.ts';
-import { type Cells, expected, matching } from '../rows.ts';
+import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
+import { findOldContent, type OldContent } from './judge-dates.ts';
 import { findRenamed, judgeAbsence, judgeUnrestored, latestRestoredOrder } from './judge-missing.ts';
-import { excuseDrained, hasOtherTexts, judgeAgainstBackup, judgeAgainstProduction } from './judge-rows.ts';
+import {
+  excuseDrained,
+  hasOtherTexts,
+  isUnexplained,
+  judgeAgainstBackup,
+  judgeAgainstProduction,
+  WITHOUT_LOG,
+} from './judge-rows.ts';
 import type { MeasuredDatabase } from './measured.ts';
-import type { IndexedDatabase, Timeline } from './timeline.ts';
-import { LOST, rowOf, type Verdict } from './verdict.ts';
-
-export interface DatabasePair {
-  wanted: IndexedDatabase;
-  found: IndexedDatabase;
-  timeline: Timeline;
-  occasion: Occasion;
-}
+import type { DatabasePair } from './timeline.ts';
+import { LOST, MAY_BE_DELETED, MAY_BE_NEWER, rowOf, type Verdict } from './verdict.ts';
 
 const NOT_COUNTED: Verdict = {
   is: 'undecided',
@@ -70,13 +72,40 @@ function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair):
   };
 }
 
-function summarize({ wanted, found, occasion }: DatabasePair): ComparisonRow {
-  const cells: Cells = {
+function cellsOf({ wanted, found }: DatabasePair): Cells {
+  return {
     part: 'databases',
     item: `Database ${wanted.name}`,
     production: describeDatabase(wanted),
     found: describeDatabase(found),
   };
+}
+
+const listNames = (tables: readonly MeasuredTable[]): string => listSome(tables.map(({ name }) => name));
+
+function reportOldContent({ at, tables, isStale }: OldContent, pair: DatabasePair): ComparisonRow {
+  const { item, engine } = pair.wanted;
+  const cells = cellsOf(pair);
+  const age = formatDuration(Math.round((pair.timeline.cutoff - at) / HOUR_MS) * 3600);
+  const lacking = `the ${engineOf(engine).measuring.units.item}s of ${listNames(tables)} since ${formatUtcDateTime(iso(at))}`;
+  const text = `its content is ${age} older than the backup, and lacks ${lacking}`;
+  const difference = { identity: [item, 'old-content'], effect: 'not-ready', data_item: item } as const;
+  const row = isStale ? different({ ...cells, found: `${cells.found}; ${text}` }, difference) : expected(cells, text);
+  return { ...row, content_at: iso(at) };
+}
+
+function describeDoubt({ timeline, occasion }: DatabasePair): string {
+  if (occasion.reference === 'backup') return 'The application may have deleted it after the restore.';
+  return (timeline.after === undefined ? MAY_BE_DELETED : MAY_BE_NEWER).reason;
+}
+
+/** @param similar The tables that have no row of their own. */
+function summarize(pair: DatabasePair, similar: readonly MeasuredTable[]): ComparisonRow {
+  const { wanted, found, occasion } = pair;
+  const cells = cellsOf(pair);
+  const doubted = similar.filter((table) => isUnexplained(table, found.byName.get(table.name) ?? table, pair));
+  if (doubted.length > 0)
+    return notCompared(cells, `It lacks some data of ${listNames(doubted)}. ${describeDoubt(pair)}`);
   const agrees = ({ name, rows }: MeasuredTable): boolean => {
     const other = found.byName.get(name)?.rows;
     if (rows === null || other == null) return false;
@@ -91,6 +120,8 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
   const { wanted, found, occasion } = pair;
   const { units, hasImplicitTables } = engineOf(wanted.engine).measuring;
   const judgeMissing = missingTableJudge(pair);
+  const old = occasion.reference === 'backup' ? null : findOldContent(pair);
+  const similar: MeasuredTable[] = [];
   const rows = wanted.tables.flatMap((table) => {
     const implicit =
       hasImplicitTables === true
@@ -98,7 +129,9 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
         : undefined;
     const restored = found.byName.get(table.name) ?? implicit;
     const verdict = restored === undefined ? judgeMissing(table) : judgePresent(table, restored, pair);
-    if (verdict === null) return [];
+    const isReported = old?.isStale === true && old.tables.includes(table) && verdict !== WITHOUT_LOG;
+    if (verdict === null) similar.push(table);
+    if (verdict === null || isReported) return [];
     const cells: Cells = {
       part: 'databases',
       item: `${capitalize(units.group)} ${table.name} in ${wanted.name}`,
@@ -108,7 +141,8 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
     const identity = [wanted.item, 'table', table.name, verdict === OTHER_ROWS ? 'other-rows' : faultOf(restored)];
     return rowOf(cells, verdict, { identity, effect: 'not-ready', data_item: wanted.item });
   });
-  return rows.every(({ result }) => result === 'expected') ? [summarize(pair), ...rows] : rows;
+  if (old !== null) return [reportOldContent(old, pair), ...rows];
+  return rows.every(({ result }) => result === 'expected') ? [summarize(pair, similar), ...rows] : rows;
 }
 
 function faultOf(restored: MeasuredTable | undefined): string {

@@ -1,7 +1,9 @@
 /** Decides whether a restored table lacks rows that it should have. No side effects. */
+import { isDeepStrictEqual } from 'node:util';
 import { DAY_MS } from '../../../contract/wording.ts';
 import type { MeasuredTable } from '../../databases/core/measured-content.ts';
-import type { Timeline } from './timeline.ts';
+import { hadDates, hasNewerRows, listSkippedDates } from './judge-dates.ts';
+import { type DatabasePair, existedAt, fewest, most, type Timeline } from './timeline.ts';
 import { explained, LOST, LOST_UNLESS_DELETED, MAY_BE_DELETED, MAY_BE_NEWER, type Verdict } from './verdict.ts';
 
 /** Neither a sample nor the time of a backup is exact enough to prove a smaller loss. */
@@ -16,8 +18,10 @@ const TOO_LARGE: Verdict = {
   reason: 'It is too large to count, and the server has no reliable estimate. Run ANALYZE on it.',
 };
 
-const fewest = (table: MeasuredTable): number => table.rows?.min ?? 0;
-const most = (table: MeasuredTable): number => table.rows?.max ?? Infinity;
+export const WITHOUT_LOG: Verdict = {
+  is: 'lost',
+  note: 'it lacks the rows in production’s -wal file. Create the backup with: sqlite3 FILE ".backup COPY"',
+};
 
 function lacksRows(found: number, required: number, isBusy = false): boolean {
   if (found === 0 && !isBusy) return required >= 1;
@@ -50,11 +54,6 @@ function issuedBy(table: MeasuredTable, position: number | undefined): number | 
   if (keys === undefined || position === undefined || (table.position ?? keys.high) < position) return null;
   if (keys.low > position) return 0;
   return Math.max(1, fewest(table) - Math.max(0, keys.high - position));
-}
-
-function existedAt(table: MeasuredTable, time: number): number {
-  const shares = (table.existed ?? []).filter(({ at }) => at < time).map(({ share }) => share);
-  return shares.length === 0 ? 0 : Math.max(1, Math.max(...shares) * fewest(table));
 }
 
 /** Returns how many rows were in the table at both times, at least. Returns null without evidence. */
@@ -91,12 +90,62 @@ function lacksUnchangedRows(table: MeasuredTable, found: MeasuredTable, timeline
   return counts.every((rows) => rows === fewest(table)) && fewest(table) - most(found) > IN_FLIGHT.steady;
 }
 
-/** Returns true if the backup has not reached a key that production had a day earlier, and still has. */
-function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Timeline): boolean {
-  const earlier = all.findLast(({ at }) => at < cutoff - DAY_MS)?.byName.get(table.name);
+/** Returns true if the backup has not reached a key that production had long before it, and still has. */
+function isStale(table: MeasuredTable, found: MeasuredTable, { longBefore }: Timeline): boolean {
+  const earlier = longBefore?.byName.get(table.name);
   if (earlier?.keys === undefined || table.keys === undefined || found.position === undefined) return false;
   const hasKeptRows = (countSurvivors(earlier, table) ?? 0) > 0 && table.keys.high >= earlier.keys.high;
   return hasKeptRows && found.position < Math.min(earlier.keys.high, earlier.position ?? 0);
+}
+
+/** Returns true if the backup lacks rows that were there long before it, however small their share. */
+function lacksOldRows(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): boolean {
+  const { longBefore, after, cutoff } = timeline;
+  if (after === undefined) return false;
+  if (hadDates(longBefore, table, listSkippedDates(table, found, timeline))) return true;
+  const earlier = longBefore?.byName.get(table.name);
+  if (earlier === undefined || fewest(earlier) !== most(earlier)) return false;
+  // Without a deletion counter or keys, the survivors are only estimated from a sample.
+  const isTracked = table.deleted?.epoch !== undefined || issuedBy(table, earlier.position) !== null;
+  const survivors = isTracked ? (countSurvivors(earlier, table) ?? 0) : 0;
+  // A count from before the backup shows that the rows were not imported with their old ids.
+  const dated = Math.min(fewest(earlier), existedAt(table, cutoff - DAY_MS));
+  return Math.max(survivors, dated) - most(found) > IN_FLIGHT.steady;
+}
+
+/** Returns true if the backup has just what the database file has, although the log already had more. */
+function lacksLog(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): boolean {
+  if (table.without_log === undefined || timeline.after === undefined) return false;
+  const { rows, last_rowid: last = 0 } = table.without_log;
+  if (last !== (found.last_rowid ?? 0) || most(found) < rows.min || fewest(found) > (rows.max ?? Infinity))
+    return false;
+  const wasInLog = isDeepStrictEqual(timeline.before?.byName.get(table.name)?.without_log, table.without_log);
+  if (existedAt(table, timeline.cutoff) > 0) return true;
+  // A queue may have been empty again when the backup was made.
+  return (wasInLog && most(found) > 0) || listSkippedDates(table, found, timeline).length > 0;
+}
+
+/** This evidence needs no tolerance. */
+function findCertainLoss(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
+  if (lacksLog(table, found, timeline)) return WITHOUT_LOG;
+  if (isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
+  return lacksUnchangedRows(table, found, timeline) || lacksOldRows(table, found, timeline) ? LOST : null;
+}
+
+/** Returns true if the table lacks a few rows, and nothing shows that they came after the backup or left after the restore. */
+export function isUnexplained(
+  table: MeasuredTable,
+  found: MeasuredTable,
+  { timeline, occasion }: DatabasePair,
+): boolean {
+  if (isVolatile(table.name, timeline)) return false;
+  if (occasion.reference === 'backup') return most(found) + (found.deleted?.rows ?? 0) < fewest(table);
+  if (listSkippedDates(table, found, timeline).length > 0) return true;
+  if (most(found) >= fewest(table)) return false;
+  if (timeline.after === undefined) return true;
+  const before = timeline.before?.byName.get(table.name);
+  const hasEarlierRows = before !== undefined && most(found) >= (countSurvivors(before, table) ?? fewest(before));
+  return !hasEarlierRows && !hasNewerRows(table, found, timeline);
 }
 
 /** Recognises a staging or anonymised copy of the same size: no row is newer than the backup, but none is in it. */
@@ -113,8 +162,8 @@ export function hasOtherTexts(table: MeasuredTable, found: MeasuredTable, { afte
  */
 export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
   const isBusy = isVolatile(table.name, timeline);
-  if (!isBusy && isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
-  if (!isBusy && lacksUnchangedRows(table, found, timeline)) return LOST;
+  const certain = isBusy ? null : findCertainLoss(table, found, timeline);
+  if (certain !== null) return certain;
   const hasNoEstimate = table.rows?.max === null && table.rows.estimate === table.rows.min;
   if (!looksSmaller(found, table)) return hasNoEstimate ? TOO_LARGE : null;
   if (table.lifetime === 'unlogged') return explained('its rows do not survive a crash');

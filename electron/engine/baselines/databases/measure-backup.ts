@@ -93,6 +93,9 @@ function knownCounts({ counts }: OpenedContent, database: string): Map<string, C
   return Map.groupBy(own, ({ name }) => name);
 }
 
+const latestOf = (newest: CountedTable['newest'] | undefined): Partial<MeasuredTable> =>
+  newest == null ? {} : { latest_date: Date.parse(newest.at), latest_column: newest.column };
+
 const parseName = (json = ''): string => z.string().parse(JSON.parse(json));
 
 async function measureWithSql(source: Source, dialect: SqlDialect): Promise<MeasuredTable[] | null> {
@@ -101,20 +104,23 @@ async function measureWithSql(source: Source, dialect: SqlDialect): Promise<Meas
   const listing = (await source.engine.measuring.listRestored?.(selected.query)) ?? '';
   const known = knownCounts(source.opened, selected.name);
   const uncounted: TableQueries = [];
+  const withRowid: TableQueries = [];
   const withText: TableQueries = [];
   const tables = nonEmptyLines(listing).map((line) => {
-    const [name, reference, position = '', textQuery = '""'] = line.split('\t');
+    const [name, reference, position = '', textQuery = '""', rowidQuery = '""'] = line.split('\t');
     const table: MeasuredTable = { name: parseName(name), rows: null };
     if (/^-?\d+$/u.test(position)) table.position = Number(position);
     const [counted, namesake] = known.get(toDisplayName(parseName(reference))) ?? [];
     if (counted === undefined || namesake !== undefined)
       uncounted.push([table, `SELECT count(*) FROM ${dialect.quote(parseName(reference))}`]);
     else table.rows = exactly(counted.rows);
-    if (counted?.newest != null) table.latest_date = Date.parse(counted.newest.at);
+    if (namesake === undefined) Object.assign(table, latestOf(counted?.newest));
+    if (parseName(rowidQuery) !== '') withRowid.push([table, parseName(rowidQuery)]);
     if (parseName(textQuery) !== '') withText.push([table, parseName(textQuery)]);
     return table;
   });
   for await (const [table, count] of askEach(uncounted, selected.query)) table.rows = exactly(Number(count));
+  for await (const [table, rowid] of askEach(withRowid, selected.query)) table.last_rowid = Number(rowid) || 0;
   if (source.key !== undefined) await sampleTexts(withText, selected.query, source.key);
   return tables;
 }
@@ -150,9 +156,9 @@ async function measureWithoutSql(source: Source, item: Item): Promise<MeasuredTa
     await FORMATS[opened.engine].content.count(copy, (table) => counted.push(table));
   }
   const all: MeasuredTable[] = [];
-  for (const { name, rows } of counted) {
+  for (const { name, rows, newest } of counted) {
     const expiring = (await engine.measuring.countExpiring?.(restored.query, name)) ?? 0;
-    all.push({ name, rows: exactly(rows - expiring) });
+    all.push({ name, rows: exactly(rows - expiring), ...latestOf(newest) });
   }
   return selectByPrefix(all, engine, item, database);
 }
@@ -181,10 +187,10 @@ function selectByPrefix(
   database: string,
 ): MeasuredTable[] | null {
   const byDatabase = new Map<string, MeasuredTable[]>();
-  for (const { name, rows } of all) {
+  for (const { name, ...content } of all) {
     const split = item.is_whole_server === true ? undefined : engine.splitTableName?.(name);
     const tables = byDatabase.get(split?.database ?? database) ?? [];
-    tables.push({ name: split?.table ?? name, rows });
+    tables.push({ name: split?.table ?? name, ...content });
     byDatabase.set(split?.database ?? database, tables);
   }
   return byDatabase.size <= 1 ? [...byDatabase.values()].flat() : (byDatabase.get(database) ?? null);

@@ -1,6 +1,7 @@
 /** Arranges production's measurements of one database around the time of a backup. No side effects. */
 import { HOUR_MS } from '../../../contract/wording.ts';
 import type { MeasuredTable } from '../../databases/core/measured-content.ts';
+import type { Occasion } from '../occasion.ts';
 import type { MeasuredDatabase } from './measured.ts';
 
 export interface IndexedDatabase extends MeasuredDatabase {
@@ -15,7 +16,16 @@ export interface Timeline {
   /** Oldest first. */
   all: IndexedDatabase[];
   before: IndexedDatabase | undefined;
+  /** The last one that precedes the dump even if its file was copied later. */
+  longBefore: IndexedDatabase | undefined;
   after: IndexedDatabase | undefined;
+}
+
+export interface DatabasePair {
+  wanted: IndexedDatabase;
+  found: IndexedDatabase;
+  timeline: Timeline;
+  occasion: Occasion;
 }
 
 /** A compressed dump writes about this many rows in a millisecond. */
@@ -29,6 +39,14 @@ export function indexed(database: MeasuredDatabase): IndexedDatabase {
 
 export const totalRows = ({ tables }: MeasuredDatabase): number =>
   tables.reduce((sum, { rows }) => sum + (rows?.estimate ?? 0), 0);
+
+export const fewest = (table: MeasuredTable): number => table.rows?.min ?? 0;
+export const most = (table: MeasuredTable): number => table.rows?.max ?? Infinity;
+
+export function existedAt(table: MeasuredTable, time: number): number {
+  const shares = (table.existed ?? []).filter(({ at }) => at < time).map(({ share }) => share);
+  return shares.length === 0 ? 0 : Math.max(1, Math.max(...shares) * fewest(table));
+}
 
 function cutoffOf(restored: MeasuredDatabase): number {
   if (restored.period === undefined) return -Infinity;
@@ -47,6 +65,7 @@ export function timelineOf(production: readonly MeasuredDatabase[], restored: Me
     safeCutoff: restored.period?.startedMs ?? cutoff - COPY_DELAY_MS,
     all,
     before: all.findLast(({ at }) => at < cutoff),
+    longBefore: all.findLast(({ at }) => at < cutoff - COPY_DELAY_MS),
     after: all.find(({ at }) => at >= ended) ?? all.findLast(({ at }) => at >= cutoff),
   };
 }

@@ -9,14 +9,14 @@ export const LOST_UNLESS_DELETED: Verdict = {
   is: 'lost',
   note: 'if production has changed too, refresh the system',
 };
-export const MAY_BE_NEWER: Verdict = {
+export const MAY_BE_NEWER = {
   is: 'undecided',
   reason: 'Production may have changed since the backup. The next backup will show whether data is missing.',
-};
-export const MAY_BE_DELETED: Verdict = {
+} satisfies Verdict;
+export const MAY_BE_DELETED = {
   is: 'undecided',
   reason: 'Production was last measured before the backup, and may have changed. Refresh the system.',
-};
+} satisfies Verdict;
 
 export const explained = (reason: string): Verdict => ({ is: 'explained', reason });
 

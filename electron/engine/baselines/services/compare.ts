@@ -14,7 +14,7 @@ import {
   type ServiceFault,
   type ServicePair,
 } from './judge-state.ts';
-import { lacksInternet, lastMessage } from './log-evidence.ts';
+import { findOutsideHost, lacksInternet, lastMessage } from './log-evidence.ts';
 import { isMeasuredService, type MeasuredServices } from './measured.ts';
 import { compareJob } from './compare-job.ts';
 import { ROOT_HINT } from '../root-hint.ts';
@@ -66,17 +66,24 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
     const failed = { ...cells, ...describeFault(fault, pair) };
     if (failsOnBothSides(pair))
       return notCompared(failed, 'It was not stable in production either. Fix it there, then refresh the system.');
-    if (isCutOff(pair, occasion)) return expected(failed, 'no internet in a rehearsal');
+    if (isCutOff(pair, occasion)) return reportCutOff(failed, pair);
     const identity = [production.name, fault.code, ...subjectsOf(fault)];
     // An initialiser may only have failed because its work is already in the restored data.
     const effect = hasCompleted(production) ? 'at-risk' : 'not-ready';
     return different(failed, { identity, effect, log: found.log });
   }
-  if (found.health === 'unhealthy') return expected(cells, 'unhealthy in production too');
+  if (found.health === 'unhealthy')
+    return notCompared(cells, 'It was unhealthy in production too. Fix it there, then refresh the system.');
   if (awaitsHealthCheck(pair)) return notCompared(cells, 'Its own health check had no result yet.');
   if (found.ports === null && (production.ports ?? []).length > 0)
     return notCompared(cells, `Its ports could not be read. ${ROOT_HINT}`);
   return matching(cells);
+}
+
+function reportCutOff(cells: Cells, { found }: ServicePair): ComparisonRow {
+  const needs = findOutsideHost(found) ?? 'the internet';
+  const reason = `It never started, because a rehearsal cannot reach ${needs}. A recovery depends on that access.`;
+  return { ...notCompared(cells, reason), raises: { code: 'not-started', level: 'at-risk' }, needs };
 }
 
 function subjectsOf(fault: ServiceFault): string[] {

@@ -21,6 +21,9 @@ export function listUncomparedParts(
   const mayBeDown = required.some(failsOnBothSides) && (rebuilt === undefined || !isServed(rebuilt));
   const parts: ComparisonRow['part'][] = [];
   if (!isMeasured || mayBeDown || required.some(awaitsHealthCheck)) parts.push('services');
-  if (rebuilt?.unmeasured !== undefined && !occasion.paused.includes(rebuilt.service)) parts.push('sites');
+  // No rehearsal can compare the site of a service that needs the internet. Its finding decides the verdict instead.
+  const isOffline = rebuilt?.is_cut_off === true;
+  if (rebuilt?.unmeasured !== undefined && !isOffline && !occasion.paused.includes(rebuilt.service))
+    parts.push('sites');
   return parts;
 }

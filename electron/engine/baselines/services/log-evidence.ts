@@ -18,6 +18,12 @@ const LOCAL_PEER =
 export const lastMessage = (log: readonly string[] = []): string =>
   log.findLast((line) => !AFTER_ERROR.test(line)) ?? '';
 
+/** Returns the outside host that the service's last message names. */
+export const findOutsideHost = ({ log }: MeasuredService): string | undefined =>
+  lastMessage(log)
+    .match(HOST_NAME)
+    ?.findLast((name) => !NOT_PUBLIC.test(name));
+
 export function lacksInternet(
   production: MeasuredService,
   found: MeasuredService,
@@ -27,8 +33,7 @@ export function lacksInternet(
   if (!NO_NETWORK.test(line) || LOCAL_PEER.test(line)) return false;
   const peers = services.filter((name) => name !== found.name);
   if (line.split(/[^\w./-]+|\/\//u).some((word) => peers.includes(word))) return false;
-  const names = line.match(HOST_NAME) ?? [];
-  return production.uses_internet || names.some((name) => !NOT_PUBLIC.test(name));
+  return production.uses_internet || findOutsideHost(found) !== undefined;
 }
 
 export function keepsFailingToConnect({ log = [] }: MeasuredService): boolean {

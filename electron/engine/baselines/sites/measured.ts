@@ -58,6 +58,8 @@ const MeasuredSite = z.object({
   /** Null without TLS, or if the host has no program that prints it. */
   certificate: MeasuredCertificate.nullable(),
   unmeasured: Text.optional(),
+  /** It was not measured because its service needs the internet. */
+  is_cut_off: z.boolean().optional(),
   /** The log of its service, with secrets masked. Only set if it fails on a rebuilt host. */
   log: Difference.shape.log,
 });

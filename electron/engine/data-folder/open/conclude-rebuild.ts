@@ -6,7 +6,7 @@ import type { RebuildRecords, SiteMove } from '../../rebuild/task.ts';
 import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { ActionItems } from '../../audit-log/action-items/action-items.ts';
 import type { Incidents } from '../../recovery/incident/create-incidents.ts';
-import { listUncomparedUrls } from '../../../contract/production-comparison.ts';
+import { listUntried } from '../../../contract/production-comparison.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
 import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
@@ -52,7 +52,7 @@ function summariseComparison({ rebuild, coverage }: RunView): RemainingWork['com
   const rows = rebuild?.comparison?.rows ?? [];
   return {
     differences: rows.flatMap(({ item, difference }) => (difference === undefined ? [] : { id: difference.id, item })),
-    is_complete: coverage.comparison.uncompared.length === 0 && listUncomparedUrls(rows).length === 0,
+    is_complete: coverage.comparison.uncompared.length === 0 && listUntried(rows).length === 0,
   };
 }
 

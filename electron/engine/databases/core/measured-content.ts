@@ -7,6 +7,7 @@ export const DATABASE_LIMITS = {
   settings: 1_000,
   name: 512,
   marks: 16,
+  spans: 80,
   logins: 20,
 } as const;
 
@@ -53,14 +54,26 @@ export const MeasuredTable = Created.extend({
   has_grants: z.boolean().optional(),
   /** The mean of the sampled rows' creation dates, to the hour. */
   mean_date: Time.optional(),
-  /** In a backup, the latest date of a row. */
+  /** The dates in one column of the sampled rows, oldest first. A time without a zone is read as UTC. */
+  dates: z
+    .object({
+      column: MeasuredName,
+      spans: z.array(z.object({ first: Time, last: Time, rows: Count })).max(DATABASE_LIMITS.spans),
+    })
+    .optional(),
+  /** In a backup, the latest date of a row, and its column. */
   latest_date: Time.optional(),
+  latest_column: MeasuredName.optional(),
+  /** In a database file, the number under which the last row is stored. */
+  last_rowid: z.number().optional(),
+  /** What the database file has by itself, if further rows are only in its write-ahead log. */
+  without_log: z.object({ rows: RowCount, last_rowid: z.number().optional() }).optional(),
 });
 export type MeasuredTable = z.infer<typeof MeasuredTable>;
 
 export const MeasuredObject = Created.extend({
-  kind: z.enum(['extension', 'view', 'routine', 'trigger', 'index']),
-  /** The table to which a trigger or an index belongs. */
+  kind: z.enum(['extension', 'view', 'routine', 'trigger', 'index', 'event', 'row history']),
+  /** The table to which a trigger, an index or a row history belongs. */
   table: MeasuredName.optional(),
 });
 export type MeasuredObject = z.infer<typeof MeasuredObject>;

@@ -17,6 +17,18 @@ shell '
   };
   const ascending = (a, b) => a - b;
 
+  const latestDates = (on, name) => {
+    const latest = (limit, projection) =>
+      documents(attempt({ find: name, sort: { _id: -1 }, projection, limit, batchSize: limit, singleBatch: true, maxTimeMS }, on)) || [];
+    const last = latest(1, {})[0] || {};
+    const fields = Object.keys(last).filter((key) => /^[a-z_]+$/i.test(key) && last[key] && last[key].getTime);
+    const named = (pattern) => fields.find((key) => pattern.test(key));
+    const column = named(/^(date_?)?(creat|insert)/i) || named(/creat|insert|updat|modif|chang|edit|^(at|ts|timestamp)$/i) || "_id";
+    const values = latest(LISTED, { [column]: 1 }).map((document) => document[column] || {});
+    const dates = values.map((value) => (value.getTimestamp ? value.getTimestamp() : value)).filter((value) => value.getTime);
+    return { column, seconds: dates.map((date) => Math.floor(date.getTime() / 1000) || 0) };
+  };
+
   const measure = (on, { name, type, options }) => {
     if (Date.now() > deadline) return { name };
     const indexes = documents(attempt({ listIndexes: name, maxTimeMS }, on)) || [];
@@ -27,6 +39,7 @@ shell '
     measured.rows = first.length;
     measured.is_cut = first.length === LISTED;
     measured.hashes = first.map(hashOf).sort(ascending).slice(0, 16);
+    if (type !== "timeseries") measured.dates = latestDates(on, name);
     let sample = first;
     if (measured.is_cut) {
       if (type === "timeseries") return measured;

@@ -19,6 +19,7 @@ import {
   type MeasuredTable,
   type RowCount,
 } from '../core/measured-content.ts';
+import { datesOfValues } from '../core/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 
@@ -30,6 +31,7 @@ const Collection = z.object({
   is_cut: z.boolean().default(false),
   estimate: MaybeNumber,
   hashes: z.array(z.number()).default([]),
+  dates: z.object({ column: z.string(), seconds: z.array(z.number()) }).optional(),
   deciles: z.array(MaybeNumber).default([]),
 });
 type Collection = z.infer<typeof Collection>;
@@ -47,7 +49,11 @@ function countDocuments({ rows, is_cut: isCut, estimate = 0 }: Collection): RowC
   return { estimate, min: Math.max(rows, estimate - margin), max: estimate + margin };
 }
 
-function describeContent({ views, collections }: z.infer<typeof Database>, digest: KeyedDigest): DatabaseContent {
+function describeContent(
+  { views, collections }: z.infer<typeof Database>,
+  now: number,
+  digest: KeyedDigest,
+): DatabaseContent {
   const uses = Map.groupBy(
     collections.flatMap(({ hashes }) => hashes),
     (hash) => hash,
@@ -62,6 +68,7 @@ function describeContent({ views, collections }: z.infer<typeof Database>, diges
       created_by: deciles[0],
       lifetime: collection.expires ? 'expiring' : undefined,
       existed: sharesByTime(deciles, collection.is_cut),
+      dates: collection.dates && datesOfValues(collection.dates.column, collection.dates.seconds, now / 1000),
       marks: marksOf(collection.hashes, digest),
     };
   });
@@ -76,7 +83,9 @@ function parse(output: string, digest: KeyedDigest): ServerMeasurement | null {
   const lines = jsonLines(output);
   const [end] = linesOf(lines.slice(-1), End);
   if (end === undefined) return null;
-  const databases = new Map(linesOf(lines, Database).map((line) => [line.database, describeContent(line, digest)]));
+  const databases = new Map(
+    linesOf(lines, Database).map((line) => [line.database, describeContent(line, end.now, digest)]),
+  );
   return { at: end.now, databases, accounts: accountsIn(lines), settings: settingsIn(lines, digest) };
 }
 

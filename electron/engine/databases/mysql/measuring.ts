@@ -22,6 +22,7 @@ import {
   type MeasuredTable,
   type RowCount,
 } from '../core/measured-content.ts';
+import { DATE_VARIABLES, DateLine, datesOfGroups } from '../core/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { HELD_BACK } from './configure.ts';
 import { READ_SESSION } from './connect.ts';
@@ -88,6 +89,7 @@ function describeContent(
 ): DatabaseContent {
   const samples = new Map(linesOf(lines, Sample).map((sample) => [sample.counted, sample]));
   const probes = new Map(linesOf(lines, Probe).map((probe) => [probe.probed, probe]));
+  const dates = Map.groupBy(linesOf(lines, DateLine), ({ dated }) => dated);
   const tables = linesOf(lines, Table).map((table): MeasuredTable => {
     const { table: name, created, updated, next } = table;
     const sample = samples.get(name);
@@ -105,6 +107,7 @@ function describeContent(
       position: next === undefined ? undefined : next - 1,
       keys: keyRange(probe?.low, probe?.high),
       marks: sample && marksOf(sample.hashes, digest),
+      dates: datesOfGroups(dates.get(name)),
       mean_date: roundedToHour(sample?.mean_date),
     };
   });
@@ -134,8 +137,9 @@ function parse(output: string, digest: KeyedDigest): ServerMeasurement | null {
 export const MYSQL_MEASURING: ServerMeasuring = {
   kind: 'server',
   units: { group: 'table', item: 'row' },
-  script: [READ_SESSION, scriptFile(new URL('./measure.sh', import.meta.url))].join('\n'),
+  script: [READ_SESSION, DATE_VARIABLES, scriptFile(new URL('./measure.sh', import.meta.url))].join('\n'),
   parse,
+  dumpOptions: { routine: '--routines', event: '--events', 'row history': '--dump-history' },
   listRestored: (query) => query(LIST_RESTORED),
   isRestored({ name, is_persisted }, isPackaged) {
     if ([OF_THE_HOST, ...HELD_BACK].some((pattern) => pattern.test(name))) return false;

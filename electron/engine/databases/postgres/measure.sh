@@ -5,6 +5,7 @@
 # A table with more pages is sampled. One with children, such as a hypertable, is counted up to a limit.
 sample_pages=400
 counted_rows=100000
+dated_rows=20000
 deadline=$(($(date +%s) + 60))
 
 # Options of the connection would hide the server's own values of these settings.
@@ -117,11 +118,29 @@ counts="set statement_timeout = '5s';
     order by relpages limit 5000) listed,
     greatest(1, bytes / current_setting('block_size')::int) pages \\gexec"
 
+# A generated key leads to the latest rows of a large table, which a sample of its pages could miss.
+dates="select format('select json_build_object(''dated'', %L, ''in'', current_database(), ''column'', %L,
+        ''first'', min(stamp), ''last'', max(stamp), ''rows'', round(count(*) * 100 / %s))
+      from (select %s as stamp from %s %s) sample where stamp between 1 and 1e11 and now() < to_timestamp($deadline)
+      group by floor($age_scale * ln(1 + greatest(0, date_part(''epoch'', now()) - stamp) / 60))',
+    id, dated, case when generated_key is null then percent else 100 end,
+    format(case when is_number then 'case when length(%1\$I::text) in (10, 13, 16) then left(%1\$I::text, 10)::float8 end'
+      else 'date_part(''epoch'', %I)' end, dated),
+    id::regclass, coalesce('sampled order by sampled.' || generated_key || ' desc limit $dated_rows', 'tablesample system (' || percent || ') repeatable (1)'))
+  from (select c.oid as id, dated, is_number, (select quote_ident(attname) $from_generated_key) as generated_key,
+      least(100, 100.0 * $sample_pages * current_setting('block_size')::int / greatest(1, pg_relation_size(c.oid))) as percent
+    from pg_class c join pg_namespace n on n.oid = relnamespace,
+      lateral (select attname as dated, typcategory = 'N' as is_number from pg_attribute join pg_type t on t.oid = atttypid
+        where attrelid = c.oid and attname !~* '$planned_name' and (typname in ('date', 'timestamp', 'timestamptz')
+          or typname in ('int4', 'int8') and attname ~* '$time_name' and attname !~* '$reference_name')
+        order by attname !~* '$created_name', attname !~* '$written_name', attnum limit 1) best
+    where $is_measured and not relhassubclass and $is_unlocked order by relpages limit 5000) listed \\gexec"
+
 printf '%s\n' "$guards" "$configured" "$session" '\set ON_ERROR_STOP 0' "$server" | run || exit
 for name; do
   # Percent-encoding keeps the name from selecting another server.
   encoded=$(printf %s "$name" | od -An -v -tx1 | tr -d '\n' | tr ' ' %)
-  printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$catalogue" "$privileges" "$anchors" "$texts" "$counts" |
+  printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$catalogue" "$privileges" "$anchors" "$texts" "$counts" "$dates" |
     run -d "postgresql:///$encoded"
 done
 

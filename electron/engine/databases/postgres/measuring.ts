@@ -2,6 +2,7 @@
 import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { DATABASE_LIMITS } from '../core/measured-content.ts';
+import { DATE_VARIABLES } from '../core/row-dates.ts';
 import type { ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 import { POSTGRES_KEPT } from './packaged.ts';
@@ -35,6 +36,7 @@ export const POSTGRES_MEASURING: ServerMeasuring = {
   units: { group: 'table', item: 'row' },
   script: [
     READ_SESSION,
+    DATE_VARIABLES,
     `table_name=${shellText(TABLE_NAME)}`,
     `is_own_schema=${shellText(IS_OWN_SCHEMA)}`,
     `is_measured=${shellText(IS_MEASURED)}`,

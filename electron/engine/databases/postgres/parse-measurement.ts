@@ -22,6 +22,7 @@ import {
   Privileges,
   type RowCount,
 } from '../core/measured-content.ts';
+import { DateLine, datesOfGroups } from '../core/row-dates.ts';
 import type { KeyedDigest, ServerMeasurement } from '../measuring.ts';
 
 const Server = z.object({
@@ -87,6 +88,7 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
   const samples = new Map(linesOf(lines, Sample).map((sample) => [`${sample.counted} ${sample.in}`, sample]));
   const sampleOf: SampleOf = ({ database }, { oid }) => samples.get(`${oid} ${database}`);
   const texts = new Map(linesOf(lines, Texts).map((line) => [`${line.hashed} ${line.in}`, line.texts]));
+  const dates = Map.groupBy(linesOf(lines, DateLine), (line) => `${line.dated} ${line.in}`);
   const logins = Map.groupBy(linesOf(lines, Login), (line) => line.in);
   // After a wraparound, an old id can look recent, and would make new rows look old.
   const anchors = server.has_wrapped
@@ -98,6 +100,7 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
     const tables = database.tables.map((table) => ({
       ...describeTable(table, timeOf, digest(database.epoch + table.file)),
       ...describeRows(sampleOf(database, table), timeOf),
+      dates: datesOfGroups(dates.get(`${table.oid} ${database.database}`)),
       texts: parseTextSample(texts.get(`${table.oid} ${database.database}`), digest),
     }));
     const objects = database.objects.map(({ oid, xid, ...object }) => ({

@@ -92,22 +92,24 @@ export function readCell({ bytes, type }: TreePage, offset: number, usableBytes:
   return { rowid: key?.value, local: bytes.subarray(start, stop), overflow: bytes.readUInt32BE(stop) };
 }
 
-function readInteger(record: Buffer, at: number, serialType: number): number {
+function readNumber(record: Buffer, at: number, serialType: number): number {
   const length = INTEGER_BYTES[serialType] ?? 0;
   if (length === 0) return serialType === 9 ? 1 : 0;
+  if (serialType === 7) return record.readDoubleBE(at);
   return length === 8 ? Number(record.readBigInt64BE(at)) : record.readIntBE(at, length);
 }
 
-function parseRecord(record: Buffer, columns: number, decode: (text: Buffer) => string): (string | number)[] {
+/** Returns fewer values if the row has fewer columns. */
+export function parseRecord(record: Buffer, columns: number, decode: (text: Buffer) => string): (string | number)[] {
   const header = readVarint(record, 0);
   const values: (string | number)[] = [];
   let typeAt = header.end;
   let valueAt = header.value;
-  while (values.length < columns) {
+  while (values.length < columns && typeAt < header.value) {
     const { value: serialType, end } = readVarint(record, typeAt);
     const isText = serialType >= 12;
     const length = isText ? Math.floor((serialType - 12) / 2) : (INTEGER_BYTES[serialType] ?? 0);
-    values.push(isText ? decode(record.subarray(valueAt, valueAt + length)) : readInteger(record, valueAt, serialType));
+    values.push(isText ? decode(record.subarray(valueAt, valueAt + length)) : readNumber(record, valueAt, serialType));
     typeAt = end;
     valueAt += length;
   }

@@ -11,6 +11,7 @@ import {
 import type { DatabaseFile, FileMeasuring, KeyedDigest } from '../measuring.ts';
 import { readCell, readRecords, type Tree, walkTree } from './b-tree.ts';
 import { openPages, type Pages } from './pages.ts';
+import { readDates } from './read-dates.ts';
 
 const SAMPLED_PAGES = 32;
 const HASHED_ROWS = 2_000;
@@ -21,6 +22,7 @@ interface SchemaEntry {
   name: string;
   table: string;
   root: number;
+  sql: string;
 }
 
 /** A write to the file while it is read can mix two states. A later attempt is then more likely to be exact. */
@@ -35,7 +37,9 @@ export const measureFile: FileMeasuring['measure'] = async (file, digest) => {
     try {
       const pages = await openPages(file, before.size);
       if (pages === null) return { reason: 'Its write-ahead log is too large to read. Run a checkpoint.' };
-      result = await withTimes(await measurePages(pages, digest), file);
+      const content = await measurePages(pages, (await lastWrite(file)) ?? 0, digest);
+      if (pages.withoutLog !== undefined) await addUnloggedState(content.tables, pages.withoutLog);
+      result = withTimes(content, await lastWrite(file));
     } catch (thrown) {
       if (!(thrown instanceof RangeError)) throw thrown;
     }
@@ -45,35 +49,76 @@ export const measureFile: FileMeasuring['measure'] = async (file, digest) => {
 };
 
 /** Nothing is newer than the last write. A reader may create an empty log, which does not count. */
-async function withTimes({ tables, objects }: DatabaseContent, file: DatabaseFile): Promise<DatabaseContent> {
+async function lastWrite(file: DatabaseFile): Promise<number | null> {
   const [log, main] = await Promise.all([file.stat('-wal'), file.stat('')]);
-  if (main === null) return { tables, objects };
-  const at = Math.max(main.changedBy, log !== null && log.size > 0 ? log.changedBy : 0);
+  return main && Math.max(main.changedBy, log !== null && log.size > 0 ? log.changedBy : 0);
+}
+
+function withTimes({ tables, objects }: DatabaseContent, at: number | null): DatabaseContent {
+  if (at === null) return { tables, objects };
   return {
     tables: tables.map((table) => ({ ...table, created_by: at, existed: [{ at, share: 1 }] })),
     objects: objects?.map((object) => ({ ...object, created_by: at })),
   };
 }
 
-async function measurePages(pages: Pages, digest: KeyedDigest): Promise<DatabaseContent> {
-  const records = await readRecords(pages, 1, 4);
-  const schema = records.map(([type, name, table, root]): SchemaEntry => ({
+async function readSchema(pages: Pages): Promise<SchemaEntry[]> {
+  const records = await readRecords(pages, 1, 5);
+  return records.map(([type, name, table, root, sql]) => ({
     type: String(type),
     name: String(name),
     table: String(table),
     root: Number(root),
+    sql: String(sql),
   }));
+}
+
+const sampleTree = (pages: Pages, root: number): Promise<Tree> =>
+  walkTree(pages, root, pages.isComplete ? Infinity : SAMPLED_PAGES);
+
+/** Returns 0 for an empty table. */
+function rowidAt(pages: Pages, { leaves }: Tree, end: 0 | -1): number | undefined {
+  const leaf = leaves.at(end);
+  const offset = leaf?.cells.at(end);
+  return leaf === undefined || offset === undefined ? 0 : readCell(leaf, offset, pages.usableBytes).rowid;
+}
+
+/** Records what a copy of the file without its log would have of each table that has grown since the last checkpoint. */
+async function addUnloggedState(tables: readonly MeasuredTable[], pages: Pages): Promise<void> {
+  try {
+    const roots = new Map((await readSchema(pages)).map(({ type, name, root }) => [`${type} ${name}`, root]));
+    for (const table of tables) {
+      const root = roots.get(`table ${table.name}`);
+      if (root === undefined || table.rows === null) continue;
+      const tree = await sampleTree(pages, root);
+      const state = { rows: countRows(tree), last_rowid: rowidAt(pages, tree, -1) };
+      const hasMoreRows = table.rows.min > (state.rows.max ?? Infinity);
+      if (hasMoreRows || (table.last_rowid ?? 0) > (state.last_rowid ?? 0)) table.without_log = state;
+    }
+  } catch (thrown) {
+    // After a partial checkpoint, the file is only consistent together with its log.
+    if (!(thrown instanceof RangeError)) throw thrown;
+  }
+}
+
+async function measurePages(pages: Pages, writtenMs: number, digest: KeyedDigest): Promise<DatabaseContent> {
+  const schema = await readSchema(pages);
   const sequences = schema.find(({ name }) => name === 'sqlite_sequence');
   const issued = sequences === undefined ? [] : await readRecords(pages, sequences.root, 2);
   const positions = new Map(issued.map(([name, position]) => [name, Number(position) || 0]));
   const virtual = new Set(schema.filter(({ type, root }) => type === 'table' && root === 0).map(({ name }) => name));
   const tables: MeasuredTable[] = [];
   const objects: MeasuredObject[] = [];
-  for (const { type, name, table, root } of schema.filter((entry) => !entry.name.startsWith('sqlite_'))) {
+  for (const { type, name, table, root, sql } of schema.filter((entry) => !entry.name.startsWith('sqlite_'))) {
     if (type === 'index' || type === 'trigger') objects.push({ kind: type, name, table });
     else if (root === 0) objects.push({ kind: 'view', name });
-    else if (!isSearchIndex(name, virtual))
-      tables.push({ name, ...(await measureTable(pages, root, positions.get(name), digest)) });
+    else if (isSearchIndex(name, virtual)) continue;
+    else if (pages.isExhausted()) tables.push({ name, rows: null });
+    else {
+      const tree = await sampleTree(pages, root);
+      const dates = readDates(pages, tree, sql, writtenMs);
+      tables.push({ name, dates, ...measureTable(pages, tree, positions.get(name), digest) });
+    }
   }
   return { tables, objects: unlessTooMany(objects) };
 }
@@ -93,14 +138,12 @@ function countRows({ leaves, leafCount, interiorRows }: Tree): RowCount {
   );
 }
 
-async function measureTable(
+function measureTable(
   pages: Pages,
-  root: number,
+  tree: Tree,
   position: number | undefined,
   digest: KeyedDigest,
-): Promise<Omit<MeasuredTable, 'name'>> {
-  if (pages.isExhausted()) return { rows: null };
-  const tree = await walkTree(pages, root, pages.isComplete ? Infinity : SAMPLED_PAGES);
+): Omit<MeasuredTable, 'name'> {
   const { leaves } = tree;
   const hashes: number[] = [];
   // Of a sample, only the first leaf is the same in the next measurement.
@@ -108,12 +151,8 @@ async function measureTable(
     for (const offset of leaf.cells.slice(0, HASHED_ROWS - hashes.length))
       hashes.push(crc32(readCell(leaf, offset, pages.usableBytes).local));
   }
-  const rowidAt = (end: 0 | -1): number | undefined => {
-    const leaf = leaves.at(end);
-    const offset = leaf?.cells.at(end);
-    return leaf === undefined || offset === undefined ? undefined : readCell(leaf, offset, pages.usableBytes).rowid;
-  };
+  const last = rowidAt(pages, tree, -1);
   // Without AUTOINCREMENT, an emptied table uses its rowids again.
-  const keys = position === undefined ? undefined : keyRange(rowidAt(0), rowidAt(-1));
-  return { rows: countRows(tree), position, keys, marks: marksOf(hashes, digest) };
+  const keys = position === undefined || last === 0 ? undefined : keyRange(rowidAt(pages, tree, 0), last);
+  return { rows: countRows(tree), position, keys, last_rowid: last, marks: marksOf(hashes, digest) };
 }

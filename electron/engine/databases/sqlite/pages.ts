@@ -20,6 +20,8 @@ export interface Pages {
   encoding: string;
   isExhausted(): boolean;
   read(numbers: readonly number[]): Promise<Buffer[]>;
+  /** The database file by itself. Unset if the log has no commits. */
+  withoutLog?: Pages;
 }
 
 /** Returns the latest committed version of each page. Frames from before a reset of the log have another salt. */
@@ -63,23 +65,24 @@ export async function openPages(file: DatabaseFile, size: number): Promise<Pages
     throw new RangeError('The header is not valid.');
   const log = await readLog(file, pageBytes);
   if (log === null) return null;
-  const known = pagesInLog(log, pageBytes);
-  const count = Math.ceil(size / pageBytes) + known.size;
+  const logged = pagesInLog(log, pageBytes);
+  const known = new Map<number, Buffer>();
+  const count = Math.ceil(size / pageBytes) + logged.size;
   for (let number = 1; number * pageBytes <= start.length; number += 1) {
-    if (!known.has(number)) known.set(number, start.subarray((number - 1) * pageBytes, number * pageBytes));
+    known.set(number, start.subarray((number - 1) * pageBytes, number * pageBytes));
   }
   let sampledBytes = 0;
   let visits = 0;
-  return {
+  const withPages = (newer: ReadonlyMap<number, Buffer>): Pages => ({
     isComplete,
     usableBytes: pageBytes - start.readUInt8(20),
-    encoding: ENCODINGS[known.get(1)?.readUInt32BE(56) ?? 0] ?? 'utf-8',
+    encoding: ENCODINGS[(newer.get(1) ?? known.get(1))?.readUInt32BE(56) ?? 0] ?? 'utf-8',
     isExhausted: () => sampledBytes > MAX_SAMPLED_BYTES,
     async read(numbers) {
       visits += numbers.length;
-      if (visits > 2 * count || sampledBytes > 2 * MAX_SAMPLED_BYTES || numbers.includes(0))
+      if (visits > 4 * count || sampledBytes > 2 * MAX_SAMPLED_BYTES || numbers.includes(0))
         throw new RangeError('The pages do not form a tree.');
-      const unread = numbers.filter((number) => !known.has(number));
+      const unread = numbers.filter((number) => !newer.has(number) && !known.has(number));
       if (unread.length * pageBytes > 2 * WHOLE_FILE_BYTES) throw new RangeError('The schema is too large.');
       if (unread.length > 0) {
         sampledBytes += unread.length * pageBytes;
@@ -92,7 +95,8 @@ export async function openPages(file: DatabaseFile, size: number): Promise<Pages
         for (const [index, number] of unread.entries())
           known.set(number, bytes.subarray(index * pageBytes, (index + 1) * pageBytes));
       }
-      return numbers.flatMap((number) => known.get(number) ?? []);
+      return numbers.flatMap((number) => newer.get(number) ?? known.get(number) ?? []);
     },
-  };
+  });
+  return { ...withPages(logged), ...(logged.size > 0 && { withoutLog: withPages(new Map()) }) };
 }

@@ -239,6 +239,7 @@ function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
 function describeChecks(comparison: ComparisonSummary | undefined, hasHealthCheck: boolean): string {
   const count = comparison === undefined ? 0 : comparison.not_ready.length + comparison.at_risk.length;
   if (count > 0) return `with ${pluralize(count, 'difference', 'differences')} from production`;
+  if (comparison?.has_unstarted === true) return 'but a service could not start without the internet';
   if (comparison?.uncompared.length === 0) return 'and matched production';
   return hasHealthCheck ? 'and passed its health check' : 'but was not fully compared with production';
 }

@@ -1,6 +1,7 @@
 /** Evaluates the restore tests of a system's backups, and computes the expected data loss. No side effects. */
 import { describeAlarm, describeLastClean, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
+import type { ProductionComparison } from '../../../contract/production-comparison.ts';
 import { formatAgo, formatDuration, formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
@@ -69,6 +70,33 @@ export function judgeBackupTests(
   return {
     ...figures,
     problem: outdated.length > 0 ? judgeAfterAttack(problem, others) : withSuspicion(problem, suspicion),
+  };
+}
+
+/** Measures the data loss from a database's rows, if they end before its backup was made. */
+export function withOldContent(
+  tests: BackupTests,
+  comparison: ProductionComparison | null,
+  rpoSeconds: number | null,
+  downSince: number | null,
+  now: number,
+): BackupTests {
+  const dated = (comparison?.rows ?? []).flatMap((row) =>
+    row.content_at === undefined ? [] : { ...row, at: Date.parse(row.content_at) },
+  );
+  const [oldest] = dated.toSorted((a, b) => a.at - b.at);
+  if (oldest === undefined || tests.lostSeconds === null) return tests;
+  const lostSeconds = Math.round(((downSince ?? now) - oldest.at) / 1000);
+  if (lostSeconds <= tests.lostSeconds) return tests;
+  const latest = `${oldest.item}: the latest backup has no data after ${formatUtcDateTime(iso(oldest.at))}.`;
+  const figures = { ...tests, lostSeconds, latest };
+  // A difference is a finding of its own.
+  if (oldest.difference !== undefined || rpoSeconds === null || lostSeconds <= rpoSeconds) return figures;
+  const wasTooOldAtOnce = Date.parse(comparison?.backup_at ?? '') - oldest.at > rpoSeconds * 1000;
+  const state = wasTooOldAtOnce ? 'failed' : 'not-checked';
+  return {
+    ...figures,
+    problem: tests.problem ?? { code: 'unverified', state, summary: `${latest} That exceeds the RPO.` },
   };
 }
 

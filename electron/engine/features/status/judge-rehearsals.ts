@@ -1,6 +1,6 @@
 /** Derives findings from the rehearsals of a system, and describes the one that makes it Ready. No side effects. */
 import type { Fix } from '../../../contract/prerequisites.ts';
-import { listUncomparedUrls } from '../../../contract/production-comparison.ts';
+import { listUntried } from '../../../contract/production-comparison.ts';
 import { DAY_MS, formatAgo, pluralize, toSentence } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { type Attempt, isFullyCompared, listOpenDifferences } from './rehearsals.ts';
@@ -127,8 +127,8 @@ export function describeReady(facts: VerdictFacts): string {
 function describePass(passed: Attempt, facts: VerdictFacts): string {
   if (!isFullyCompared(passed.coverage)) return `passed its health check. ${whyNotCompared(passed, facts)}`.trim();
   const accepted = listOpenDifferences(passed.coverage, new Map()).length;
-  const urls = listUncomparedUrls(facts.comparisons.load(passed.coverage.comparison)?.rows ?? []);
-  const rest = urls.length === 0 ? '' : ` Not compared: ${listSome(urls)}.`;
+  const untried = listUntried(facts.comparisons.load(passed.coverage.comparison)?.rows ?? []);
+  const rest = untried.length === 0 ? '' : ` Not compared: ${listSome(untried)}.`;
   if (accepted === 0) return `matched production.${rest}`;
   return `matched production except for ${pluralize(accepted, 'accepted difference', 'accepted differences')}.${rest}`;
 }

@@ -1,4 +1,5 @@
 /** Lists what a new server or cluster must provide for a snapshot. */
+import type { ProductionComparison } from '../../../contract/production-comparison.ts';
 import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
 import type { SnapshotView } from '../../../contract/system-view.ts';
 import { formatBytes } from '../../../contract/wording.ts';
@@ -13,7 +14,12 @@ import type { DiskSpace } from '../../../contract/disk-space.ts';
 import { findProviders, type Providers, providersAmong } from '../../snapshots/links/cluster-providers.ts';
 
 /** Returns null if the system of these runbooks has no snapshot. */
-export function findRequirements(dataDir: string, runbooks: readonly Runbook[], disk: DiskSpace | undefined) {
+export function findRequirements(
+  dataDir: string,
+  runbooks: readonly Runbook[],
+  disk: DiskSpace | undefined,
+  rebuild: ProductionComparison | null,
+) {
   const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
   if (definition?.snapshot === undefined) return null;
   const catalog = new SnapshotCatalog(dataDir);
@@ -25,6 +31,7 @@ export function findRequirements(dataDir: string, runbooks: readonly Runbook[], 
         withVeleroNeed(snapshot, usesVelero(definition)),
         disk,
         findProviders(catalog, snapshot),
+        rebuild,
       ),
     }
   );
@@ -34,6 +41,7 @@ export function listRequirements(
   snapshot: Snapshot,
   disk: DiskSpace | undefined,
   providers?: Providers,
+  rebuild?: ProductionComparison | null,
 ): SnapshotView['requirements'] {
   const model = modelOf(snapshot);
   const running = snapshot.workloads.filter(({ is_running }) => is_running && model.site === 'server');
@@ -48,7 +56,8 @@ export function listRequirements(
     'Network storage': [...(ofPlatform['Network storage'] ?? []), ...mounts.map(describeMount)],
     'Free ports': ports.map(({ port, protocol }) => (protocol === 'tcp' ? String(port) : `${port}/udp`)),
   };
-  return toRows(Object.entries(all));
+  const unreached = (rebuild?.rows ?? []).flatMap(({ needs }) => needs ?? []);
+  return toRows([...Object.entries(all), ['Access to', unreached]]);
 }
 
 /** Returns what an empty cluster must provide for these systems together. Those on a server add nothing. */

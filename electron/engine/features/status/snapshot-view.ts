@@ -1,5 +1,6 @@
 /** Describes a system's latest snapshot for its page. It contains nothing from the encrypted part. */
 import { X509Certificate } from 'node:crypto';
+import type { ProductionComparison } from '../../../contract/production-comparison.ts';
 import { imagesOf, type SnapshotCertificate, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { SnapshotView } from '../../../contract/system-view.ts';
 import { iso } from '../../../contract/wording.ts';
@@ -15,7 +16,8 @@ export function viewSnapshot(
   dataDir: string,
   system: string,
   disk: DiskSpace | undefined,
-  needsVelero = false,
+  needsVelero: boolean,
+  rebuild: ProductionComparison | null,
 ): SnapshotView | null {
   const catalog = new SnapshotCatalog(dataDir);
   const snapshot = catalog.latest(system);
@@ -28,7 +30,12 @@ export function viewSnapshot(
     id,
     taken_at,
     drift,
-    requirements: listRequirements(withVeleroNeed(snapshot, needsVelero), disk, findProviders(catalog, snapshot)),
+    requirements: listRequirements(
+      withVeleroNeed(snapshot, needsVelero),
+      disk,
+      findProviders(catalog, snapshot),
+      rebuild,
+    ),
     confirmed_at: host === null ? null : (confirmed[id] ?? taken_at),
     changes: before === null ? [] : compareSnapshots(before, snapshot),
     certificates: certificates.map(viewCertificate),

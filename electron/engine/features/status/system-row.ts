@@ -16,7 +16,13 @@ import { listSystemBackups } from '../../recovery/point-selection/backup-series.
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { findDowntime } from './downtime.ts';
-import { type BackupTests, judgeBackupTests, listOwnLosses, withMissingBackups } from './judge-backup-tests.ts';
+import {
+  type BackupTests,
+  judgeBackupTests,
+  listOwnLosses,
+  withMissingBackups,
+  withOldContent,
+} from './judge-backup-tests.ts';
 import { findSandboxObstacle } from '../../runbooks/system-file/platforms/kubernetes/sandbox-cluster.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
@@ -135,12 +141,15 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts, kitTime);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
+  const downSince = down?.since ?? null;
   const series = listSystemBackups(runbooks, marks).map((backup) => withoutFalseAges(backup, now));
-  const tests = judgeBackupTests(series, objectives.rpo_s, down?.since ?? null, now, {
+  const tests = judgeBackupTests(series, objectives.rpo_s, downSince, now, {
     system,
     suspicions: facts.suspicions?.get(system) ?? [],
   });
-  const backups = withMissingBackups(tests, facts.missingBackups(series, runbooks));
+  const compared = backupComparisonOf(reports.flatMap((report) => report.checks));
+  const byContent = withOldContent(tests, compared, objectives.rpo_s, downSince, now);
+  const backups = withMissingBackups(byContent, facts.missingBackups(series, runbooks));
   const dependsOnClock = reports.some(
     (report) => report.wrong_clock !== undefined && report.checks.some((one) => one.depends_on_clock),
   );
@@ -195,7 +204,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
       return {
-        backup: backupComparisonOf(reports.flatMap((report) => report.checks)),
+        backup: compared,
         rebuild: comparisons.load(shown?.coverage.comparison),
       };
     },

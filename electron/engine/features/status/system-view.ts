@@ -48,6 +48,7 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
   const { snapshot: settings, not_needed = {} } = definition ?? {};
   const reports = new Map(runbooks.map((runbook) => [runbook, folder.readiness.view(runbook)]));
   const reportOf = (runbook: Runbook) => reports.get(runbook) ?? folder.readiness.view(runbook);
+  const comparisons = judged.loadComparisons();
   return {
     row,
     checks: listChecksToRun(runbooks, reportOf).flatMap(({ runbook, id, kind }) => {
@@ -58,8 +59,8 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
     snapshot:
       settings === undefined
         ? null
-        : viewSnapshot(folder.dataDir, row.system, row.disk_space, usesVelero(definition ?? {})),
-    comparisons: judged.loadComparisons(),
+        : viewSnapshot(folder.dataDir, row.system, row.disk_space, usesVelero(definition ?? {}), comparisons.rebuild),
+    comparisons,
     has_system_file: definition !== undefined,
     not_needed,
     sandbox_server: modelOf(settings)?.site === 'server' ? addressOfSandbox(definition) : undefined,

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import type { BackupEngine } from '../../../../electron/contract/check.ts';
+import type { ComparisonRow } from '../../../../electron/contract/production-comparison.ts';
+import { DAY_MS } from '../../../../electron/contract/wording.ts';
 import { type LocalDatabase, measureDump } from '../../../support/measure-databases.ts';
 
 export function makeFolder(): string {
@@ -21,3 +23,7 @@ export async function backUp(database: LocalDatabase, engine: BackupEngine, dump
   writeFileSync(at, dump());
   return measureDump(database, { engine, at }, { startedMs, endedMs: Date.now() });
 }
+
+/** Returns the age in days of each database's content that is older than its backup. */
+export const contentAges = (rows: readonly ComparisonRow[]): number[] =>
+  rows.flatMap(({ content_at: at }) => (at === undefined ? [] : Math.round((Date.now() - Date.parse(at)) / DAY_MS)));

@@ -2,20 +2,59 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { withOrigins } from '../../../../electron/engine/baselines/databases/origins.ts';
 import type { DatabaseFile } from '../../../../electron/engine/databases/measuring.ts';
 import { measureFile } from '../../../../electron/engine/databases/sqlite/measure-file.ts';
 import { damaged, fuzz } from '../../../support/fuzz.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
 import { compareMeasured, itemsWith, measureLocalDatabase } from '../../../support/measure-databases.ts';
 import { execute, startRedis } from '../../databases/fixtures.ts';
-import { backUp, makeFolder } from './dumps.ts';
+import { backUp, contentAges, makeFolder } from './dumps.ts';
 
-it('names the MariaDB tables that a dump filters or skips, and no others', async () => {
+async function startInn() {
   const server = await startMariaDbSource();
   onTestFinished(() => server.stop());
   const env = { PATH: process.env['PATH'] ?? '', MYSQL_UNIX_PORT: server.socket, HOME: makeFolder() };
   execute(['sh', '-c', 'cat >~/.my.cnf'], env, `[client]\nsocket=${server.socket}\n`);
-  const local = { engine: 'mysql', name: 'inn', env } as const;
+  return { server, local: { engine: 'mysql', name: 'inn', env } as const };
+}
+
+it('names old content in a MariaDB dump, and the options for its events and row history', async () => {
+  const { server, local } = await startInn();
+  const arrive = (
+    hours: string,
+  ): string => `INSERT INTO guests (\`it's created\`) SELECT now() - INTERVAL seq HOUR FROM seq_${hours};
+    INSERT INTO meals SELECT unix_timestamp() - seq * 3600 FROM seq_${hours};`;
+  server.sql(`SET GLOBAL time_zone = '-07:00'; CREATE DATABASE inn; USE inn;
+    CREATE TABLE guests (id int AUTO_INCREMENT PRIMARY KEY, \`it's created\` datetime); CREATE TABLE meals (served_at int unsigned);
+    CREATE TABLE rates (n int) WITH SYSTEM VERSIONING; INSERT INTO rates VALUES (1); UPDATE rates SET n = 2;
+    CREATE TABLE taxes (n int, s timestamp(6) AS ROW START, e timestamp(6) AS ROW END, PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING;
+    CREATE EVENT audit ON SCHEDULE EVERY 1 WEEK DO SET @n = 1; ${arrive('2000_to_120')}`);
+  const plain = server.dump(['inn']);
+  const full = server.dump(['--events', '--dump-history', 'inn']);
+  const backup = await backUp(local, 'mysqldump', () => full, 1_100);
+  const production = await measureLocalDatabase(local);
+  expect(compareMeasured(production, backup)).toMatchObject([{ result: 'matches' }]);
+  server.sql(`USE inn; ${arrive('119_to_0')}`);
+  const stale = compareMeasured(await measureLocalDatabase(local), backup);
+  expect(stale).toMatchObject([{ result: 'different', found: expect.stringMatching(/guests, meals|meals, guests/u) }]);
+  expect(contentAges(stale)).toEqual([5]);
+
+  const lostWith = async (dump: Buffer) => {
+    server.sql(`DROP DATABASE inn; CREATE DATABASE inn; USE inn;\n${dump.toString()}
+      DO sleep(0.5); UPDATE rates SET n = 3;`);
+    const rebuilt = withOrigins(await measureLocalDatabase(local), backup, () => undefined);
+    return compareMeasured(production, rebuilt, { subject: 'live' }).filter(({ result }) => result === 'different');
+  };
+  expect(await lostWith(full)).toEqual([]);
+  expect(await lostWith(plain)).toMatchObject([
+    { item: 'Row history of rates in inn', found: expect.stringContaining('--dump-history') },
+    { item: 'Event audit in inn', found: expect.stringContaining('--events') },
+  ]);
+});
+
+it('names the MariaDB tables that a dump filters or skips, and no others', async () => {
+  const { server, local } = await startInn();
   const key = 'id int AUTO_INCREMENT PRIMARY KEY';
   server.sql(`CREATE DATABASE inn; USE inn;
     CREATE TABLE stays (${key}) SELECT seq AS n FROM seq_1_to_50000;

@@ -2,12 +2,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { withOrigins } from '../../../../electron/engine/baselines/databases/origins.ts';
+import { withLatestDates, withOrigins } from '../../../../electron/engine/baselines/databases/origins.ts';
 import { compareMeasured, itemsWith, localPostgres, measureLocalDatabase } from '../../../support/measure-databases.ts';
 import { type Source, startSource } from '../../../support/postgres.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { execute } from '../../databases/fixtures.ts';
-import { backUp } from './dumps.ts';
+import { backUp, contentAges } from './dumps.ts';
 
 const bench = makeBench();
 let source: Source;
@@ -92,6 +92,29 @@ it('names a table with as many other rows, but not one that changed after the du
   expect(itemsWith('different', compareMeasured(await production.measure(), backup))).toEqual(
     production.tables('patients'),
   );
+});
+
+it('dates a dump by its content, in a large table too, and from the rebuilt tables', async () => {
+  const { sql, measure, dump } = createDatabase('ferry');
+  const book = (from: number, to: number): string => `
+    INSERT INTO trips ("sailed at") SELECT now() - n * interval '1 hour' FROM generate_series(${from}, ${to}, -1) n;
+    INSERT INTO fares SELECT extract(epoch FROM now()) * 1000 - n * 36e5 FROM generate_series(least(900, ${from}), ${to}, -1) n;`;
+  sql(`CREATE TABLE trips (id serial PRIMARY KEY, due date, "sailed at" timestamp); CREATE TABLE fares (created bigint);
+    ${book(90_000, 96)}`);
+  const backup = await dump();
+  const rebuilt = await measure();
+  sql(book(95, 0));
+  const production = await measure();
+  const rows = compareMeasured(production, backup);
+  expect(rows).toMatchObject([{ result: 'different', found: expect.stringMatching(/trips, fares|fares, trips/u) }]);
+  expect(contentAges(rows)).toEqual([4]);
+  const counted = backup.map((entry) =>
+    entry.kind === 'database'
+      ? { ...entry, tables: entry.tables.map((one) => ({ name: one.name, rows: one.rows })) }
+      : entry,
+  );
+  expect(compareMeasured(production, counted)).toMatchObject([{ result: 'not-compared' }]);
+  expect(contentAges(compareMeasured(production, withLatestDates(counted, rebuilt)))).toEqual([4]);
 });
 
 it('names a dump without privileges', async () => {

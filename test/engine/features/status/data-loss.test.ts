@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { secondsLostWith } from '../../../../electron/contract/copies.ts';
 import { keepListedTime } from '../../../../electron/engine/backups/names/made-at.ts';
-import { judgeBackupTests } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
+import { judgeBackupTests, withOldContent } from '../../../../electron/engine/features/status/judge-backup-tests.ts';
 import { toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
 
 const TESTED = '2026-03-08T02:00:00.000Z';
@@ -46,4 +46,23 @@ it('testing an older restore point that states a later time does not reduce the 
   const backup = { runbook: 'a', check: 'db', title: 'db', at: '', isNeeded: true, hasWalArchive: false, marks };
   expect(judgeBackupTests([backup], 86_400, null, Date.parse(TESTED)).lostSeconds).toBe(3 * 3600);
   expect(keepListedTime([latest, older], older, '2026-03-06T23:10:00.000Z')).toEqual({});
+});
+
+it.each([
+  [24, undefined],
+  [6, 'not-checked'],
+  [1, 'failed'],
+])('counts from the end of the content, with an RPO of %i hours', (rpoHours, state) => {
+  const cells = { part: 'databases', item: 'Database till', production: '', found: '' } as const;
+  const rows = [{ ...cells, result: 'expected', content_at: '2026-03-07T21:00:00.000Z' } as const];
+  const comparison = { subject: 'backup' as const, at: TESTED, measured_at: TESTED, backup_at: TESTED, rows };
+  const tests = { lostSeconds: 7200, latest: '', problem: null };
+  const { lostSeconds, problem } = withOldContent(
+    tests,
+    comparison,
+    rpoHours * 3600,
+    null,
+    Date.parse(TESTED) + 7_200_000,
+  );
+  expect([lostSeconds, problem?.state]).toEqual([7 * 3600, state]);
 });

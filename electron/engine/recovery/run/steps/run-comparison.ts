@@ -55,6 +55,7 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
         not_ready: idsWith('not-ready'),
         at_risk: idsWith('at-risk'),
         has_failed: effectOf(comparison.rows) === 'not-ready',
+        ...(comparison.rows.some(({ raises }) => raises?.code === 'not-started') && { has_unstarted: true }),
       };
       return context.record(() => {
         const blob = context.journal.blobs.put(

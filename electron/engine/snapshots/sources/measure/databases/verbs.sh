@@ -18,7 +18,10 @@ database_file() {
 # Arguments: PATH SUFFIX
 do_database_stat() {
   database_file "$1" "$2"
-  [ -r "$file" ] && stat -c 'file %s %Z %z .' "$file"
+  changed='%Z %z'
+  # A reader that runs as root sets the owner of the log, and with it the ctime.
+  [ -z "$2" ] || changed='%Y %y'
+  [ -r "$file" ] && stat -c "file %s $changed ." "$file"
 }
 
 # Arguments: PATH SUFFIX BLOCK_BYTES BLOCK...
