@@ -116,6 +116,8 @@ export const IncidentView = z.object({
   restore_point: z.string().optional(),
   /** Several systems were started together, so they are also resumed together. */
   is_joint: z.literal(true).optional(),
+  /** Blackstart opened it only to order the systems of a rehearsal, and closes it afterwards. */
+  is_joint_rehearsal: z.literal(true).optional(),
   /** The person in whose name the remaining systems start. */
   operator: z.object({ id: z.string(), name: z.string() }).optional(),
   /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */
@@ -141,6 +143,9 @@ export const IncidentView = z.object({
   critical: z.array(CriticalPathPart), // in chronological order
 });
 export type IncidentView = z.infer<typeof IncidentView>;
+
+/** True for a live incident, and for one that a person has opened as an exercise. */
+export const isOutage = ({ is_joint_rehearsal }: IncidentView): boolean => is_joint_rehearsal !== true;
 
 export const hasOpenRun = ({ run }: IncidentMember): boolean => run !== null && run.finished_at === null;
 

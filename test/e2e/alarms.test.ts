@@ -7,7 +7,6 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { MARK_UP } from '../../renderer/src/screens/home/texts.ts';
-import { COMPARED } from '../../renderer/src/screens/prove/texts.ts';
 import { SYSTEM } from '../../renderer/src/screens/system/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
@@ -15,6 +14,7 @@ import { launchConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { FINDINGS } from '../../renderer/src/components/texts.ts';
 
 it('shows both alarms, and clears them', { timeout: 240_000 }, async () => {
   const cli = commandFolder();
@@ -49,9 +49,15 @@ it('shows both alarms, and clears them', { timeout: 240_000 }, async () => {
   await press(SYSTEM.seeFailure);
   await see(/^Signs of ransomware in shop/iu, 'test');
   await goTo(page, 'Systems');
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: /ransomware/u })
+    .getByRole('button', { name: FINDINGS.accept.button })
+    .click();
+  await page.getByText(FINDINGS.ransomware).waitFor();
+  await page.getByLabel(FINDINGS.reason.label).fill('We encrypted them');
+  await confirm(FINDINGS.accept.label);
   await press('Shop');
-  await press(COMPARED.intended);
-  await confirm(COMPARED.accept);
   await see(/^Shop: data only/u);
 
   await cli.run(
@@ -71,7 +77,7 @@ it('shows both alarms, and clears them', { timeout: 240_000 }, async () => {
   await see(/^Shop is down/u, 'down');
   await press(MARK_UP.open);
   await confirm(MARK_UP.submit);
-  await see(/^Add a snapshot of Shop/u);
+  await see(/^0 of 1 system/u);
   expect(opened.complaints).toEqual([]);
 });
 

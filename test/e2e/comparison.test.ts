@@ -13,6 +13,7 @@ import { launchConsole } from '../support/electron.ts';
 import { choose, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { LOG_LINE, recordSampleComparison, ROWS } from '../support/sample-comparison.ts';
+import { FINDINGS } from '../../renderer/src/components/texts.ts';
 
 // DOCKER_HOST keeps the test away from any container engine on this machine.
 const ENV = { VAULT: 'a long passphrase of Kim', BLACKSTART_CREDENTIALS: 'vault', DOCKER_HOST: 'unix:///nonexistent' };
@@ -67,7 +68,7 @@ it('shows a log, accepts a difference, withdraws that, selects another backup, a
   await picture('log');
   await page.keyboard.press('Escape');
 
-  await pressButton(COMPARISON.actionFor(COMPARISON.accept, ROWS.service.item));
+  await pressButton(FINDINGS.buttonFor(FINDINGS.accept.button, ROWS.service.item));
   await typeHere(page, 'It is being retired');
   await write(page, dialog.getByLabel('Your name'), 'Kim');
   await picture('accept');
@@ -76,13 +77,13 @@ it('shows a log, accepts a difference, withdraws that, selects another backup, a
   await page.getByText(/^Accepted by Kim on .*: It is being retired$/u).waitFor();
   await picture('accepted');
   await expectAccessible(page, 'comparison');
-  await pressButton(COMPARISON.actionFor(COMPARISON.withdraw, ROWS.service.item));
+  await pressButton(FINDINGS.buttonFor(FINDINGS.withdraw.button, ROWS.service.item));
   await dialog.waitFor();
   await submit();
   await headline(3).waitFor();
 
   await pressButton(COMPARISON.actionFor(COMPARISON.selectBackup, ROWS.folder.item));
-  await pressButton(EDIT.buttonOf(BACKUPS.select, SETTINGS.data));
+  await dialog.waitFor();
   await choose(page, dialog, 'Another location');
   await write(page, dialog.getByRole('textbox', { name: DATA.where.label }), join(cli.folder, 'complete.tar.gz'));
   await picture('select');

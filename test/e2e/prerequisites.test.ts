@@ -112,9 +112,9 @@ it('the window shows drift, refreshes the snapshot, and records what is not need
     page.locator('.prerequisites > li').filter({ has: page.getByRole('heading', { name: label }) });
   const dialog = page.getByRole('dialog');
 
-  await page.getByRole('heading', { name: 'Refresh the snapshot of Shop' }).waitFor();
+  await page.getByRole('button', { name: 'Refresh the snapshot of Shop' }).first().waitFor();
   await look('home');
-  await page.locator('[data-primary]').click();
+  await page.getByRole('button', { name: 'Shop', exact: true }).click();
   await row('Config').getByText('Warning').waitFor();
   await look('drift');
   await page.locator('[data-primary]', { hasText: SNAPSHOT.refresh }).click();

@@ -213,8 +213,8 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
   it('runs the saved checks of a backup whose path is pasted', async () => {
     writeCopy(0, 5);
     await page.keyboard.press('Control+h');
-    const checklist = page.getByRole('region', { name: CHECKLIST.title });
-    await expect.poll(() => checklist.innerText()).toMatch(/Add a server.*Nightly tests.*Contacts.*Recovery kit/su);
+    const checklist = page.getByRole('list', { name: CHECKLIST.title });
+    await expect.poll(() => checklist.innerText()).toMatch(/nightly tests.*contacts.*kit/su);
     await opened.app.evaluate(({ clipboard }, text) => clipboard.writeText(text), at('nas'));
     await page.keyboard.press('Control+v');
     await button(CHOSEN.start).click();

@@ -11,11 +11,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { SIGNER_MATCH } from '../../electron/contract/kit-import.ts';
 import { UNTESTED_REASON } from '../../electron/contract/vocabulary.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { FIELDS, PUBLIC_KEY, REBUILT_SITE } from '../../renderer/src/components/texts.ts';
+import { FIELDS, FINDINGS, PUBLIC_KEY, REBUILT_SITE } from '../../renderer/src/components/texts.ts';
 import * as ADD from '../../renderer/src/screens/add-system/texts.ts';
 import { MAKE, PEOPLE } from '../../renderer/src/screens/escrow/make/texts.ts';
 import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
-import { CHECKLIST, GET_STARTED, UNPROTECTED } from '../../renderer/src/screens/home/texts.ts';
+import { CHECKLIST, GET_STARTED, TO_DO } from '../../renderer/src/screens/home/texts.ts';
 import { HEADLINE, KIT, PACK } from '../../renderer/src/screens/kit/texts.ts';
 import { NIGHTLY } from '../../renderer/src/screens/laptop/texts.ts';
 import { FROM_KIT } from '../../renderer/src/screens/recover-from-kit/texts.ts';
@@ -259,18 +259,19 @@ describe('Kim, with no terminal and one passphrase', () => {
     await picture('settings');
 
     await goTo(page, 'Systems');
-    const unprotected = page.getByRole('region', { name: UNPROTECTED.title(old.address) });
-    await unprotected.waitFor();
+    const accept = page.getByRole('region', { name: TO_DO.title }).getByRole('button', { name: /^Accept.*scratch/u });
+    await accept.waitFor();
     await look('not-protected');
     const ignore = async (): Promise<void> => {
-      await unprotected.getByRole('button', { name: /^Ignore.*scratch/u }).click();
-      await page.getByLabel(UNPROTECTED.reason.label).fill('An experiment');
+      await accept.click();
+      await page.getByLabel(FINDINGS.reason.label).fill('An experiment');
       await enterToHide(page, page.getByRole('dialog'));
+      await accept.waitFor({ state: 'detached' });
     };
     await ignore();
-    await page.getByText(UNPROTECTED.ignored(1, old.address)).click();
-    expect(await unprotected.count()).toBe(0);
-    await button(UNPROTECTED.undo).click();
+    await page.locator('.systems-foot summary').click();
+    await page.getByRole('button', { name: /^Withdraw.*scratch/u }).click();
+    await button(FINDINGS.withdraw.label).click();
     await ignore();
 
     // The notice of the rehearsal's site must not cover the button that starts the next run.
@@ -329,7 +330,7 @@ describe('Kim, with no terminal and one passphrase', () => {
     await goTo(page, 'Systems');
     await page.getByRole('heading', { name: 'Shop is ready' }).waitFor();
     await look('set-up');
-    expect(await page.getByRole('region', { name: CHECKLIST.title }).allInnerTexts()).toEqual([]);
+    expect(await page.getByRole('list', { name: CHECKLIST.title }).allInnerTexts()).toEqual([]);
     expect(shown().complaints).toEqual([]);
   });
 });

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DEPENDS_ON } from '../../electron/contract/recovery-order.ts';
-import { SINGLE_POINTS } from '../../electron/contract/single-points.ts';
 import { SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
 import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { DEPENDENCIES, EDIT } from '../../renderer/src/screens/system/settings/texts.ts';
@@ -14,6 +13,7 @@ import { write } from '../support/fill-in.ts';
 import { goTo, goToTab } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
+import { FINDINGS } from '../../renderer/src/components/texts.ts';
 
 it('edits dependencies, refuses a cycle, and lists each single point of failure once', async () => {
   const cli = commandFolder();
@@ -50,11 +50,13 @@ it('edits dependencies, refuses a cycle, and lists each single point of failure 
   expect(readFileSync(join(shop, 'system.yaml'), 'utf8')).toContain('depends_on: [login]');
   await page.getByText(DEPENDENCIES.dependents(['Wiki'])).waitFor();
   await goToTab(page, 'overview');
-  await page.getByText('secret backup_key of Shop is this laptop').waitFor();
-  expect(await page.getByRole('region', { name: SINGLE_POINTS }).getByRole('listitem').allTextContents()).toEqual([
-    expect.stringContaining('the production host srv1.invalid'),
-    expect.stringContaining('secret backup_key of Shop is this laptop'),
-  ]);
+  const points = page.getByRole('region', { name: FINDINGS.title }).getByText('The only known location');
+  await expect
+    .poll(() => points.allTextContents())
+    .toEqual([
+      expect.stringContaining('the production host srv1.invalid'),
+      expect.stringContaining('secret backup_key'),
+    ]);
   await look('page');
   await expectAccessible(page, 'system');
 

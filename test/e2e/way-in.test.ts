@@ -144,7 +144,8 @@ describe('starting a recovery', { timeout: 120_000 }, () => {
     await page.keyboard.press('Control+h');
     await page
       .locator('.sys')
-      .getByText(/^Exceeds RTO by/u)
+      .getByText(/, exceeds /u)
+      .first()
       .waitFor();
     await look('home');
     expect(opened.complaints).toEqual([]);

@@ -14,7 +14,7 @@ import { isInteractiveSession } from '../terminal.ts';
 import { rehearseWithDependencies } from '../rehearse-together.ts';
 import { abortUnfinished } from '../../engine/features/rehearsal/conduct-rehearsal.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
-import { isJointRehearsal } from '../../engine/features/start-incident/joint-rehearsals.ts';
+import { isJointRehearsal } from '../../engine/recovery/incident/read-incidents.ts';
 import type { RunbookSnapshot } from '../../contract/run/snapshot.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { impliedRepeats, optionalRepeats, proposedRepeats } from '../../contract/run/repeated-steps.ts';

@@ -46,6 +46,12 @@ function useNotices(): { lines: NoticeLine[]; dismiss(id: number): void } {
   };
 }
 
+/** Returning from the start screen must not start a system's fix again. */
+function routeBack(route: Route | null): Route {
+  if (route?.screen === 'system') return { ...route, fix: undefined };
+  return route?.screen === 'start' ? route.from : (route ?? { screen: 'home' });
+}
+
 function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const [route, setRoute] = useState<Route | null>(null);
   const [overlay, setOverlay] = useState<Overlay | null>(null);
@@ -76,7 +82,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
         setRoute((old) => ({
           screen: 'start',
           ...what,
-          from: old?.screen === 'start' ? old.from : (old ?? { screen: 'home' }),
+          from: routeBack(old),
         }));
         setOverlay(null);
       },

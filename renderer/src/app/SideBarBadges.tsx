@@ -6,6 +6,7 @@ import { isKitCurrent } from '../../../electron/contract/kit.ts';
 import { Glyph, type GlyphShape } from '../components/Glyph.tsx';
 import { useEscrow } from '../screens/escrow/use-escrow.ts';
 import { NAVIGATION } from './texts.ts';
+import { isOutage } from '../../../electron/contract/incident-view.ts';
 
 export interface BadgeProps {
   home: HomeView;
@@ -41,8 +42,9 @@ export function SystemsBadge({ home }: BadgeProps) {
 }
 
 export function RecoverBadge({ home: { incidents = [], dead } }: BadgeProps) {
-  return incidents.length > 0 ? (
-    <Badge count={incidents.length} shape="needs" words={NAVIGATION.openOutages(incidents.length)} />
+  const outages = incidents.filter(isOutage);
+  return outages.length > 0 ? (
+    <Badge count={outages.length} shape="needs" words={NAVIGATION.openOutages(outages.length)} />
   ) : (
     <Badge count={dead.length} shape="dead" words={NAVIGATION.servicesDown(dead.join(', '))} />
   );

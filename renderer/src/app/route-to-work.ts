@@ -50,6 +50,19 @@ export function routeToFix({ action: fix, systems, server }: Finding, home: Home
     if (status === undefined) return null;
     return { screen: 'add-system', source: isCluster(status.server) ? 'kubernetes' : 'ssh', login: status.login };
   }
-  if (fix.action === 'rehearse') return { runbook: row.main_runbook, mode: 'rehearsal' };
-  return { screen: 'system', runbook: row.main_runbook, fix: fix.action };
+  const runbook = row.main_runbook;
+  switch (fix.action) {
+    case 'rehearse':
+      return { runbook, mode: 'rehearsal' };
+    case 'add':
+      return { screen: 'add-system', source: 'ssh', ...(row.source === null ? { name: row.system } : {}) };
+    case 'compare':
+      return { screen: 'system', runbook, tab: 'comparison' };
+    case 'add-backup':
+    case 'add-sandbox':
+    case 'choose-sandbox':
+      return { screen: 'system', runbook, tab: 'settings', fix: fix.action };
+    default:
+      return { screen: 'system', runbook, fix: fix.action };
+  }
 }

@@ -14,7 +14,7 @@ export interface ScreenParams {
   home: { show?: 'nightly' | 'examples' };
   demo: { example: Example };
   /** Shows the system that owns this runbook, with that runbook selected. `fix` is started on arrival. */
-  system: { runbook: string; tab?: SystemTab; fix?: Fix['action'] };
+  system: { runbook: string; tab?: SystemTab; fix?: Fix['action'] | undefined };
   'add-system': {
     source?: 'ssh' | 'kubernetes' | 'file';
     test?: string; // The id of a restore test to add without a source.

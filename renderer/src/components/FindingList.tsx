@@ -4,6 +4,7 @@ import {
   describeFinding,
   type Finding,
   type FindingDecision,
+  isChangedBackup,
   keyOf,
   labelOf,
   nameOwners,
@@ -122,13 +123,14 @@ function DecisionDialog({
       label={label}
       reason={isAccepting ? FINDINGS.reason : undefined}
       name="remembered"
-      afterFields={<p className="s13 t2">{effect}</p>}
+      afterFields={<p className="s13 t2">{isAccepting && isChangedBackup(finding) ? FINDINGS.newReference : effect}</p>}
       onConfirm={confirm}
       onClose={onClose}
     >
       <p className="anywhere">
         <b className="semi">{nameOwners(finding)}:</b> {describeFinding(finding)}
       </p>
+      {isAccepting && finding.code === 'ransomware' && <p>{FINDINGS.ransomware}</p>}
     </ConfirmDialog>
   );
 }

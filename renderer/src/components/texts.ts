@@ -239,5 +239,8 @@ export const FINDINGS = {
     label: 'Withdraw acceptance',
     effect: 'The finding is open again. The audit log records your name.',
   },
+  ransomware: 'Accept only if you know who changed these files or rows. The backup will then be listed as verified.',
+  newReference:
+    'This becomes the reference backup for later comparisons, which cannot be undone. The audit log records your name.',
   reason: { label: 'Reason', hint: 'Why this loss or risk is acceptable' },
 };

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { KitStatus } from '../../../electron/contract/kit.ts';
-import { findKitGap } from '../../../renderer/src/screens/home/open-items.ts';
+import { findKitGap, findNightlyGap } from '../../../renderer/src/screens/home/open-items.ts';
 import { sampleRow } from '../../support/system-row.ts';
+import { CHECKLIST } from '../../../renderer/src/screens/home/texts.ts';
 
 const KIT = { number: 1, made_at: '2026-03-01T00:00:00.000Z', summary: '', missing: [] };
 const PACKED = {
@@ -43,4 +44,12 @@ it('shows the kit item for doubtful key shares, and for a plan that is not curre
   expect(isDone({ packed: PACKED }, { setup: { kit_key } })).toBe(false);
   for (const state of ['outdated', 'never-printed'] as const)
     expect(isDone({ packed: PACKED }, { plan: { ...PLAN, state } })).toBe(false);
+});
+
+it('keeps the nightly item until someone gets the result', () => {
+  const settings = { at: '03:30', mail: '', prometheus: '', webhook_service: '' as const };
+  const scheduled = { schedule: { note: '', warnings: [] }, settings, has_webhook: false };
+  expect(findNightlyGap(scheduled)).toBe(CHECKLIST.nightly.silent);
+  expect(findNightlyGap({ ...scheduled, has_webhook: true })).toBeNull();
+  expect(findNightlyGap({ ...scheduled, settings: { ...settings, mail: 'ops@example.com' } })).toBeNull();
 });

@@ -19,7 +19,12 @@ import {
   paramsOfNextAttempt,
   runsOfMember,
 } from '../../recovery/incident/next-starts.ts';
-import { type IncidentRecord, type PlanRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
+import {
+  type IncidentRecord,
+  isJointRehearsal,
+  type PlanRecord,
+  readIncidents,
+} from '../../recovery/incident/read-incidents.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
 import { decideCommand } from '../../recovery/run/rules/decide-command.ts';
@@ -29,7 +34,7 @@ import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
 import { SharedInputs } from './shared-inputs.ts';
 import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
-import { isJointRehearsal, JointRehearsals } from './joint-rehearsals.ts';
+import { JointRehearsals } from './joint-rehearsals.ts';
 
 export interface ConductorOptions extends StartOptions {
   /** Attended runs go from stage to stage by themselves. */

@@ -4,7 +4,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import { runsOf } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, listPendingPlans, runsOfMember } from '../../recovery/incident/next-starts.ts';
-import { type IncidentRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
+import { type IncidentRecord, isJointRehearsal, readIncidents } from '../../recovery/incident/read-incidents.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import type { PlannedSystem } from './plan-incident.ts';
 import { RehearsalHosts } from './rehearsal-hosts.ts';
@@ -13,9 +13,6 @@ interface Listeners {
   onChange?(): void;
   onFault?(message: string): void;
 }
-
-export const isJointRehearsal = ({ plans }: IncidentRecord): boolean =>
-  [...plans.values()].some((plan) => plan.is_joint_rehearsal === true);
 
 /** The window has a second conductor while it adds a server. */
 const inThisProcess = new Set<string>();

@@ -155,3 +155,6 @@ function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): 
     default:
   }
 }
+
+export const isJointRehearsal = ({ plans }: IncidentRecord): boolean =>
+  [...plans.values()].some((plan) => plan.is_joint_rehearsal === true);

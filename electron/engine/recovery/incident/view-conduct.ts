@@ -1,7 +1,7 @@
 /** Pure functions for the parts of an incident's view that come from its start, and for what needs the operator. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../contract/incident-view.ts';
 import type { RunView } from '../../../contract/run.ts';
-import type { IncidentRecord, MemberRecord, PlanRecord } from './read-incidents.ts';
+import { type IncidentRecord, isJointRehearsal, type MemberRecord, type PlanRecord } from './read-incidents.ts';
 
 /** Returns null unless all planned systems have the same restore point. */
 export function commonRestorePoint({ plans }: IncidentRecord): string | null {
@@ -11,7 +11,10 @@ export function commonRestorePoint({ plans }: IncidentRecord): string | null {
 
 export function viewConduct(
   record: IncidentRecord,
-): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'failed_tests' | 'restore_point' | 'is_joint' | 'operator'> {
+): Pick<
+  IncidentView,
+  'what' | 'is_attack' | 'tampering' | 'failed_tests' | 'restore_point' | 'is_joint' | 'is_joint_rehearsal' | 'operator'
+> {
   const { what, is_attack, tampering, failed_tests, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
@@ -21,6 +24,7 @@ export function viewConduct(
     ...(failed_tests === undefined ? {} : { failed_tests }),
     ...(restore_point === null ? {} : { restore_point }),
     ...(record.is_joint === true ? { is_joint: true } : {}),
+    ...(isJointRehearsal(record) ? { is_joint_rehearsal: true } : {}),
     ...(operator === undefined ? {} : { operator }),
   };
 }

@@ -23,8 +23,6 @@ export const COMPARISON = {
   inBackup: 'In the latest backup',
   selectBackup: 'Select backup…',
   viewLog: 'View log',
-  accept: 'Accept…',
-  withdraw: 'Withdraw…',
   review: 'Review differences',
   rehearseAgain: 'Rehearse again',
   close: 'Close',
@@ -33,18 +31,4 @@ export const COMPARISON = {
   logNote: 'Known secrets are masked.',
   times: (comparison: ProductionComparison, now: number): string =>
     describeTimes(comparison, { time: (at) => formatDayTime(at, now), when: (at) => formatAgo(at, now) }),
-};
-
-export const DECISION = {
-  accept: {
-    title: 'Accept this difference',
-    label: 'Accept difference',
-    effect: 'It no longer affects the verdict, until it changes. The audit log records your name and the reason.',
-  },
-  withdraw: {
-    title: 'Withdraw this acceptance',
-    label: 'Withdraw acceptance',
-    effect: 'The difference affects the verdict again. The audit log records your name.',
-  },
-  reason: { label: 'Reason', hint: 'Why the system can be recovered despite this difference' },
 };

@@ -3,7 +3,8 @@ import { Box, FileText, Server } from 'lucide-react';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
-import { Tile } from './Tile.tsx';
+import type { ReactNode } from 'react';
+import type { Route } from '../../app/route.ts';
 
 const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
 
@@ -36,5 +37,25 @@ export function GetStarted() {
         <DropZone />
       </div>
     </div>
+  );
+}
+
+interface TileProps {
+  to: Route;
+  title: string;
+  detail: string;
+  icon?: ReactNode;
+}
+
+/** A card that opens a screen. The title is the only control, and the style sheet stretches it over the card. */
+function Tile({ to, title, detail, icon }: TileProps) {
+  return (
+    <li className="card tile">
+      {icon}
+      <h3>
+        <ScreenLink to={to}>{title}</ScreenLink>
+      </h3>
+      <p className="s13 t2">{detail}</p>
+    </li>
   );
 }

@@ -1,4 +1,4 @@
-/** The home screen, which shows the verdict for each system and the most urgent fix. */
+/** The home screen, which shows what there is to do, and the verdict for each system. */
 import type { ScreenProps } from '../../app/route.ts';
 import { Suspense, useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
@@ -6,20 +6,17 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
-import { useDroppedOrPastedBackup, DropZone } from '../prove/DropZone.tsx';
-import { NormalNotice } from './NormalNotice.tsx';
+import { useDroppedOrPastedBackup } from '../prove/DropZone.tsx';
 import { OutageBanner } from './OutageBanner.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
-import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
+import { describeProgress, mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { DemoCard } from './DemoCard.tsx';
 import { ExampleSection } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
-import { ImportKitOffer } from './ImportKitOffer.tsx';
-import { NotProtected } from './NotProtected.tsx';
-import { findFirstTest, findUrgentFix, isFirstLaunch, type NextAction } from './first-steps.ts';
-import { EXAMPLES, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
+import { isFirstLaunch } from './first-steps.ts';
+import { EXAMPLES, GET_STARTED, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
 import { lazyScreen } from '../../app/lazy-screen.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
@@ -29,29 +26,31 @@ import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { WrongClock } from '../../components/WrongClock.tsx';
+import { type IncidentView, isOutage } from '../../../../electron/contract/incident-view.ts';
+import { HardDriveDownload } from 'lucide-react';
+import { RecoverFromKitButton } from '../recover-from-kit/RecoverFromKitButton.tsx';
 
 // Their forms would delay the first screen.
-const Checklist = lazyScreen(async () => (await import('./Checklist.tsx')).Checklist);
+const ToDo = lazyScreen(async () => (await import('./ToDo.tsx')).ToDo);
+const SettledFindings = lazyScreen(async () => (await import('./ToDo.tsx')).SettledFindings);
 const NightlyDialog = lazyScreen(async () => (await import('../laptop/NightlyDialog.tsx')).NightlyDialog);
 
-function Head({ view, next }: { view: HomeView; next: NextAction | undefined }) {
+function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
   const navigation = useNavigation();
-  const [run] = view.open_runs;
+  const now = useNow();
+  const tested = view.last_tested && HOME.tested(view.last_tested.at, now);
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
   const label = HOME.recover(
     view.systems.filter(({ suspicion, verdict }) => suspicion !== undefined && verdict !== 'down'),
   );
   return (
-    <PageHead title={view.headline} detail={view.detail}>
+    <PageHead title={view.headline} detail={view.detail || tested}>
       <Button to={{ screen: 'add-system', source: 'ssh' }}>{HOME.addSystem}</Button>
       <Button to={{ screen: 'prove' }}>{HOME.prove}</Button>
-      {run === undefined && next === undefined ? (
+      {run === undefined ? (
         <PrimaryButton id="start" label={label} onPress={recover} />
       ) : (
         <Button onPress={recover}>{label}</Button>
-      )}
-      {next !== undefined && (
-        <PrimaryButton id={`first ${next.id}`} label={next.action.label} onPress={() => next.action.run(navigation)} />
       )}
       {run !== undefined && (
         <PrimaryButton id={`open ${run.id}`} label={HOME.backToRun} to={{ screen: 'run', run: run.id }} />
@@ -75,7 +74,7 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
         <PageHead {...HOME.loading} />
       </Page>
     );
-  const { systems, servers = [], incidents = [], open_runs: runs } = view;
+  const { systems, incidents = [], open_runs: runs } = view;
   const foot = (
     <>
       {view.examples.systems.length > 0 && <Systems label={EXAMPLES.systems} systems={view.examples.systems} />}
@@ -94,24 +93,18 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
         <GetStarted />
         <ExampleSection all={view.examples.all} />
         {foot}
-        {runs.length + view.examples.systems.length > 0 && <p className="s12 t3">{SYSTEMS.objectives}</p>}
       </Page>
     );
-  const hasAlarm = systems.some(
-    ({ ransomware, suspicion, verdict }) => (ransomware ?? suspicion) !== undefined || verdict === 'down',
-  );
-  const isCalm = !hasAlarm && incidents.length + runs.length === 0;
-  const next = isCalm ? (findUrgentFix(systems) ?? findFirstTest(systems)) : undefined;
-  const urgent = mostUrgentWork(incidents[0], runs[0]);
+  const rehearsals = incidents.filter((incident) => !isOutage(incident));
+  const urgent = mostUrgentWork(incidents.find(isOutage), runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
-  const otherRuns = runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
-  // Below a server's Ready systems, what is not protected would be out of sight.
-  const exposed = isCalm ? servers.filter(({ not_protected }) => not_protected.length > 0) : [];
+  const shown = outage === null ? rehearsals : [outage, ...rehearsals];
+  const otherRuns = runs.filter(({ incident }) => !shown.some(({ id }) => id === incident?.id));
   return (
     <Page className="homepage" mode={outage?.mode ?? null}>
       <WrongClock warning={view.wrong_clock} />
       <LongPause view={view} />
-      {outage === null ? <Head view={view} next={next} /> : <OutageBanner view={view} outage={outage} />}
+      {outage === null ? <Head view={view} run={otherRuns[0]} /> : <OutageBanner view={view} outage={outage} />}
       <ErrorMessage error={openDropped.error} />
       {route.show === 'examples' && <ExampleSection all={view.examples.all} />}
       <NormalNotice lists={view.normal} />
@@ -119,23 +112,26 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
       <InvalidRunbooks count={view.invalid_runbooks} />
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
-      {exposed.map((status) => (
-        <NotProtected key={status.server} status={status} />
+      {rehearsals.map((rehearsal) => (
+        <RehearsalLine key={rehearsal.id} rehearsal={rehearsal} />
       ))}
+      <Suspense>
+        <ToDo view={view} showsSetup={outage === null && systems.length > 0} />
+      </Suspense>
       {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
-      {servers
-        .filter((status) => !exposed.includes(status))
-        .map((status) => (
-          <NotProtected key={status.server} status={status} />
-        ))}
-      <Suspense>{outage === null && systems.length > 0 && <Checklist view={view} />}</Suspense>
-      <div className="row wrap systems-foot">
-        <p className="s12 t3 grow">{SYSTEMS.objectives}</p>
+      <div className="row systems-foot">
+        <div className="grow">
+          <Suspense>
+            <SettledFindings view={view} />
+          </Suspense>
+          {(outage !== null || otherRuns.some(({ mode }) => mode === 'live')) && (
+            <p className="s12 t3">{SYSTEMS.objectives}</p>
+          )}
+        </div>
         <Button look="quiet" to={{ screen: 'home', show: 'examples' }}>
           {EXAMPLES.show}
         </Button>
       </div>
-      <DropZone />
       {foot}
     </Page>
   );
@@ -180,7 +176,7 @@ function OpenRuns({ runs }: { runs: readonly RunSummary[] }) {
     <Card className="open-runs" title={OPEN_WORK.runs}>
       <ul className="body">
         {runs.map((run) => {
-          const since = parseMillis(run.outage_at);
+          const since = run.mode === 'live' ? parseMillis(run.outage_at) : null;
           return (
             <li key={run.id}>
               <StatusWord state={RUN_LABELS[run.state]} />
@@ -198,5 +194,40 @@ function OpenRuns({ runs }: { runs: readonly RunSummary[] }) {
         })}
       </ul>
     </Card>
+  );
+}
+
+function RehearsalLine({ rehearsal }: { rehearsal: IncidentView }) {
+  const waiting = rehearsal.members.filter(({ needs_operator }) => needs_operator !== undefined);
+  return (
+    <Notice tone="blue">
+      {OPEN_WORK.rehearsal(rehearsal)} {waiting.length > 0 && OPEN_WORK.waiting(waiting.map(({ system }) => system))}{' '}
+      <ScreenLink className="link" to={{ screen: 'incident', id: rehearsal.id }}>
+        {OPEN_WORK.viewRehearsal}
+      </ScreenLink>
+    </Notice>
+  );
+}
+
+/** Points to each recovery that has not returned to normal, also after its incident was closed. */
+function NormalNotice({ lists = [] }: { lists: HomeView['normal'] }) {
+  return lists.map((list) => (
+    <Notice key={list.incident} tone="amber">
+      {describeProgress(list)}.{' '}
+      <ScreenLink className="link" to={{ screen: 'incident', id: list.incident }}>
+        {OPEN_WORK.normal}
+      </ScreenLink>
+    </Notice>
+  ));
+}
+
+/** A fresh laptop may be the replacement for a lost one. */
+function ImportKitOffer() {
+  return (
+    <div className="card row kit-offer">
+      <HardDriveDownload size={20} strokeWidth={1.5} aria-hidden="true" />
+      <p className="grow s13 t2">{GET_STARTED.kit.detail}</p>
+      <RecoverFromKitButton />
+    </div>
   );
 }

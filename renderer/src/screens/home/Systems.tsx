@@ -1,65 +1,51 @@
-/** The systems table, with the verdict, the five prerequisites, the recovery time and the data loss of each system. */
-import type { ReactNode } from 'react';
+/** The systems table: one line for each system, grouped by server or cluster. */
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import {
-  formatRecoveryDuration,
-  isWithinRto,
-  describeBasis,
   expectedSeconds,
+  formatRecoveryTime,
+  isComplete,
+  isWithinRto,
 } from '../../../../electron/contract/recovery-time.ts';
-import { capitalize } from '../../../../electron/contract/wording.ts';
+import { formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { Table } from '../../components/Table.tsx';
+import { TableHead } from '../../components/Table.tsx';
+import { VERDICT_LOOKS } from '../../components/texts.ts';
+import { useNow } from '../../use-now.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 import { MarkUpButton } from './MarkUpButton.tsx';
 import { PREREQUISITE_LOOKS, SYSTEMS } from './texts.ts';
-import { VERDICT_LOOKS } from '../../components/texts.ts';
 
-interface FigureProps {
-  text: string | null;
-  objective: 'RTO' | 'RPO';
-  target: number | null;
-  /** Null if the figure must not be compared with the objective. */
-  compared: number | null;
-  children: ReactNode;
-}
-
-function Figure({ text, objective, target, compared, children }: FigureProps) {
-  const excess = compared === null || target === null ? 0 : compared - target;
+export function Systems({ label, systems }: { label: string; systems: readonly SystemRow[] }) {
+  const hasSites = systems.some(({ site }) => site !== null);
   return (
-    <td>
-      <div className="measure">
-        <span className={`figure${text === null ? ' t2' : excess > 0 ? ' tx c-red' : ''}`}>
-          {text ?? SYSTEMS.notKnown}
-        </span>
-        <span className="sub">{SYSTEMS.objective(objective, target)}</span>
-      </div>
-      {compared !== null && target !== null && <Meter value={compared} target={target} />}
-      {excess > 0 && <div className="sub">{SYSTEMS.exceeds(objective, excess)}</div>}
-      <div className="sub">{children}</div>
-    </td>
+    <section className="card scroll-x" aria-label={label}>
+      <table className="table sys">
+        <TableHead columns={SYSTEMS.columns} />
+        {[...Map.groupBy(systems, ({ site }) => site)].map(([site, rows]) => (
+          <tbody key={site}>
+            {hasSites && <SiteRow site={site} rows={rows} />}
+            {rows.map((row) => (
+              <Row key={row.system} row={row} />
+            ))}
+          </tbody>
+        ))}
+      </table>
+    </section>
   );
 }
 
-function Figures({ row: { recovery_time: time, rto_s, lost_s, rpo_s } }: { row: SystemRow }) {
+function SiteRow({ site, rows }: { site: string | null; rows: readonly SystemRow[] }) {
+  const now = useNow();
+  const rehearsals = rows.flatMap(({ rehearsed_at }) => rehearsed_at ?? []).sort();
   return (
-    <>
-      <Figure
-        text={time === null ? null : formatRecoveryDuration(time)}
-        objective="RTO"
-        target={rto_s}
-        compared={time === null || isWithinRto(time) === null ? null : expectedSeconds(time)}
-      >
-        {time === null ? SYSTEMS.notRehearsed : capitalize(describeBasis(time))}
-      </Figure>
-      <Figure text={lost_s === null ? null : formatMinutes(lost_s)} objective="RPO" target={rpo_s} compared={lost_s}>
-        {lost_s !== null && SYSTEMS.verifiedBackup}
-      </Figure>
-    </>
+    <tr>
+      <th scope="rowgroup" colSpan={SYSTEMS.columns.length}>
+        <b className="semi">{SYSTEMS.site(site)}</b> {SYSTEMS.rehearsed(rehearsals, rows.length, now)}
+      </th>
+    </tr>
   );
 }
 
@@ -67,50 +53,64 @@ function Row({ row }: { row: SystemRow }) {
   return (
     <tr>
       <td>
-        <ScreenLink className="name" to={{ screen: 'system', runbook: row.main_runbook }}>
+        <ScreenLink className="name" title={row.title} to={{ screen: 'system', runbook: row.main_runbook }}>
           {systemName(row.system)}
         </ScreenLink>
-        <div className="sub">{SYSTEMS.about(row)}</div>
       </td>
-      <td>
-        <StatusWord state={{ ...VERDICT_LOOKS[row.verdict], word: row.answer }} />
-        <div className="why">{row.because}</div>
-        {row.single_points.map(({ code, text }) => (
-          <div key={code} className="why tx c-amber" title={text}>
-            {SYSTEMS.singlePoints[code]}
-          </div>
-        ))}
-        {row.is_left_down === true && (
-          <div className="why">
-            <MarkUpButton row={row} />
-          </div>
-        )}
+      <td title={row.because}>
+        <div className="row wrap">
+          <StatusWord state={{ ...VERDICT_LOOKS[row.verdict], word: row.answer }} />
+          {row.is_left_down === true && <MarkUpButton row={row} />}
+        </div>
       </td>
       {Prerequisite.options.map((prerequisite) => {
         const { state, summary } = row.prerequisites[prerequisite];
         const { word, ...look } = PREREQUISITE_LOOKS[state];
         return (
-          <td key={prerequisite} className="prerequisite">
-            <div className={`is-${state}`} title={summary}>
-              <Glyph {...look} />
-              {word}
-            </div>
+          <td key={prerequisite} className="t3" title={`${word}: ${summary}`}>
+            {state === 'not-needed' ? SYSTEMS.none : <Glyph {...look} />}
+            <span className="sr">{word}</span>
           </td>
         );
       })}
-      <Figures row={row} />
+      <RecoveryTimeCell row={row} />
+      <DataLossCell row={row} />
     </tr>
   );
 }
 
-export function Systems({ label, systems }: { label: string; systems: readonly SystemRow[] }) {
+function RecoveryTimeCell({ row: { recovery_time: time, rto_s } }: { row: SystemRow }) {
+  if (time === null) return <td className="t3">{SYSTEMS.unmeasured(rto_s)}</td>;
+  const seconds = expectedSeconds(time);
+  const text = formatMeasured(seconds, rto_s);
+  const isLowerBound = !isComplete(time) || (time.rto_s !== null && isWithinRto(time) === null);
   return (
-    <section className="card scroll-x" aria-label={label}>
-      <Table className="sys" columns={SYSTEMS.columns}>
-        {systems.map((row) => (
-          <Row key={row.system} row={row} />
-        ))}
-      </Table>
-    </section>
+    <td title={formatRecoveryTime(time)}>
+      <Figure text={isLowerBound ? SYSTEMS.atLeast(text) : text} seconds={seconds} target={rto_s} />
+    </td>
+  );
+}
+
+function DataLossCell({ row: { lost_s, rpo_s, prerequisites } }: { row: SystemRow }) {
+  if (lost_s === null)
+    return (
+      <td className="num t3">
+        {prerequisites.backups.state === 'not-needed' ? SYSTEMS.none : SYSTEMS.unmeasured(rpo_s)}
+      </td>
+    );
+  return (
+    <td className="num">
+      <Figure text={formatMinutes(lost_s)} seconds={lost_s} target={rpo_s} />
+    </td>
+  );
+}
+
+function Figure({ text, seconds, target }: { text: string; seconds: number; target: number | null }) {
+  if (target === null) return text;
+  if (seconds > target) return <span className="tx c-red">{SYSTEMS.exceeds(text, target)}</span>;
+  return (
+    <>
+      {text} <span className="t3">{SYSTEMS.within(target)}</span>
+    </>
   );
 }

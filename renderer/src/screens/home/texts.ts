@@ -7,9 +7,11 @@ import {
   STATE_LABELS,
 } from '../../../../electron/contract/prerequisites.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../../../../electron/contract/unloaded-words.ts';
-import { formatDuration, formatMeasured, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
+import { formatAgo, formatDuration, formatMeasured, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { formatMinutes, systemName } from '../../wording.ts';
+import { formatMinutes, nameSystems, systemName } from '../../wording.ts';
+import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
 
 export const HOME = {
   addSystem: 'Add system…',
@@ -19,45 +21,40 @@ export const HOME = {
     first === undefined
       ? 'Start recovery…'
       : `Recover ${others.length === 0 ? systemName(first.system) : `${others.length + 1} systems`}…`,
+  tested: (at: string, now: number) => `A backup was last tested ${formatAgo(at, now)}.`,
   afterPause: 'Open each system and test its backups again.',
-  fix: ({ system, fix }: SystemRow) => `${fix?.action === 'rehearse' ? 'Rehearse' : 'Open'} ${systemName(system)}…`,
   backToRun: 'Return to open run',
   invalid: describeInvalidRunbooks,
   missing: describeMissingPaths,
   viewErrors: 'View errors',
   prove: 'Test a backup…',
-  check: (system: string) => `Check ${systemName(system)}…`,
-  rehearse: (system: string) => `Rehearse ${systemName(system)}…`,
 };
 
-const named = (system: string): string => systemName(system);
-const listed = (systems: readonly SystemRow[]): string => joinWithAnd(systems.map(({ system }) => named(system)));
+export const TO_DO = {
+  title: 'To do',
+  count: (count: number) => pluralize(count, 'item', 'items'),
+  settled: (count: number) => `Notes and accepted findings (${count})`,
+};
 
 export const CHECKLIST = {
   title: 'Setup',
-  server: {
-    title: 'Add a server',
-    missing: 'Scan a server or cluster, so that it can be rebuilt from nothing.',
-    unsignedTitle: 'Sign runbooks',
-    unsigned: (systems: readonly SystemRow[]) => `Read and sign the runbooks of ${listed(systems)}.`,
-    add: 'Add server…',
-    sign: 'Review runbooks',
+  signing: {
+    missing: (systems: readonly SystemRow[]) => `Read and sign the runbooks of ${nameSystems(systems)}.`,
+    action: 'Review runbooks',
   },
   nightly: {
-    title: 'Nightly tests',
     missing: 'Test the backups every night, and get an alert when one fails.',
+    silent: 'Nobody gets an alert when a nightly test fails. Add a webhook or an email address.',
     action: 'Set up nightly tests…',
   },
   kit: {
-    title: 'Recovery kit',
     missing: 'Create key shares, a USB drive and a printed plan, in case this laptop is lost.',
     doubt: (doubt: string) => `The key that opens the kit needs attention: ${doubt}.`,
     unprinted: 'Print the recovery plan, and keep it with the kit.',
     action: 'View kit',
   },
   contacts: {
-    title: 'Contacts',
-    missing: (systems: readonly SystemRow[]) => `Enter whom to call about ${listed(systems)}.`,
+    missing: (systems: readonly SystemRow[]) => `Enter whom to call about ${nameSystems(systems)}.`,
     action: 'Add contacts…',
   },
 };
@@ -123,32 +120,26 @@ export const UNPROTECTED = {
 };
 
 export const SYSTEMS = {
-  singlePoints: {
-    'backups-on-production-host': 'Backup only on production host',
-    'key-on-laptop': 'Key only on this laptop',
-    'backups-on-laptop': 'Backups kept on this laptop',
-    'backups-in-one-place': 'All backups in one place',
-  },
   label: 'Systems',
-  columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'],
-  about: ({ system, title, runbooks, source }: SystemRow) => {
-    if (source !== null)
-      return { compose: 'Compose', systemd: 'systemd', jobs: 'Jobs', kubernetes: 'Kubernetes' }[source];
-    if (runbooks.length > 1) return `${runbooks.length} runbooks`;
-    return title.toLowerCase() === systemName(system).toLowerCase() ? 'No snapshot' : title;
+  columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', { numeric: 'Data loss' }],
+  site: (site: string | null) => (site === null ? 'Other systems' : (parseClusterAddress(site)?.context ?? site)),
+  /** @param times Oldest first. A site counts as rehearsed when its least recent system was. */
+  rehearsed: (times: readonly string[], total: number, now: number): string => {
+    const [oldest] = times;
+    if (oldest === undefined) return '';
+    return times.length < total ? `${times.length} of ${total} rehearsed` : `rehearsed ${formatAgo(oldest, now)}`;
   },
   objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
-  notKnown: 'Unknown',
-  notRehearsed: 'Not rehearsed',
-  verifiedBackup: 'Latest verified backup',
-  objective: (name: 'RTO' | 'RPO', target: number | null) =>
-    target === null ? `No ${name}` : `${name} ${formatDuration(target)}`,
-  exceeds: (name: 'RTO' | 'RPO', by: number) => `Exceeds ${name} by ${formatMinutes(Math.ceil(by))}`,
+  unmeasured: (target: number | null) => (target === null ? 'Unknown' : `Unknown, target ${formatDuration(target)}`),
+  none: '–',
+  atLeast: (time: string) => `At least ${time}`,
+  within: (target: number) => `of ${formatDuration(target)}`,
+  exceeds: (time: string, target: number) => `${time}, exceeds ${formatDuration(target)}`,
 };
 
 export const MARK_UP = {
   open: 'Mark as up…',
-  title: (system: string) => `Mark ${named(system)} as up`,
+  title: (system: string) => `Mark ${systemName(system)} as up`,
   consequence: 'Confirm that the system is working again. Your name and the time are recorded in the audit log.',
   submit: 'Mark as up',
 };
@@ -166,6 +157,11 @@ export const OPEN_WORK = {
   normal: 'View what remains',
   runs: 'Open runs',
   open: 'Open',
+  rehearsal: ({ members, total }: IncidentView) =>
+    members.some(({ run }) => run?.state === 'interrupted')
+      ? `The rehearsal of ${nameSystems(members)} was interrupted.`
+      : `Rehearsing ${nameSystems(members)}: ${total.recovered} of ${total.of} done.`,
+  viewRehearsal: 'View rehearsal',
   resume: 'Resume…',
   runClock: (since: number, target: number | null) =>
     `${formatMinutes(since)} since incident start${target === null ? '' : `, RTO ${formatDuration(target)}`}`,

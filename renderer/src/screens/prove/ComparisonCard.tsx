@@ -10,8 +10,11 @@ import type { RestoreTestView } from '../../../../electron/contract/prove-method
 import { Card } from '../../components/Card.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { AcceptChanges } from './AcceptChanges.tsx';
 import { COMPARED } from './texts.ts';
+import { ConfirmDialog } from '../../components/ConfirmDialog.tsx';
+import { DialogButton } from '../../components/DialogButton.tsx';
+import { FINDINGS } from '../../components/texts.ts';
+import { useEngine } from '../../engine-context.ts';
 
 interface Props {
   view: RestoreTestView;
@@ -63,5 +66,37 @@ export function ComparisonCard({ view, comparison, onAccepted }: Props) {
         </div>
       )}
     </Card>
+  );
+}
+
+interface AcceptProps {
+  /** ID of the comparison. */
+  id: string;
+  name: string;
+  isRansomware: boolean;
+  onAccepted(): void;
+}
+
+/** A tested backup need not belong to a system, so its changes may have no finding to accept. */
+function AcceptChanges({ id, name, isRansomware, onAccepted }: AcceptProps) {
+  const { client } = useEngine();
+  return (
+    <DialogButton text={COMPARED.intended} onClosed={onAccepted}>
+      {(close) => (
+        <ConfirmDialog
+          id="accept changes"
+          title={COMPARED.question}
+          label={COMPARED.accept}
+          name="remembered"
+          nameLabel={COMPARED.by}
+          initialName={name}
+          onConfirm={({ by }) => client.call('prove.accept', { id, by })}
+          onClose={close}
+        >
+          {isRansomware && <p>{FINDINGS.ransomware}</p>}
+          <p className="t2">{FINDINGS.newReference}</p>
+        </ConfirmDialog>
+      )}
+    </DialogButton>
   );
 }

@@ -197,8 +197,6 @@ export const COMPARED = {
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
   intended: 'Mark as expected…',
   question: 'Accept these changes?',
-  caution: 'Accept only if you know who changed these files or rows. The backup will then be listed as verified.',
-  meaning: 'This becomes the reference backup for later comparisons. Your name is recorded in the audit log.',
   by: 'Your name',
   accept: 'Accept changes',
   acceptedBy: (name: string) => `Accepted by ${name}. This is the reference backup for later comparisons.`,

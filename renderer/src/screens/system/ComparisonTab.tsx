@@ -1,11 +1,10 @@
 /** The Comparison tab of a system: how its latest rebuild and its latest backup compare with production. */
-import { useState } from 'react';
 import {
   describeMissingComparison,
   listComparisons,
   type ListedDifference,
 } from '../../../../electron/contract/comparison-view.ts';
-import { RESULT_LABELS } from '../../../../electron/contract/production-comparison.ts';
+import { describeDifference, RESULT_LABELS } from '../../../../electron/contract/production-comparison.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -13,9 +12,10 @@ import { OpenRebuiltSite } from '../../components/RebuiltSite.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { Differences, EverythingElse } from '../comparison/ComparisonTables.tsx';
-import { DecisionDialog } from '../comparison/DecisionDialog.tsx';
 import { COMPARISON } from '../comparison/texts.ts';
 import { CARDS, SYSTEM } from './texts.ts';
+import { DecideButton } from '../../components/FindingList.tsx';
+import type { Finding } from '../../../../electron/contract/findings.ts';
 
 export function ComparisonHead({ view: { row, comparisons }, onRehearse }: { view: SystemView; onRehearse(): void }) {
   const now = useNow();
@@ -35,41 +35,44 @@ export function ComparisonHead({ view: { row, comparisons }, onRehearse }: { vie
 
 interface TabProps {
   view: SystemView;
-  onSettings(): void;
+  onChanged(): void;
 }
 
-function Actions({ view, row, onDecide, onSettings }: TabProps & { row: ListedDifference; onDecide(): void }) {
-  const { data_item: item, accepted } = row.difference;
-  const decide = accepted === undefined ? COMPARISON.accept : COMPARISON.withdraw;
+/** A rehearsal that no longer counts has no findings, but its differences can be accepted for the next one. */
+function toFinding(system: string, row: ListedDifference): Finding {
+  const { id, effect: level, accepted } = row.difference;
+  const about = { id, level, accepted, subject: row.item, systems: [system], text: describeDifference(row) };
+  return { ...about, code: 'rebuild-differs', since: null, action: null, can_accept: true };
+}
+
+function Actions({ view, row, onChanged }: TabProps & { row: ListedDifference }) {
+  const { id, data_item: item, accepted } = row.difference;
+  const finding = view.row.findings.find((one) => one.id === id) ?? toFinding(view.row.system, row);
   return (
     <>
       {item !== undefined && accepted === undefined && view.fixed === null && (
-        <Button label={COMPARISON.actionFor(COMPARISON.selectBackup, row.item)} onPress={onSettings}>
+        <Button
+          label={COMPARISON.actionFor(COMPARISON.selectBackup, row.item)}
+          to={{ screen: 'system', runbook: view.row.main_runbook, tab: 'settings', fix: 'add-backup' }}
+        >
           {COMPARISON.selectBackup}
         </Button>
       )}
-      <Button label={COMPARISON.actionFor(decide, row.item)} onPress={onDecide}>
-        {decide}
-      </Button>
+      <DecideButton finding={finding} onChanged={onChanged} />
     </>
   );
 }
 
-export function ComparisonTab({ view, onChanged, onSettings }: TabProps & { onChanged(): void }) {
+export function ComparisonTab({ view, onChanged }: TabProps) {
   const now = useNow();
-  const [deciding, setDeciding] = useState<ListedDifference | null>(null);
   const comparisons = listComparisons(view.comparisons);
   const [, second] = comparisons;
   const missing = describeMissingComparison(view.row, view.comparisons);
-  const saved = (): void => {
-    setDeciding(null);
-    onChanged();
-  };
   return (
     <>
       <Differences
         comparisons={comparisons}
-        actionsOf={(row) => <Actions view={view} row={row} onSettings={onSettings} onDecide={() => setDeciding(row)} />}
+        actionsOf={(row) => <Actions view={view} row={row} onChanged={onChanged} />}
       />
       {missing !== null && (
         <Notice tone="grey" shape="unknown">
@@ -78,9 +81,6 @@ export function ComparisonTab({ view, onChanged, onSettings }: TabProps & { onCh
       )}
       <EverythingElse comparisons={comparisons} />
       {second !== undefined && <p className="s13 t2">{COMPARISON.times(second, now)}</p>}
-      {deciding !== null && (
-        <DecisionDialog system={view.row.system} row={deciding} onSaved={saved} onClose={() => setDeciding(null)} />
-      )}
     </>
   );
 }

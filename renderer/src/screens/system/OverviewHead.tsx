@@ -9,16 +9,17 @@ import { systemName } from '../../wording.ts';
 import { CheckAllButton } from '../readiness/Checks.tsx';
 import type { ReadinessQuery } from '../readiness/use-readiness.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
-import { RecoverButton } from './RecoverButton.tsx';
 import { lastFailedProof } from './BackupNights.tsx';
 import { CARDS, SNAPSHOT, SYSTEM } from './texts.ts';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
-import { OPEN_KIT } from '../kit/kit-routes.ts';
-import { KIT } from '../kit/texts.ts';
-import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 import { EXAMPLES } from '../home/texts.ts';
 import { COMPARISON } from '../comparison/texts.ts';
 import { UseTemplateButton } from '../add-system/UseTemplateButton.tsx';
+import { describeFinding } from '../../../../electron/contract/findings.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { MoreMenu } from '../../components/MoreMenu.tsx';
+import { withPairsMerged } from '../start/recovery-pair.ts';
+import { PICKER } from '../start/texts.ts';
 
 function AddSnapshotButton({ view }: { view: SystemView | null }) {
   if (view?.row.source !== null || view.fixed !== null || !view.has_system_file) return null;
@@ -35,43 +36,26 @@ interface HeadProps {
   actions: PrerequisiteActions;
   onRehearse(): void;
   onTab(tab: SystemTab): void;
-  onChanged(): void;
 }
 
-export function OverviewHead({
-  system,
-  runbooks,
-  row,
-  view,
-  readiness,
-  actions,
-  onRehearse,
-  onTab,
-  onChanged,
-}: HeadProps) {
+export function OverviewHead({ system, runbooks, row, view, readiness, actions, onRehearse, onTab }: HeadProps) {
   const { report } = readiness;
   const failed = view === null ? null : lastFailedProof(view.backups);
   const name = systemName(system);
   const action = row?.fix?.action;
   const fix = action === 'rehearse' || action === 'refresh' || action === 'compare' ? action : null;
-  const acceptId = row?.ransomware?.accept_id;
   return (
     <PageHead
       title={row === undefined ? name : SYSTEM.headline(name, row)}
-      detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : row.because}
+      detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : describeVerdict(row)}
     >
       {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
-      {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={onChanged} />}
       {row !== undefined && <MarkUpButton row={row} />}
       {row?.source != null && fix !== 'rehearse' && action !== 'choose-sandbox' && (
         <Button onPress={onRehearse}>{CARDS.rehearse}</Button>
       )}
       <AddSnapshotButton view={view} />
       {row?.source == null && <UseTemplateButton system={system} />}
-      {(action === 'add-sandbox' || action === 'choose-sandbox') && view?.fixed === null && (
-        <Button onPress={() => onTab('settings')}>{SYSTEM.addSandbox}</Button>
-      )}
-      {action === 'open-kit' && <Button to={OPEN_KIT}>{KIT.open}</Button>}
       {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
       {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
       {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={onRehearse} />}
@@ -88,4 +72,22 @@ export function OverviewHead({
       )}
     </PageHead>
   );
+}
+
+/** The findings are listed right below, so only the rest of the reason is shown. */
+function describeVerdict({ because, findings }: SystemRow): string | undefined {
+  const rest = findings.reduce((text, finding) => text.replace(describeFinding(finding), ''), because);
+  return rest.trim() || undefined;
+}
+
+/** Opens the start form for the system's runbook. If the system has several runbooks, the user selects one. */
+function RecoverButton({ row, runbooks }: { row: SystemRow; runbooks: readonly RunbookRow[] }) {
+  const { start } = useNavigation();
+  const recover = (runbook: string | null): void => start({ runbook, mode: 'live' });
+  if (row.verdict === 'down' && row.is_left_down !== true) return null;
+  const items = withPairsMerged(runbooks, PICKER.pairTitle)
+    .filter(({ id }) => row.runbooks.includes(id))
+    .map(({ id, title }) => ({ id, label: title, run: () => recover(id) }));
+  if (items.length < 2) return <Button onPress={() => recover(row.main_runbook)}>{SYSTEM.recover}</Button>;
+  return <MoreMenu below label={SYSTEM.recover} items={items} />;
 }

@@ -18,6 +18,7 @@ import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { EDIT } from './settings/texts.ts';
 import { PAPER } from './texts.ts';
+import type { Finding } from '../../../../electron/contract/findings.ts';
 
 const KINDS = Keeper.shape.kind.options;
 
@@ -55,8 +56,9 @@ function KeptDialog({ of, onSaved, onClose }: { of: SecretWhereabouts; onSaved()
   );
 }
 
-/** The warnings are shown with the single points of failure. */
-export function PaperAloneCard({ paper: { systems, warnings, secrets, escrowed } }: { paper: PaperAlone }) {
+export function PaperAloneCard({ paper, findings }: { paper: PaperAlone; findings: readonly Finding[] }) {
+  const { systems, warnings, secrets, escrowed } = paper;
+  const unlisted = warnings.filter(({ same_as }) => !findings.some(({ code }) => code === same_as));
   const [asked, setAsked] = useState<SecretWhereabouts | null>(null);
   const [own] = systems;
   if (own === undefined) return null;
@@ -64,9 +66,12 @@ export function PaperAloneCard({ paper: { systems, warnings, secrets, escrowed }
   return (
     <section className="card paper-alone" aria-label={PAPER.title}>
       <h2 className="label">{PAPER.title}</h2>
-      <Flag tone={own.answer === 'yes' && warnings.length === 0 ? 'green' : 'amber'}>
-        {PAPER.answer(own.answer, warnings.length > 0)}
-      </Flag>
+      <Flag tone={own.answer === 'yes' && warnings.length === 0 ? 'green' : 'amber'}>{PAPER.answer(own.answer)}</Flag>
+      {unlisted.map(({ words, kind }) => (
+        <p key={words}>
+          {words} {PAPER.fixes[kind]}
+        </p>
+      ))}
       {escrowed.map(({ secret, key }) => (
         <p key={`${secret} ${key}`}>
           {PAPER.escrowed(secret)}{' '}

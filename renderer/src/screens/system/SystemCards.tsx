@@ -1,10 +1,11 @@
-/** Cards for a system's recovery time and keys. */
+/** Cards for a system's recovery time, keys and disk space. */
 import type { ReactNode } from 'react';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { useNow } from '../../use-now.ts';
-import { CARDS } from './texts.ts';
+import { CARDS, DISK_SPACE } from './texts.ts';
 import { isLinkTooSlow } from '../../../../electron/contract/transfer-forecast.ts';
+import { formatBytes } from '../../../../electron/contract/wording.ts';
 
 export function SmallCard({ title, children }: { title: string; children: ReactNode }) {
   return (
@@ -55,6 +56,31 @@ export function KeysCard({ view: { keys, row } }: { view: SystemView }) {
           <Button to={{ screen: 'escrow', id: escrow }}>{CARDS.openKeys}</Button>
         </div>
       )}
+    </SmallCard>
+  );
+}
+
+export function DiskSpaceCard({ view }: { view: SystemView }) {
+  const disk = view.row.disk_space;
+  const server = view.sandbox_server;
+  if (disk === undefined) return null;
+  return (
+    <SmallCard title={DISK_SPACE.title}>
+      <dl className="targets">
+        <dt>{DISK_SPACE.target}</dt>
+        <dd>{formatBytes(disk.target_bytes)}</dd>
+        <dt>{DISK_SPACE.recovery}</dt>
+        <dd>{formatBytes(disk.recovery_bytes)}</dd>
+        {server == null && (
+          <>
+            <dt>{DISK_SPACE.rehearsal}</dt>
+            <dd>{formatBytes(disk.rehearsal_bytes)}</dd>
+          </>
+        )}
+      </dl>
+      {disk.is_lower_bound && <p>{DISK_SPACE.lowerBound}</p>}
+      {!disk.fits_recovery && <p className="tx c-red">{DISK_SPACE.tooLarge('recovery')}</p>}
+      {server === null && !disk.fits_rehearsal && <p>{DISK_SPACE.tooLarge('rehearsal')}</p>}
     </SmallCard>
   );
 }

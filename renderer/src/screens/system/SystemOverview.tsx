@@ -1,6 +1,6 @@
-/** The Overview tab of a system: its prerequisites and their checks, beside its snapshot, recovery time and keys. */
+/** The Overview tab of a system: its findings, prerequisites and checks, beside its snapshot, recovery time and keys. */
 import { useState } from 'react';
-import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import type { SnapshotView, SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Meter } from '../../components/Measures.tsx';
@@ -9,16 +9,19 @@ import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { PaperAloneCard } from './PaperAloneCard.tsx';
 import { Prerequisites } from './Prerequisites.tsx';
-import { RequirementsCard } from './RequirementsCard.tsx';
-import { SinglePointsCard } from './SinglePointsCard.tsx';
 import { SnapshotDialog, type SnapshotPart } from './SnapshotDialog.tsx';
-import { KeysCard, RecoveryTimeCard, SmallCard } from './SystemCards.tsx';
+import { DiskSpaceCard, KeysCard, RecoveryTimeCard, SmallCard } from './SystemCards.tsx';
 import { SNAPSHOT } from './texts.ts';
 import type { PrerequisiteActions } from './use-prerequisites.ts';
 import { describeRefresh } from '../../../../electron/contract/snapshot-changes.ts';
-import { DiskSpaceCard } from './DiskSpaceCard.tsx';
 import { AllChecks, ChecksHead, type ChecksProps } from '../readiness/Checks.tsx';
 import { useCachedSecrets } from '../readiness/CachedSecretsLine.tsx';
+import { type Finding, findingsFor } from '../../../../electron/contract/findings.ts';
+import { Card } from '../../components/Card.tsx';
+import { FindingList, FixButton } from '../../components/FindingList.tsx';
+import { FINDINGS } from '../../components/texts.ts';
+import type { Site } from '../../../../electron/contract/rebuild.ts';
+import { Pairs } from '../../components/SideSection.tsx';
 
 function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
   if (refresh.busy)
@@ -63,15 +66,42 @@ function SnapshotCard({ view, actions, onShow }: { view: SystemView; actions: Pr
   );
 }
 
+interface FindingsProps extends Pick<PrerequisiteActions, 'fixes'> {
+  findings: readonly Finding[];
+  onChanged(): void;
+}
+
+export function FindingsCard({ findings, fixes, onChanged }: FindingsProps) {
+  if (findings.length === 0) return null;
+  const actionOf = (finding: Finding) => {
+    if (finding.action === null) return null;
+    const { action, title } = finding.action;
+    // That action leads to this page, so only its advice remains.
+    if (action === 'open') return <span className="advice">{title}</span>;
+    return <FixButton finding={finding} onPress={fixes[action]} />;
+  };
+  return (
+    <Card title={FINDINGS.title}>
+      <FindingList
+        findings={findingsFor('status', findings)}
+        showsOwners={false}
+        actionOf={actionOf}
+        onChanged={onChanged}
+      />
+    </Card>
+  );
+}
+
 interface OverviewProps {
   view: SystemView;
   checks: Omit<ChecksProps, 'held'>;
   /** False for the demo and for a hidden example. */
   isAssessed: boolean;
   actions: PrerequisiteActions;
+  onChanged(): void;
 }
 
-export function SystemOverview({ view, checks: given, isAssessed, actions }: OverviewProps) {
+export function SystemOverview({ view, checks: given, isAssessed, actions, onChanged }: OverviewProps) {
   const checks = { ...given, held: useCachedSecrets(given.runbook) };
   const [shown, setShown] = useState<SnapshotPart | null>(null);
   const keys = useQuery('system.paper-alone', isAssessed ? { system: view.row.system } : null);
@@ -82,12 +112,10 @@ export function SystemOverview({ view, checks: given, isAssessed, actions }: Ove
         <div className="stack" role="status">
           <RefreshStatus {...actions} />
         </div>
+        {isAssessed && <FindingsCard findings={view.row.findings} fixes={actions.fixes} onChanged={onChanged} />}
         <ChecksHead {...checks} />
         {isAssessed ? (
-          <>
-            <Prerequisites view={view} checks={checks} onCheck={actions.check.run} onShow={setShown} />
-            <SinglePointsCard points={view.row.single_points} warnings={keys.result?.warnings ?? []} />
-          </>
+          <Prerequisites view={view} checks={checks} onCheck={actions.check.run} onShow={setShown} />
         ) : (
           <AllChecks {...checks} />
         )}
@@ -95,7 +123,7 @@ export function SystemOverview({ view, checks: given, isAssessed, actions }: Ove
           site={view.row.source === 'kubernetes' ? 'cluster' : 'server'}
           rows={view.snapshot?.requirements}
         />
-        {keys.result !== null && <PaperAloneCard paper={keys.result} />}
+        {keys.result !== null && <PaperAloneCard paper={keys.result} findings={view.row.findings} />}
       </div>
       <div className="system-cards">
         {view.row.source !== null && <SnapshotCard view={view} actions={actions} onShow={() => setShown('changes')} />}
@@ -107,5 +135,15 @@ export function SystemOverview({ view, checks: given, isAssessed, actions }: Ove
         <SnapshotDialog part={shown} snapshot={view.snapshot} onClose={() => setShown(null)} />
       )}
     </div>
+  );
+}
+
+/** What a new server or cluster must provide, so that it can be ordered before an incident. */
+function RequirementsCard({ site, rows = [] }: { site: Site; rows: SnapshotView['requirements'] | undefined }) {
+  if (rows.length === 0) return null;
+  return (
+    <Card title={SNAPSHOT.requirements(site)}>
+      <Pairs className="body anywhere" rows={rows.map(({ label, value }) => [label, value])} />
+    </Card>
   );
 }

@@ -1,5 +1,5 @@
 /** The system screen, with its tabs. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { HomeView, SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
@@ -22,9 +22,8 @@ import { OverviewHead } from './OverviewHead.tsx';
 import { findRunbookRow, selectRunbooks } from './select-runbooks.ts';
 import { SettingsTab } from './settings/SettingsTab.tsx';
 import { SystemOverview } from './SystemOverview.tsx';
-import { SystemTabs } from './SystemTabs.tsx';
 import { SYSTEM } from './texts.ts';
-import { usePrerequisites } from './use-prerequisites.ts';
+import { type PrerequisiteActions, usePrerequisites } from './use-prerequisites.ts';
 import './system.css';
 
 export function SystemScreen({ route, home }: ScreenProps<'system'>) {
@@ -48,8 +47,8 @@ function useSelection(route: ScreenParams['system']) {
   const [changed, setChanged] = useState({ route, selection: route });
   const selection = changed.route === route ? changed.selection : route;
   return {
-    wanted: { runbook: selection.runbook, tab: selection.tab ?? 'overview' },
-    setTab: (tab: SystemTab) => setChanged({ route, selection: { ...selection, tab } }),
+    wanted: { runbook: selection.runbook, tab: selection.tab ?? 'overview', fix: selection.fix },
+    setTab: (tab: SystemTab) => setChanged({ route, selection: { runbook: selection.runbook, tab } }),
     setRunbook: (runbook: string) => setChanged({ route, selection: { ...selection, runbook } }),
   };
 }
@@ -64,6 +63,18 @@ function listTabs(row: SystemRow | undefined, isUsable: boolean): SystemTab[] {
 
 /** Without a verdict, each runbook is checked on its own. */
 const listOpenChecks = (row: SystemRow | undefined, view: SystemView | null) => row && view?.open_checks;
+
+/** Starts the checks or the refresh that a button on another screen has asked for. */
+function useFixOnArrival({ fix }: ScreenParams['system'], isLoaded: boolean, { fixes }: PrerequisiteActions): void {
+  const isStarted = useRef(false);
+  const start = useEffectEvent(() => {
+    if (fix !== undefined && !isStarted.current) fixes[fix]?.();
+    isStarted.current = true;
+  });
+  useEffect(() => {
+    if (isLoaded) start();
+  }, [isLoaded]);
+}
 
 interface SystemProps {
   route: ScreenParams['system'];
@@ -94,10 +105,11 @@ function System({ route, home, all, owner }: SystemProps) {
     query.reload();
     readiness.query.reload();
   };
+  useFixOnArrival(route, view !== null && report !== null, actions);
   const overview = { system, runbooks, row, view, readiness, actions };
   const checks = { readiness, runbook, runbooks, params, onParams, onRunbook: setRunbook };
   const heads: Record<SystemTab, ReactNode> = {
-    overview: <OverviewHead {...overview} onRehearse={rehearse} onTab={setTab} onChanged={reload} />,
+    overview: <OverviewHead {...overview} onRehearse={rehearse} onTab={setTab} />,
     comparison: view && <ComparisonHead view={view} onRehearse={rehearse} />,
     runbooks: (
       <PageHead title={name} detail={SYSTEM.runbooks(files)}>
@@ -108,11 +120,13 @@ function System({ route, home, all, owner }: SystemProps) {
     settings: <PageHead title={name} detail={view?.fixed ?? SYSTEM.settings} />,
   };
   const bodies: Record<SystemTab, ReactNode> = {
-    overview: view && <SystemOverview view={view} checks={checks} actions={actions} isAssessed={row !== undefined} />,
-    comparison: view && <ComparisonTab view={view} onChanged={reload} onSettings={() => setTab('settings')} />,
+    overview: view && (
+      <SystemOverview view={view} checks={checks} actions={actions} isAssessed={row !== undefined} onChanged={reload} />
+    ),
+    comparison: view && <ComparisonTab view={view} onChanged={reload} />,
     runbooks: <RunbooksTab rows={files} id={runbook} isEditable={view?.fixed === null} onSelect={setRunbook} />,
     history: view && <HistoryTab view={view} runbooks={runbooks} />,
-    settings: view && <SettingsTab view={view} systems={home.systems} onChanged={reload} />,
+    settings: view && <SettingsTab view={view} systems={home.systems} fix={wanted.fix} onChanged={reload} />,
   };
   const calls = [query, readiness.query, readiness.start, readiness.cancel, actions.refresh, actions.check];
   return (
@@ -124,5 +138,30 @@ function System({ route, home, all, owner }: SystemProps) {
       {running.size > 0 && report !== null && <CheckProgressLine running={running} report={report} />}
       {bodies[tab]}
     </Page>
+  );
+}
+
+function SystemTabs({
+  tabs,
+  current,
+  onSelect,
+}: {
+  tabs: readonly SystemTab[];
+  current: SystemTab;
+  onSelect(tab: SystemTab): void;
+}) {
+  return (
+    <nav className="entry-tabs system-tabs" aria-label={SYSTEM.title}>
+      {tabs.map((tab) => (
+        <button
+          key={tab}
+          type="button"
+          aria-current={tab === current ? 'page' : undefined}
+          onClick={() => onSelect(tab)}
+        >
+          {SYSTEM.tabs[tab]}
+        </button>
+      ))}
+    </nav>
   );
 }

@@ -22,8 +22,7 @@ import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
-  answer: (answer: PaperAnswer, hasWarnings: boolean): string =>
-    `${hasWarnings ? 'See the single points of failure above. ' : ''}${capitalize(PAPER_ANSWERS[answer])}.`,
+  answer: (answer: PaperAnswer): string => `${capitalize(PAPER_ANSWERS[answer])}.`,
   /** Null if the warning ends with its own fix. */
   fixes: {
     circle: null,
@@ -56,7 +55,6 @@ export const SYSTEM = {
   example: (about: string) => `Built-in example. ${about}`,
   seeFailure: 'View failure',
   recover: 'Start recovery…',
-  addSandbox: 'Set up sandbox…',
   addRunbook: 'Add runbook…',
   runbooks: (files: readonly RunbookRow[]): string => {
     if (files.length === 0) return 'This system has no runbook left, so it is no longer listed under Systems.';

@@ -1,6 +1,6 @@
 /** Runs the checks of one prerequisite, and refreshes the snapshot. */
 import { useState } from 'react';
-import type { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import type { Fix, Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { RefreshResult } from '../../../../electron/contract/snapshot.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { type Action, useAction, useEngine, useEngineEvents } from '../../engine-context.ts';
@@ -10,6 +10,8 @@ export interface PrerequisiteActions {
   check: Action<[prerequisite: Prerequisite]>;
   refresh: Action<[]>;
   stopRefresh: Action<[]>;
+  /** The actions of findings that run on this page. */
+  fixes: Partial<Record<Fix['action'], () => void>>;
   /** Bytes of images, once the refresh has started to copy them. */
   progress: { software: string; done: number; total: number } | null;
   refreshed: RefreshResult | null;
@@ -47,5 +49,9 @@ export function usePrerequisites(
   const stopRefresh = useAction(async () => {
     await client.call('system.refresh.stop', { system });
   });
-  return { check, refresh, stopRefresh, progress, refreshed };
+  const checkAll = (): void => {
+    if (readiness.running.size === 0) void readiness.start.run(null);
+  };
+  const fixes = { check: checkAll, refresh: () => void refresh.run() };
+  return { check, refresh, stopRefresh, fixes, progress, refreshed };
 }

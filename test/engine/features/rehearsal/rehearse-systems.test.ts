@@ -28,7 +28,7 @@ it('gives each system its own result, in dependency order, and leaves nothing op
   const events = [...folder.journal.events({ types: ['run.created', 'run.parked'] })];
   expect(events.map(({ type }) => type)).toEqual(['run.created', 'run.parked', 'run.created']);
   expect(folder.runs.summaries().map(({ state }) => state)).toEqual(['succeeded', 'aborted']);
-  expect(folder.incidents.list()).toMatchObject([{ mode: 'rehearsal', state: 'closed' }]);
+  expect(folder.incidents.list()).toMatchObject([{ mode: 'rehearsal', state: 'closed', is_joint_rehearsal: true }]);
 });
 
 it('closes an attended rehearsal when its last run has ended', async () => {

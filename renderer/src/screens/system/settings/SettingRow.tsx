@@ -4,8 +4,13 @@ import { Button } from '../../../components/Buttons.tsx';
 import type { EditProps } from './SettingDialog.tsx';
 import { EDIT } from './texts.ts';
 
+interface Editing extends Pick<EditProps, 'systems' | 'onSaved'> {
+  /** The name of the row whose first form starts open. */
+  opened: string | undefined;
+}
+
 /** Null if the system's files cannot be edited here. */
-export const EditContext = createContext<Pick<EditProps, 'systems' | 'onSaved'> | null>(null);
+export const EditContext = createContext<Editing | null>(null);
 
 export type Form = (props: EditProps) => ReactNode;
 
@@ -20,7 +25,7 @@ interface Props {
 
 export function SettingRow({ name, forms, lines, empty = EDIT.none }: Props) {
   const editing = use(EditContext);
-  const [open, setOpen] = useState<number | null>(null);
+  const [open, setOpen] = useState(editing?.opened === name ? 0 : null);
   const close = (): void => setOpen(null);
   const onSaved: EditProps['onSaved'] = (saved) => {
     close();

@@ -24,15 +24,24 @@ import {
 } from './SettingRows.tsx';
 import './settings.css';
 import { REMOVE, ROWS } from './texts.ts';
+import type { Fix } from '../../../../../electron/contract/prerequisites.ts';
+
+const ROW_OF_FIX: Partial<Record<Fix['action'], string>> = {
+  'add-backup': ROWS.data,
+  'add-sandbox': ROWS.sandbox,
+  'choose-sandbox': ROWS.sandbox,
+};
 
 interface Props {
   view: SystemView;
   /** All of the user's own systems. */
   systems: readonly SystemRow[];
+  /** Opens the form for this action at once. */
+  fix: Fix['action'] | undefined;
   onChanged(): void;
 }
 
-export function SettingsTab({ view, systems, onChanged }: Props) {
+export function SettingsTab({ view, systems, fix, onChanged }: Props) {
   const { system, source } = view.row;
   const query = useQuery('system.settings', { system });
   useReloadOnHomeChange(query);
@@ -47,7 +56,7 @@ export function SettingsTab({ view, systems, onChanged }: Props) {
   const isEditable = view.fixed === null;
   const remove: Form = ({ onClose }) => <RemoveDialog system={system} onClose={onClose} />;
   return (
-    <EditContext value={isEditable ? { systems: [system], onSaved } : null}>
+    <EditContext value={isEditable ? { systems: [system], onSaved, opened: fix && ROW_OF_FIX[fix] } : null}>
       <div className="settings-saved" role="status">
         {saved !== null && (
           <Notice tone={saved.signed && saved.warnings.length === 0 ? 'green' : 'amber'} shape="confirmed">
