@@ -7,6 +7,7 @@ import type { ReadinessState } from '../contract/vocabulary.ts';
 import type { RequiredChecks } from '../engine/features/status/system-checks.ts';
 import { type JudgedSystem, withoutInputs } from '../engine/features/status/system-row.ts';
 import { expectedSeconds } from '../contract/recovery-time.ts';
+import { type SinglePoint, toSinglePoints } from '../contract/single-points.ts';
 
 export interface ReleasedFields {
   /**
@@ -22,6 +23,7 @@ export interface ReleasedFields {
   why: string;
   /** The duration of `recovery_time`. */
   takes_s: number | null;
+  single_points: SinglePoint[];
 }
 
 const RELEASED_STATES: Readonly<Record<RequiredChecks['state'], ReadinessState>> = {
@@ -37,6 +39,7 @@ export function toSystemJson(system: JudgedSystem): SystemRow & ReleasedFields {
     recoverable: toRecoverable(system),
     ...toStateAndWhy(system),
     takes_s: system.recovery_time?.seconds ?? null,
+    single_points: toSinglePoints(system.findings),
   };
 }
 

@@ -88,9 +88,4 @@ export const ADD_SYSTEM_METHODS = {
   'add.cancel': { params: none, result: none },
   /** Forgets everything that was read and entered. */
   'add.close': { params: none, result: none },
-  /** Like `add.ignore`, for a server that was added earlier. An empty name stands for the user's account. */
-  'server.ignore': {
-    params: z.strictObject({ server: z.string(), item: z.string(), reason: Reason, by: z.string().trim() }),
-    result: none,
-  },
 } as const;

@@ -148,6 +148,9 @@ export const isOpen = ({ level, accepted }: Finding): boolean => level !== 'note
 export const isToDo = (finding: Finding): boolean =>
   isOpen(finding) || (finding.accepted === undefined && finding.action !== null);
 
+/** Accepting one of these makes its backup the reference for the next comparison, so it cannot be withdrawn. */
+export const isChangedBackup = ({ code }: Finding): boolean => code === 'backup-changed' || code === 'ransomware';
+
 const rankOf = ({ level, accepted }: Finding): number =>
   accepted === undefined ? FindingLevel.options.indexOf(level) : FindingLevel.options.length;
 

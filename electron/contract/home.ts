@@ -10,7 +10,6 @@ import { PlanStatus } from './recovery-plan.ts';
 import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
 import { Suspicion } from './suspicion.ts';
-import { SinglePoint } from './single-points.ts';
 import { KitStatus } from './kit.ts';
 import { TransferForecast } from './transfer-forecast.ts';
 import { DiskSpace } from './disk-space.ts';
@@ -44,8 +43,6 @@ export const SystemRow = z.object({
   findings: z.array(Finding),
   verdict: Verdict,
   prerequisites: Prerequisites,
-  /** Worst first. They do not affect the verdict. */
-  single_points: z.array(SinglePoint),
   /** Null if the system is ready or down. */
   fix: Fix.nullable(),
   /** The verdict as text. `because` gives the reason in one or two sentences. */
@@ -77,14 +74,6 @@ export const SystemRow = z.object({
   next_due: z.object({ title: z.string(), at: z.string(), overdue_days: z.int(), runbook: z.string() }).nullable(),
 });
 export type SystemRow = z.infer<typeof SystemRow>;
-
-/**
- * Returns true if the system was recovered on this laptop, in a rehearsal or live. Results from the runbook's `history`
- * do not count.
- */
-export function isRehearsed({ last_drill }: SystemRow): boolean {
-  return last_drill?.run != null;
-}
 
 /** What was added to this laptop, but belongs to no system because it cannot be read. */
 export const UnloadedRunbooks = z.object({

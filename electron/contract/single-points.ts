@@ -15,8 +15,6 @@ export const SinglePoint = z.object({
 });
 export type SinglePoint = z.infer<typeof SinglePoint>;
 
-export const SINGLE_POINTS = 'Single points of failure';
-
 export function toSinglePoints(findings: readonly Finding[]): SinglePoint[] {
   const merged = mergeFindings(findings).toSorted((a, b) => b.systems.length - a.systems.length);
   return SINGLE_POINT_CODES.flatMap((code) =>

@@ -198,7 +198,7 @@ it('leaves the kit alone while the credential store is locked', () => {
 
 it.runIf(mayMount)('counts a secret as being only on this laptop unless a drive has its current value', () => {
   const onLaptop = [seen.current, seen.copied, seen.rekeyed].map((status) =>
-    status?.systems[0]?.single_points.some(({ code }) => code === 'key-on-laptop'),
+    status?.systems[0]?.findings.some(({ code }) => code === 'key-on-laptop'),
   );
   expect(onLaptop).toEqual([true, false, true]);
 });

@@ -64,5 +64,5 @@ it.each([
 it('adds only the released fields to the row', () => {
   const row = sampleRow('shop');
   const added = Object.keys(write({})).filter((field) => !(field in row));
-  expect(added).toEqual(['recoverable', 'state', 'why', 'takes_s']);
+  expect(added).toEqual(['recoverable', 'state', 'why', 'takes_s', 'single_points']);
 });

@@ -57,7 +57,6 @@ export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...stat
     last_drill: null,
     next_due: null,
     depends_on: [],
-    single_points: [],
     findings: [],
     site: null,
     rehearsed_at: null,

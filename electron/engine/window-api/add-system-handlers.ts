@@ -111,16 +111,6 @@ export class AddSystemHandlers {
       await this.close();
       return {};
     },
-    'server.ignore': async (request) => {
-      const { recordDecision } = await import('../findings/acceptances.ts');
-      recordDecision(
-        this.#folder.journal,
-        { server: request.server, id: request.item },
-        { ...request, by: request.by || accountName() },
-      );
-      this.#publisher.emit({ event: 'home.changed' });
-      return {};
-    },
   } satisfies Partial<Handlers>;
 
   /** Resolves after the temporary data has been removed. */

@@ -117,7 +117,7 @@ function listKeyGaps(facts: PlanFacts): PlanGap[] {
 const nounOf = ({ name }: PlannedSecret): string => (name === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${name}`);
 
 function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts: PlanFacts): Finding[] {
-  const isReported = facts.rows.get(id)?.single_points.some(({ code }) => code === 'backups-on-laptop') === true;
+  const isReported = facts.rows.get(id)?.findings.some(({ code }) => code === 'backups-on-laptop') === true;
   const unplaced = backups.filter(
     ({ name, addresses }) =>
       !isBackupInKit(facts, id, name) &&

@@ -6,7 +6,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readSystems } from '../../data-folder/open/systems-reader.ts';
 import { loadHome } from './collect-home.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
-import type { Finding, FindingDecision } from '../../../contract/findings.ts';
+import { type Finding, type FindingDecision, isChangedBackup } from '../../../contract/findings.ts';
 import { findingsOfComparison } from '../../findings/of-comparison.ts';
 
 /** @throws EngineError `not-found` if the system has no valid runbook */
@@ -25,9 +25,6 @@ export async function readComparedSystem(options: DataFolderOptions, system: str
     reader.close();
   }
 }
-
-/** Accepting one of these makes its backup the reference for the next comparison, so it cannot be withdrawn. */
-const isChangedBackup = ({ code }: Finding): boolean => code === 'backup-changed' || code === 'ransomware';
 
 /**
  * Decides a shared finding for all of its systems. Records nothing unless every id is valid.

@@ -46,7 +46,6 @@ import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
 import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
-import { toSinglePoints } from '../../../contract/single-points.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
@@ -188,7 +187,6 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     checked: checks.some(({ checked_at }) => checked_at !== null),
     backup: latestBackup(reports),
     key: keyLevel(reports),
-    single_points: toSinglePoints(judged.findings),
     site: siteOfSystem(runbooks),
     rehearsed_at: findLastPass(attempts),
     last_drill: drill,

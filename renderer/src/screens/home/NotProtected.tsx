@@ -1,65 +1,16 @@
 /** What runs on a server and belongs to no system. The proposal for a server shows the same lines. */
-import { type ReactNode, useState } from 'react';
-import type { ServerStatus, UnprotectedItem } from '../../../../electron/contract/not-protected.ts';
+import type { ReactNode } from 'react';
+import type { UnprotectedItem } from '../../../../electron/contract/not-protected.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
-import { Card } from '../../components/Card.tsx';
 import { ConfirmDialog } from '../../components/ConfirmDialog.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import type { GlyphTone } from '../../components/Glyph.tsx';
-import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
+import { useAction } from '../../engine-context.ts';
 import { UNPROTECTED } from './texts.ts';
-import { isCluster } from '../../../../electron/contract/cluster-address.ts';
 
 type Described = Pick<UnprotectedItem, 'title' | 'detail'>;
-
-export function NotProtected({ status }: { status: ServerStatus }) {
-  const { server, login, problems, not_protected: items, ignored } = status;
-  const { client } = useEngine();
-  const [by, setBy] = useYourName();
-  const [ignoring, setIgnoring] = useState<UnprotectedItem | null>(null);
-  const ignore = async ({ id }: UnprotectedItem, reason: string | null): Promise<void> => {
-    await client.call('server.ignore', { server, item: id, reason, by });
-  };
-  return (
-    <>
-      {items.length + problems.length > 0 && (
-        <Card
-          title={UNPROTECTED.title(server)}
-          action={
-            <Button
-              label={UNPROTECTED.actionOn(UNPROTECTED.add, server)}
-              to={{ screen: 'add-system', source: isCluster(server) ? 'kubernetes' : 'ssh', login }}
-            >
-              {UNPROTECTED.add}
-            </Button>
-          }
-        >
-          <ul className="item-lines">
-            {items.map((item) => (
-              <ItemLine key={item.id} tone="amber" item={item}>
-                <Button label={UNPROTECTED.actionOn(UNPROTECTED.ignore, item.title)} onPress={() => setIgnoring(item)}>
-                  {UNPROTECTED.ignore}
-                </Button>
-              </ItemLine>
-            ))}
-            {problems.map((detail) => (
-              <ItemLine key={detail} tone="grey" item={{ title: UNPROTECTED.unknown, detail }} />
-            ))}
-          </ul>
-        </Card>
-      )}
-      <IgnoredItems items={ignored} undo={(item) => ignore(item, null)} />
-      {ignoring !== null && (
-        <IgnoreDialog item={ignoring} ignore={(reason) => ignore(ignoring, reason)} onClose={() => setIgnoring(null)}>
-          <NameField value={by} onChange={setBy} />
-        </IgnoreDialog>
-      )}
-    </>
-  );
-}
 
 export function ItemLine({ tone, item, children }: { tone: GlyphTone; item: Described; children?: ReactNode }) {
   return (

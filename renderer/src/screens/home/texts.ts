@@ -1,5 +1,4 @@
 /** UI strings for the home screen. The headline comes from the engine. */
-import { NOT_PROTECTED } from '../../../../electron/contract/not-protected.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
   PREREQUISITE_LABELS,
@@ -108,9 +107,6 @@ export const EXAMPLES = {
 };
 
 export const UNPROTECTED = {
-  title: (server: string) => `${NOT_PROTECTED} on ${server}`,
-  unknown: 'Unknown',
-  add: 'Scan and add…',
   ignore: 'Ignore…',
   confirm: 'Ignore',
   undo: 'Stop ignoring',

@@ -1,6 +1,6 @@
 /** The Overview tab of a system: its findings, prerequisites and checks, beside its snapshot, recovery time and keys. */
 import { useState } from 'react';
-import type { SnapshotView, SystemView } from '../../../../electron/contract/system-view.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Meter } from '../../components/Measures.tsx';
@@ -20,8 +20,7 @@ import { type Finding, findingsFor } from '../../../../electron/contract/finding
 import { Card } from '../../components/Card.tsx';
 import { FindingList, FixButton } from '../../components/FindingList.tsx';
 import { FINDINGS } from '../../components/texts.ts';
-import type { Site } from '../../../../electron/contract/rebuild.ts';
-import { Pairs } from '../../components/SideSection.tsx';
+import { RequirementsCard } from './RequirementsCard.tsx';
 
 function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
   if (refresh.busy)
@@ -135,15 +134,5 @@ export function SystemOverview({ view, checks: given, isAssessed, actions, onCha
         <SnapshotDialog part={shown} snapshot={view.snapshot} onClose={() => setShown(null)} />
       )}
     </div>
-  );
-}
-
-/** What a new server or cluster must provide, so that it can be ordered before an incident. */
-function RequirementsCard({ site, rows = [] }: { site: Site; rows: SnapshotView['requirements'] | undefined }) {
-  if (rows.length === 0) return null;
-  return (
-    <Card title={SNAPSHOT.requirements(site)}>
-      <Pairs className="body anywhere" rows={rows.map(({ label, value }) => [label, value])} />
-    </Card>
   );
 }
