@@ -59,7 +59,7 @@ export const TESTS_BY_FOLDER = {
   [`${SCREENS}/editor`]: ['e2e/editor'],
   [`${SCREENS}/escrow`]: ['e2e/escrow-'],
   [`${SCREENS}/findings`]: ['e2e/findings'],
-  [`${SCREENS}/home`]: ['e2e/alarms', 'e2e/long-pause'],
+  [`${SCREENS}/home`]: ['e2e/start-page', 'e2e/alarms', 'e2e/long-pause'],
   [`${SCREENS}/laptop`]: ['e2e/guards', 'e2e/preferences'],
   [`${SCREENS}/prove`]: ['e2e/prove'],
   [`${SCREENS}/readiness`]: ['e2e/held-secret'],

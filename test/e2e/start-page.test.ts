@@ -1,4 +1,6 @@
 /** The start page with ten systems on two servers. Recorded results stand in for their rehearsals. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
@@ -18,6 +20,14 @@ import { openFolder } from '../support/till.ts';
 
 const READY = ['billing', 'chat', 'forum', 'gitea', 'login', 'photos', 'shop', 'wiki'];
 const NOT_NEEDED = { keys: 'Static pages', tls: 'Static pages', images: 'Static pages', config: 'Static pages' };
+
+/** The servers do not exist, so their checks must open no connection. */
+function pathWithSshStandIn(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ssh-stand-in-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'ssh'), '#!/bin/sh\nexit 255\n', { mode: 0o755 });
+  return `${folder}:${process.env['PATH'] ?? ''}`;
+}
 
 /** The blog is not checked, and the proxy is not rehearsed. */
 async function addTenSystems(cli: CommandFolder): Promise<void> {
@@ -41,10 +51,11 @@ async function addTenSystems(cli: CommandFolder): Promise<void> {
 }
 
 it('shows ten systems, their findings and the setup at once, and each button does what it says', async () => {
-  const cli = commandFolder();
+  const env = { PATH: pathWithSshStandIn() };
+  const cli = commandFolder(env);
   onTestFinished(cli.remove);
   await addTenSystems(cli);
-  const opened = await launchConsole({ dataDir: cli.data });
+  const opened = await launchConsole({ dataDir: cli.data, env });
   onTestFinished(() => opened.close());
   const { page } = opened;
   const button = (name: string) => page.getByRole('button', { name });

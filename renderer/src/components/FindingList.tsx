@@ -31,16 +31,19 @@ interface ListProps extends DecisionProps {
   findings: readonly Finding[];
   /** False on a page about one system, where the level takes the owner's place. */
   showsOwners?: boolean;
+  /** The evidence of a shared finding grows with each system, so an overview leaves it to their pages and the dialog. */
+  isOverview?: boolean;
   /** Replaces the button that leads to the finding's action. */
   actionOf?(finding: Finding): ReactNode;
 }
 
 /** The list has no frame or title, so place it in a `Card`. */
-export function FindingList({ findings, showsOwners = true, actionOf, ...decision }: ListProps) {
+export function FindingList({ findings, showsOwners = true, isOverview = false, actionOf, ...decision }: ListProps) {
   if (findings.length === 0) return null;
   return (
     <ul className="finding-list">
       {findings.map((finding) => {
+        const text = isOverview && finding.systems.length > 1 ? finding.text : describeFinding(finding);
         const word = labelOf(finding);
         const look = FINDING_LOOKS[finding.accepted === undefined ? finding.level : 'accepted'];
         return (
@@ -54,7 +57,7 @@ export function FindingList({ findings, showsOwners = true, actionOf, ...decisio
               ) : null}
             </StatusWord>
             <p>
-              {describeFinding(finding)} {finding.since !== null && <Since at={finding.since} />}
+              {text} {finding.since !== null && <Since at={finding.since} />}
             </p>
             <div className="row">
               {finding.accepted === undefined && (actionOf ? actionOf(finding) : <FixButton finding={finding} />)}

@@ -14,9 +14,13 @@ import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
 import { AddCredentialDialog } from '../laptop/AddCredentialDialog.tsx';
 import { NightlyNotice } from '../prove/NightlyNotice.tsx';
-import { ADDED, ROWS, SETTINGS } from './texts.ts';
+import { ADDED, ROWS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 import { SandboxButton } from '../system/settings/SandboxDialog.tsx';
+import { isOpen, mergeFindings } from '../../../../electron/contract/findings.ts';
+import { Card } from '../../components/Card.tsx';
+import { FindingList } from '../../components/FindingList.tsx';
+import { FINDINGS } from '../../components/texts.ts';
 
 interface Props {
   view: AddView;
@@ -33,6 +37,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
   const next: Route = only === undefined ? { screen: 'home' } : { screen: 'system', runbook: only.runbook, tab };
   const open = useCall('add.close', {}, () => go(next));
   const oversized = rows.flatMap(({ system, fix }) => (fix?.action === 'choose-sandbox' ? system : []));
+  const findings = mergeFindings(rows.flatMap((row) => row.findings)).filter(isOpen);
   const isJudged = work === null && rows.length === added.systems.length;
   return (
     <>
@@ -60,8 +65,12 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
       <Outcomes view={view} added={added} />
       {/* Installing a read-only key changes the files that are waiting to be signed. */}
       {work === null && view.is_signed && <NightlyNotice />}
+      {isJudged && total > 1 && findings.length > 0 && (
+        <Card title={FINDINGS.title}>
+          <FindingList findings={findings} isOverview />
+        </Card>
+      )}
       {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
-      {rows.length > 0 && <p className="s12 t3">{SETTINGS.objectives}</p>}
     </>
   );
 }

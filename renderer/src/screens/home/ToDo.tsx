@@ -23,7 +23,7 @@ export function ToDo({ view, showsSetup }: { view: HomeView; showsSetup: boolean
         <Card className="to-do" title={TO_DO.title} action={<span className="s12 t3">{TO_DO.count(count)}</span>}>
           {findings.length > 0 && (
             <div className="to-do-findings">
-              <FindingList findings={findings} />
+              <FindingList findings={findings} isOverview />
             </div>
           )}
           {setup.items.length > 0 && (
