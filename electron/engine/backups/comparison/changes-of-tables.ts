@@ -41,6 +41,7 @@ function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange
     return [
       {
         kind: 'fewer',
+        cause: 'deletion',
         count,
         text: `The ${group} ${name} has ${amountOf(now, has)} (previously ${formatCount(had)}).`,
       },
@@ -64,10 +65,13 @@ function pairTables(before: DatabaseCounts, now: DatabaseCounts, isWanted: (name
 }
 
 /** Partitions whose names differ only by date count as one table, because retention drops the oldest. */
+export const seriesOfTable = (name: string): string =>
+  seriesPattern(name).replace(/(?<!\d)20\d\d(?:[m_-]?\d\d?){0,2}$/u, '*');
+
 function rowsByName(tables: DatabaseCounts['tables'], withDatabase: boolean): Map<string, number> {
   const sums = new Map<string, number>();
   for (const { database, name, rows } of tables) {
-    const series = seriesPattern(name).replace(/(?<!\d)20\d\d(?:[m_-]?\d\d?){0,2}$/u, '*');
+    const series = seriesOfTable(name);
     const key = withDatabase ? `${database}.${series}` : series;
     sums.set(key, (sums.get(key) ?? 0) + rows);
   }

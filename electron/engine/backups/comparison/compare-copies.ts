@@ -1,28 +1,31 @@
 /** Compares two backups part by part. */
-import { posix } from 'node:path';
 import type { ComparedCount, Comparison, CopyChange, LeftOutTable } from '../../../contract/comparison.ts';
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../names/series.ts';
-import type { FoundChange } from './change.ts';
+import type { FoundChange, LocatedChange } from './change.ts';
 import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
 import { findChangesOfTables, listLeftOutTables, totalRows } from './changes-of-tables.ts';
 import { isInTransientFolder, isTransientTable } from '../names/transient-data.ts';
 import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
-import { EVERY_PATH } from '../core/restore-scope.ts';
 
 const MAX_CHANGES = 50;
 const MAX_TOTALS = 6;
 
 interface Found {
-  changes: (FoundChange & Pick<CopyChange, 'path'>)[];
+  changes: LocatedChange[];
   totals: ComparedCount[];
   leftOut: LeftOutTable[];
   databases: DatabasePair[];
 }
 
 export type Differences = Omit<Comparison, 'id' | 'is_accepted'>;
+
+/** Returns the changes to report. */
+export type SelectChanges = (changes: readonly LocatedChange[]) => readonly LocatedChange[];
+
+const EVERY_CHANGE: SelectChanges = (changes) => changes;
 
 function compareCounts(before: CountedCopy, now: CountedCopy): Found {
   const found: Found = { changes: [], totals: [], leftOut: [], databases: [] };
@@ -34,15 +37,12 @@ export function compareCopies(
   before: CountedCopy,
   now: CountedCopy,
   past = NO_PAST,
-  isInScope = EVERY_PATH,
+  select = EVERY_CHANGE,
 ): Differences {
   const found = compareCounts(before, now);
   const rows = compareRows([before, now], past, (from, to) => compareCounts(from, to).databases);
   found.changes.push(...rows.changes);
-  const reported = found.changes.filter(
-    ({ kind, path, file = '' }) => kind === 'ransomware' || isInScope(posix.join(...path, file)),
-  );
-  const changes = signsFirst(reported);
+  const changes = signsFirst(select(found.changes));
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
   const size = { title: 'Size', before: before.size, now: now.size, is_bytes: true, is_warning: false };
@@ -56,12 +56,12 @@ export function compareCopies(
 }
 
 /** Checks a backup that has no reference backup. Returns null unless it is suspicious on its own. */
-export function examineFirstCopy({ counts }: CountedCopy): Differences | null {
+export function examineFirstCopy({ counts }: CountedCopy, select = EVERY_CHANGE): Differences | null {
   const examine = ({ files, parts }: Counts, path: string[]): CopyChange[] => [
     ...(files === undefined ? [] : findSignsInFirstBackup(files)).map(({ kind, text }) => ({ kind, path, text })),
     ...parts.flatMap((part) => examine(part, [...path, part.name])),
   ];
-  const changes = signsFirst(examine(counts, []));
+  const changes = signsFirst(select(examine(counts, [])));
   return changes.length === 0 ? null : { before: null, changes, counts: [] };
 }
 
@@ -142,6 +142,7 @@ function describeGone({ name, database, files }: Counts): FoundChange {
   if (had === undefined) return { kind: 'gone', file: name, text: `The part ${name} is missing.` };
   return {
     kind: 'gone',
+    cause: database?.isLoose === false ? 'deletion' : undefined,
     file: name,
     text: `The part ${name} is missing (previously ${countOf(had, item, `${item}s`)}).`,
     count: { title: `${capitalize(item)}s in ${name}`, before: had, now: 0, is_bytes: false },

@@ -1,4 +1,5 @@
 /** Compares each tested backup with the last trusted one before it, and stores its counts. */
+import { hash } from 'node:crypto';
 import {
   CHANGES_SHOWN,
   type Comparison,
@@ -9,11 +10,13 @@ import {
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { compareCopies, examineFirstCopy } from './compare-copies.ts';
+import { compareCopies, examineFirstCopy, type SelectChanges } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
-import { isTrusted, type CountsStore, type KeptCopy } from './kept-counts.ts';
+import { isTrusted, type CountsStore, type Judgement, type KeptCopy } from './kept-counts.ts';
 import type { SeriesPast } from './rows/compare-rows.ts';
 import { EVERY_PATH, type PathFilter } from '../core/restore-scope.ts';
+import { pathOfChange } from './change.ts';
+import { ProductionRules, type SystemEvidence } from './production-decides.ts';
 
 /** Checks only know snapshot times to the second. */
 const SAME_TIME_MS = 1000;
@@ -30,6 +33,8 @@ export interface ComparisonOptions {
   isComplete: boolean;
   /** Outside these paths, only signs of ransomware are reported. */
   isInScope?: PathFilter;
+  /** Set if the test is for a system that has a baseline. */
+  system?: Omit<SystemEvidence, 'isInScope'> | undefined;
   /** When the system was last rebuilt. It may have returned to older data, so no earlier backup is a reference. */
   rebuiltMs?: number | undefined;
 }
@@ -39,31 +44,85 @@ export function compareWithReference(
   kept: CountsStore,
   backup: string,
   copy: CountedCopy,
-  { stamp, against, isComplete, isInScope = EVERY_PATH, rebuiltMs = -Infinity }: ComparisonOptions,
+  options: ComparisonOptions,
 ): Comparison | null {
+  const { stamp, against, isComplete, isInScope = EVERY_PATH, system, rebuiltMs = -Infinity } = options;
   const id = kept.idOf(backup, copy, stamp);
   const all = kept.copiesOf(backup);
   const place = all.findIndex((one) => one.id === id);
-  const earlier = all
+  const stored = all[place];
+  const witness = system?.witness;
+  const judgementOf = (one?: KeptCopy): Judgement | undefined => one?.judgements?.find(({ by }) => by === witness?.key);
+  const preceding = all
     .filter(({ madeMs }, index) => (place < 0 ? madeMs <= copy.madeMs + SAME_TIME_MS : index < place))
     .filter(({ madeMs }) => madeMs >= rebuiltMs);
+  const earlier = withOwnStandings(preceding, judgementOf);
   const before = earlier.findLast(isTrusted);
+  const trusted = earlier.filter(isTrusted).flatMap((one) => judgementOf(one) ?? []);
+  const rules = system && new ProductionRules({ ...system, isInScope }, trusted, judgementOf(stored));
+  const select: SelectChanges | undefined = rules && ((changes) => rules.select(changes));
   const load = (one: KeptCopy): KeptCopy => kept.withDigests(backup, one);
   const past = pastOf(earlier, load, isComplete);
-  const usual = before === undefined ? examineFirstCopy(copy) : compareCopies(load(before), copy, past, isInScope);
+  const usual =
+    before === undefined
+      ? examineFirstCopy(copy, select)
+      : compareCopies(load(before), copy, past, select ?? selectWithoutBaseline(isInScope, stored));
   const requested = typeof against === 'object' ? compareCopies(against, copy, past) : null;
   // A backup with signs of ransomware must never pass as verified, regardless of how it was selected.
   const compared = against === undefined ? usual : [requested, usual].find((one) => one !== null && hasRansomware(one));
   if (compared === undefined) return requested && { ...requested, id: null, is_accepted: false };
-  const isAccepted = all[place]?.standing === 'accepted';
-  // The test of one system must not clear what the test of another has found in the same backup.
-  const isDoubtedElsewhere = isInScope !== EVERY_PATH && all[place]?.standing === 'doubted';
-  const unaccepted = isDoubtedElsewhere || (compared?.changes.length ?? 0) > 0 ? 'doubted' : 'ordinary';
-  const standing = isAccepted ? 'accepted' : unaccepted;
-  const hasAlarm = compared !== null && hasRansomware(compared);
+  const { standings, ...acceptance } = updateStandings(id, stored, compared?.changes ?? [], options, rules);
   // If the disk is full, the next backup is compared with an older reference backup.
-  attempt(() => kept.keep(backup, { ...copy, madeMs: all[place]?.madeMs ?? copy.madeMs, id, standing, hasAlarm }));
-  return compared === null ? null : { ...compared, id, is_accepted: isAccepted };
+  attempt(() => kept.keep(backup, { ...copy, madeMs: stored?.madeMs ?? copy.madeMs, id, ...standings }));
+  return compared === null ? null : { ...compared, ...acceptance };
+}
+
+/** Adds the result of a test to those of the earlier tests of the same backup. */
+function updateStandings(
+  copyId: string,
+  stored: KeptCopy | undefined,
+  changes: CopyChange[],
+  { system, isInScope = EVERY_PATH }: ComparisonOptions,
+  rules: ProductionRules | undefined,
+) {
+  const by = system?.witness.key;
+  const earlier = stored?.judgements ?? [];
+  // Accepting the changes of one system must not accept other changes in the same backup.
+  const id = by === undefined ? copyId : hash('sha256', JSON.stringify([copyId, changes])).slice(0, 8);
+  const alike = earlier.filter((one) => one.by === by || one.id === id);
+  const isAccepted = [stored, ...alike].some((one) => one?.standing === 'accepted');
+  const unaccepted = changes.length > 0 ? 'doubted' : 'ordinary';
+  const found = { standing: isAccepted ? 'accepted' : unaccepted, hasAlarm: hasRansomware({ changes }) } as const;
+  // The test of one system must not clear what another test has found.
+  const isPartial = by !== undefined || (isInScope !== EVERY_PATH && changes.length === 0);
+  const { standing, hasAlarm } = isPartial && stored !== undefined && stored.standing !== 'ordinary' ? stored : found;
+  const judgements = earlier.filter((one) => one.by !== by);
+  if (by !== undefined) judgements.push({ ...found, ...rules?.toStore(), id, by });
+  return { id, is_accepted: isAccepted, standings: { standing, hasAlarm, judgements } };
+}
+
+/** From its first judgement on, a system only relies on the backups that have passed its own test. */
+function withOwnStandings(
+  copies: readonly KeptCopy[],
+  judgementOf: (copy: KeptCopy) => Judgement | undefined,
+): KeptCopy[] {
+  const first = copies.findIndex((copy) => judgementOf(copy) !== undefined);
+  return copies.flatMap((copy, index) => {
+    const own = judgementOf(copy);
+    if (own === undefined) return first < 0 || index < first ? copy : [];
+    return { ...copy, standing: own.standing, hasAlarm: own.hasAlarm };
+  });
+}
+
+/** In a database that its system has compared with production without an alarm, only encryption can raise one. */
+function selectWithoutBaseline(isInScope: PathFilter, stored: KeptCopy | undefined): SelectChanges {
+  const cleared = (stored?.judgements ?? []).flatMap(({ hasAlarm, parts = [] }) => (hasAlarm === true ? [] : parts));
+  return (changes) =>
+    changes
+      .filter(
+        ({ kind, cause, path }) => kind !== 'ransomware' || cause === undefined || !cleared.includes(path.join('/')),
+      )
+      .filter((change) => change.kind === 'ransomware' || isInScope(pathOfChange(change)));
 }
 
 function pastOf(earlier: readonly KeptCopy[], load: (copy: KeptCopy) => KeptCopy, isComplete: boolean): SeriesPast {

@@ -10,22 +10,51 @@ import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-
 import { isFile, namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CountedCopy, Counts, hasDigests, withoutDigests } from './counts.ts';
+import { Amount } from './losses.ts';
 
 /** The system page charts row counts for the last 30 nights. */
 const MAX_COPIES = 30;
 
-const KeptCopy = CountedCopy.extend({
+const Standing = z.object({
+  /** Accepts the changes. */
   id: z.string(),
   /** A `doubted` backup has changes that were not accepted, so it is never used as a reference backup. */
   standing: z.enum(['ordinary', 'doubted', 'accepted']),
   hasAlarm: z.boolean().optional(),
 });
+
+/** What the test of one system has found in a backup, which may also hold other systems. */
+const Judgement = Standing.extend({
+  by: z.string(),
+  amounts: z.array(Amount).optional(),
+  /** The dumps and database files that the amounts are from. */
+  parts: z.array(z.string()).optional(),
+  /** True if production had been measured after the backup. */
+  isDecided: z.boolean().optional(),
+  /** The files that look encrypted or wiped, in the paths of other systems and in all the rest. */
+  suspicious: z.object({ own: z.number(), ofOthers: z.number() }).optional(),
+});
+export type Judgement = z.infer<typeof Judgement>;
+
+const KeptCopy = CountedCopy.extend({ ...Standing.shape, judgements: z.array(Judgement).optional() });
 export type KeptCopy = z.infer<typeof KeptCopy>;
 
 const KeptBackup = z.object({ backup: z.string(), copies: z.array(KeptCopy) });
 type KeptBackup = z.infer<typeof KeptBackup>;
 
-export const isTrusted = ({ standing }: KeptCopy): boolean => standing !== 'doubted';
+export const isTrusted = ({ standing }: Pick<KeptCopy, 'standing'>): boolean => standing !== 'doubted';
+
+/** Returns the backup with the changes of this id accepted, or null if none is open. */
+export function withAccepted(copy: KeptCopy, id: string): KeptCopy | null {
+  const isOpen = (one: KeptCopy | Judgement): boolean => (copy.id === id || one.id === id) && !isTrusted(one);
+  const { judgements = [] } = copy;
+  if (![copy, ...judgements].some(isOpen)) return null;
+  return {
+    ...copy,
+    standing: isOpen(copy) ? 'accepted' : copy.standing,
+    judgements: judgements.map((one) => (isOpen(one) ? { ...one, standing: 'accepted' } : one)),
+  };
+}
 
 export class CountsStore {
   readonly #folder: string;
@@ -73,7 +102,7 @@ export class CountsStore {
   }
 
   find(id: string): { backup: string; copy: KeptCopy } | null {
-    return this.list().find(({ copy }) => copy.id === id) ?? null;
+    return this.list().find(({ copy }) => [copy, ...(copy.judgements ?? [])].some((one) => one.id === id)) ?? null;
   }
 
   /** Returns the stored backups of all series. */
@@ -84,14 +113,18 @@ export class CountsStore {
       .flatMap(({ backup, copies }) => copies.map((copy) => ({ backup, copy })));
   }
 
-  /** The last trusted backup is never evicted, however long a warning persists. */
+  /** The last backup that a system trusts is never evicted, however long a warning persists. */
   keep(backup: string, whole: KeptCopy): void {
     const copy = { ...whole, counts: withoutDigests(whole.counts) };
     const others = this.copiesOf(backup);
     const place = others.findIndex(({ id }) => id === copy.id);
     const all = (place < 0 ? [...others, copy] : others.with(place, copy)).toSorted((a, b) => a.madeMs - b.madeMs);
-    const trusted = all.slice(0, -MAX_COPIES).findLast(isTrusted);
-    const copies = [...(trusted === undefined ? [] : [trusted]), ...all.slice(-MAX_COPIES)];
+    const old = all.slice(0, -MAX_COPIES);
+    const bySystem = new Map(
+      old.flatMap((one) => (one.judgements ?? []).filter(isTrusted).map(({ by }) => [by, one] as const)),
+    );
+    const trusted = new Set([old.findLast(isTrusted), ...bySystem.values()]);
+    const copies = [...old.filter((one) => trusted.has(one)), ...all.slice(-MAX_COPIES)];
     createPrivateFolder(this.#folder);
     if (hasDigests(whole.counts)) {
       createPrivateFolder(join(this.#folder, 'rows'));

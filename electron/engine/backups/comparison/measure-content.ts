@@ -1,7 +1,7 @@
 /** Estimates the number of encrypted files from a sample, and counts ransom notes. */
 import { type SampledFile, SMALLEST_SAMPLED } from '../core/file-sample.ts';
 import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
-import type { RestoredFile } from '../core/restored-files.ts';
+import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
 import {
   groupOfFile,
   hasCipherSuffix,
@@ -65,6 +65,17 @@ export async function measureContent(
     unreadable: documents.filter((file) => noise.has(file)).length,
   };
   return { sampled: sized.length, noise: weighted('noise'), blank: weighted('blank'), content };
+}
+
+/** Returns the names of the files that could contribute to a sign of ransomware. */
+export async function listSuspiciousFiles(files: RestoredFiles): Promise<string[]> {
+  const names = files.list.map(({ name }) => name).filter(isRenamed);
+  for (const file of files.sample()) {
+    const isUnreadable =
+      file.head.length >= SMALLEST_SAMPLED && (isBlank(file.head) || (await looksLikeNoise(file.head)));
+    if (isUnreadable || isRansomNote(file)) names.push(file.name);
+  }
+  return names;
 }
 
 const isRenamed = (name: string): boolean => hasRansomSuffix(name) || hasCipherSuffix(name);

@@ -23,6 +23,8 @@ import type { DumpSummary } from './dump-summary.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
 import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import type { Verdict } from './outcome.ts';
+import type { ProductionWitness } from './production-witness.ts';
+import type { RestoreScope } from './restore-scope.ts';
 
 type BackupInput = string | StreamIn<BackupContext>;
 
@@ -47,14 +49,6 @@ export interface OpenedContent {
 }
 
 export type DumpToLoad = Pick<OpenedContent, 'engine' | 'name' | 'dumpedFrom' | 'restored' | 'dump'>;
-
-/** The paths that a system restores from a backup, as patterns in the form of `only`. */
-export interface RestoreScope {
-  system: string;
-  paths: readonly string[];
-  /** Those that other systems restore from the same backup. */
-  ofOthers?: readonly string[];
-}
 
 export interface BackupContext {
   clock: Clock;
@@ -98,6 +92,8 @@ export interface BackupContext {
   placeholderSizes?: ReadonlyMap<string, number> | undefined;
   /** If set, a fault outside these paths does not affect the verdict. */
   scope?: RestoreScope | undefined;
+  /** One for each system that the test is for. With them, production decides whether the backup is complete. */
+  witnesses?: readonly ProductionWitness[] | undefined;
   /** Returns the hosts that the system has run on, oldest first. */
   hosts?: (() => readonly HostStay[]) | undefined;
   /** Set if other tests may need the same repository. */

@@ -6,7 +6,14 @@ import type { Evidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import { pathPattern } from '../names/selection.ts';
-import type { RestoreScope } from './context.ts';
+
+/** The paths that a system restores from a backup, as patterns in the form of `only`. */
+export interface RestoreScope {
+  system: string;
+  paths: readonly string[];
+  /** Those that other systems restore from the same backup. */
+  ofOthers?: readonly string[];
+}
 
 /** Receives the full path of a file, folder or part within the outermost backup. */
 export type PathFilter = (path: string) => boolean;
@@ -26,6 +33,23 @@ export function scopeOf(check: Check, { system }: Pick<Runbook, 'system'>): Rest
   return { system: system.definition.system, paths: [...new Set(paths)] };
 }
 
+/** @param others The backup checks of other systems. */
+export function sharedScopeOf(
+  check: Check & { at: string },
+  runbook: Pick<Runbook, 'system'>,
+  others: readonly ProbeOf<'backup'>[],
+): RestoreScope | undefined {
+  const scope = scopeOf(check, runbook);
+  return scope && { ...scope, ofOthers: pathsRestoredBy(others, check.at) };
+}
+
+/** Accepts what only other systems restore. */
+export function filterOfOthers(scope: RestoreScope | undefined): PathFilter {
+  const isOwn = filterOf(scope?.paths ?? []);
+  const patterns = (scope?.ofOthers ?? []).map(pathPattern);
+  return (path) => !isOwn(path) && patterns.some((pattern) => pattern.test(path));
+}
+
 /** @param checks The backup checks of other systems. */
 export function pathsRestoredBy(checks: readonly ProbeOf<'backup'>[], at: string): string[] {
   return checks
@@ -37,7 +61,7 @@ const parentsOf = (only: string): string[] =>
   [...only.matchAll(/(?<=[^./])\//gu)].map(({ index }) => only.slice(0, index));
 
 /** Accepts what the patterns select, and the folders and archives on the way to it. */
-function filterOf(paths: readonly string[]): PathFilter {
+export function filterOf(paths: readonly string[]): PathFilter {
   const patterns = paths.map(pathPattern);
   const parents = paths.flatMap(parentsOf).map(pathPattern);
   const isOnTheWay = (path: string): boolean =>

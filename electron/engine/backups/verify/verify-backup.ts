@@ -2,11 +2,11 @@
  * Runs a restore test: opens the backup, evaluates it, and compares it with the previous one. Used by `prove`, checks
  * and the nightly run.
  */
-import type { Comparison } from '../../../contract/comparison.ts';
+import { type Comparison, hasRansomware, needsAccepting } from '../../../contract/comparison.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { CountedCopy, Counts } from '../comparison/counts.ts';
-import { compareWithReference } from '../comparison/compare-with-reference.ts';
+import { compareWithReference, type ComparisonOptions } from '../comparison/compare-with-reference.ts';
 import { identifyBackup, nameOfCopy } from '../comparison/identify-backup.ts';
 import { CountsStore } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
@@ -23,9 +23,10 @@ import { openBackup, type OpenRequest, type RestoredQuestions } from '../open/op
 import type { Inventory } from '../consistency/inventory.ts';
 import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
-import { EVERY_PATH, type PathFilter } from '../core/restore-scope.ts';
+import { EVERY_PATH, filterOf, filterOfOthers, type PathFilter } from '../core/restore-scope.ts';
 import { RestoreSizes } from './restore-sizes.ts';
 import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
+import { listSuspiciousFiles } from '../comparison/measure-content.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
@@ -35,6 +36,8 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
    * stored.
    */
   against?: CountedCopy | 'nothing' | undefined;
+  /** If the backup's changes concern only some of its systems, the result is this one's. Defaults to an affected one. */
+  forSystem?: string | undefined;
   onCounted?: ((copy: CountedCopy) => void) | undefined;
   /** For callers that will evaluate this backup together with others. */
   onInventory?: ((inventory: Inventory) => void) | undefined;
@@ -52,7 +55,7 @@ export async function verifyBackup(
   // If the data folder is read-only, the backup is tested without a comparison.
   const key = isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
   const tally = key === null ? undefined : new Tally(key);
-  const { tree, verdict, isInScope } = await openAndJudge(spec, context, request, tally);
+  const { tree, verdict, isInScope, suspicious } = await openAndJudge(spec, context, request, tally);
   const { outcome, evidence } = verdict;
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
@@ -69,14 +72,51 @@ export async function verifyBackup(
   if (isComplete) onCounted?.(copy);
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
-  const comparison = compareWithReference(kept, series, copy, {
+  const options: ComparisonOptions = {
     stamp: stampOf(evidence),
     against: isComplete ? against : 'nothing',
     isComplete,
     isInScope,
     rebuiltMs: context.hosts?.().findLast(({ isRebuilt, since }) => isRebuilt && since <= madeMs)?.since,
+  };
+  const compare = (own?: Partial<ComparisonOptions>) =>
+    compareWithReference(kept, series, copy, { ...options, ...own });
+  const compared = compareForSystems(compare, context, suspicious, request.forSystem);
+  return withComparison(verdict, compared, copy.name);
+}
+
+function withComparison(verdict: NodeVerdict, { system, comparison }: SystemComparison, name: string): BackupResult {
+  const judged = system === undefined ? verdict : { ...verdict, evidence: { judged_for: system, ...verdict.evidence } };
+  return comparison === null ? judged : { ...judgeComparison(judged, comparison, name), comparison };
+}
+
+interface SystemComparison {
+  /** Undefined if the result holds for every system. */
+  system?: string | undefined;
+  comparison: Comparison | null;
+}
+
+/** One read serves all systems of a backup, unless some of them have changes to accept. */
+function compareForSystems(
+  compare: (own?: Partial<ComparisonOptions>) => Comparison | null,
+  { witnesses = [] }: BackupContext,
+  suspicious: readonly string[],
+  wanted: string | undefined,
+): SystemComparison {
+  const all = witnesses.map((witness): SystemComparison => {
+    const { scope } = witness;
+    const isInScope = scope === undefined ? EVERY_PATH : filterOf(scope.paths);
+    const isOfOthers = filterOfOthers(scope);
+    const ofOthers = suspicious.filter(isOfOthers).length;
+    const system = { witness, isOfOthers, suspicious: { own: suspicious.length - ofOthers, ofOthers } };
+    return { system: scope?.system, comparison: compare({ system, isInScope }) };
   });
-  return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
+  if (all[0] === undefined) return { comparison: compare() };
+  const open = all.filter(({ comparison }) => comparison !== null && needsAccepting(comparison));
+  if (open[0] === undefined) return { comparison: all[0].comparison };
+  const alarm = open.find(({ comparison }) => comparison !== null && hasRansomware(comparison));
+  const own = wanted === undefined ? undefined : [...open, ...all].find(({ system }) => system === wanted);
+  return alarm ?? own ?? open[0];
 }
 
 /** A repository's restore points have unique names, and their stored ids do not include the time. */
@@ -89,7 +129,7 @@ async function openAndJudge(
   context: BackupContext,
   request: VerifyRequest,
   tally: Tally | undefined,
-): Promise<{ tree: BackupNode; verdict: NodeVerdict; isInScope: PathFilter }> {
+): Promise<{ tree: BackupNode; verdict: NodeVerdict; isInScope: PathFilter; suspicious: string[] }> {
   const { isCheck, onInventory } = request;
   const claims = (given.restores ?? []).map(({ only }) => only).filter(isVeleroPath);
   // A claim is not among the files of its backup.
@@ -99,9 +139,13 @@ async function openAndJudge(
   const restoredPaths = new WantedPaths(spec.restores?.map(({ only }) => only));
   const isOneOfSeveral = onInventory !== undefined;
   const sizes = new RestoreSizes(spec);
+  const isShared = context.witnesses?.some(({ scope }) => (scope?.ofOthers ?? []).length > 0) === true;
+  let suspicious: string[] = [];
   const onOpened: BackupContext['onOpened'] = async (content) => {
     sizes.see(content);
     listing ??= content.restored?.velero;
+    const files = content.isPart ? undefined : content.restored?.files;
+    if (isShared && files !== undefined) suspicious = await listSuspiciousFiles(files);
     await context.onOpened?.(content);
   };
   const observed = spec.restores === undefined ? context : { ...context, onOpened };
@@ -128,5 +172,5 @@ async function openAndJudge(
     verdict.evidence = { judged_for: context.scope.system, ...verdict.evidence };
   const measured = sizes.list(tree);
   if (measured.length > 0) verdict.evidence = { ...verdict.evidence, restore_sizes: measured };
-  return { tree, verdict, isInScope };
+  return { tree, verdict, isInScope, suspicious };
 }

@@ -16,7 +16,7 @@ import type { AmendedRestoreTest, VerifiedSystem } from './verified-system.ts';
 import { findRestoreTest, RESTORE_TEST_ENDED, RESTORE_TEST_STARTED, readRestoreTests } from './read-restore-tests.ts';
 import { recogniseBackup } from '../../backups/recognise/recognise.ts';
 import { type RestoreTestRequest, restoreCopy } from './restore-copy.ts';
-import { CountsStore } from '../../backups/comparison/kept-counts.ts';
+import { CountsStore, withAccepted } from '../../backups/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backups/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
@@ -122,9 +122,10 @@ export class BackupRestoreTests {
         hint: 'Test the backup again, and use the id from the warning.',
       });
     const { backup, copy } = found;
-    if (copy.standing !== 'doubted') return copy.name;
+    const accepted = withAccepted(copy, id);
+    if (accepted === null) return copy.name;
     this.#deps.journal.append({ type: CHANGES_ACCEPTED, run: null, actor: by, data: { id, copy: copy.name } });
-    kept.keep(backup, { ...copy, standing: 'accepted' });
+    kept.keep(backup, accepted);
     return copy.name;
   }
 

@@ -34,6 +34,7 @@ export interface RestoreTestRequest
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   scope?: BackupContext['scope'];
+  witnesses?: BackupContext['witnesses'];
   reads?: BackupContext['reads'];
   digestsFile?: BackupContext['digestsFile'];
   onOpened?: BackupContext['onOpened'];
@@ -53,6 +54,7 @@ export async function restoreCopy(
     ...given,
     hidesData: true,
     scope: request.scope,
+    witnesses: request.witnesses,
     reads: request.reads,
     digestsFile: request.digestsFile,
     onOpened: request.onOpened,

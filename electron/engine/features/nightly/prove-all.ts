@@ -54,7 +54,7 @@ import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
-import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
+import { sharedScopeOf } from '../../backups/core/restore-scope.ts';
 import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
 import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
@@ -463,9 +463,8 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const copy = older.find(({ name }) => name === draws.get(named.at)) ?? older[randomInt(among)];
     if (copy === undefined) return null;
     draws.set(named.at, copy.name);
-    const paths = scopeOf(own.check, own.runbook);
     const others = listOtherBackups(folder.library.runbooks(), own.runbook);
-    const scope = paths && { ...paths, ofOthers: pathsRestoredBy(others, named.at) };
+    const scope = sharedScopeOf({ ...own.check, at: named.at }, own.runbook, others);
     const result = await proveCopy(
       folder,
       own,

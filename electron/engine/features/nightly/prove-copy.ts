@@ -20,6 +20,7 @@ import { concernsSystem, scopeOf } from '../../backups/core/restore-scope.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { type HostStay, isSameHost } from '../../backups/names/host-stays.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { watchProduction } from './watch-production.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -132,6 +133,7 @@ export function proveCopy(
   const definition = own.runbook.system?.definition;
   return folder.proofs.prove({
     ...request,
+    ...watchProduction(folder, own, request),
     passphrase: request.passphrase ?? (isByContent ? secret?.bytes() : undefined),
     backup: {
       ...backup,

@@ -44,6 +44,7 @@ export async function proveOfferedRestorePoint(
       {
         backup,
         copy: found,
+        forSystem: runbook.system?.definition.system,
         choice: { by: 'person', among: backup.copies.length },
         by,
         secrets,

@@ -39,7 +39,7 @@ import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls, mayTerminateTls, type TlsRequest } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
-import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
+import { sharedScopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
 import { recordUnrestoredFiles } from './comparison/record-unrestored-files.ts';
 import { withoutBaseline } from './comparison/not-measured.ts';
@@ -77,8 +77,7 @@ export class SnapshotChecks implements SnapshotProber {
   ): Promise<ProbeResult> {
     if (system?.definition.snapshot === undefined) return runBackupProbe(probe, context);
     const { system: name, master_key: masterKey } = system.definition;
-    const own = scopeOf(probe, { system });
-    const scope = own && { ...own, ofOthers: pathsRestoredBy(context.otherBackups?.() ?? [], probe.at) };
+    const scope = sharedScopeOf(probe, { system }, context.otherBackups?.() ?? []);
     const scoped = { ...context, scope };
     const test = async (observer: Observer): Promise<ProbeResult> => {
       const { result } = await this.#samples.take({ system: name, check, backup: probe }, masterKey, {
@@ -92,7 +91,7 @@ export class SnapshotChecks implements SnapshotProber {
       return result;
     };
     if (coverage === undefined) return test({});
-    return this.#comparerOf(name, context)?.observe(check, coverage, test) ?? test({});
+    return this.#comparerOf(name, context)?.observe(check, coverage, test, scope) ?? test({});
   }
 
   #comparerOf(system: string, { clock }: ProbeContext): BackupComparer | null {

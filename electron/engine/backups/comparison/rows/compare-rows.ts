@@ -1,6 +1,6 @@
 /** Compares the rows of all databases in two backups, against the history of their series. */
-import type { CopyChange } from '../../../../contract/comparison.ts';
 import { untaggedPattern } from '../../names/series.ts';
+import type { LocatedChange } from '../change.ts';
 import type { CountedCopy, DatabaseCounts } from '../counts.ts';
 import { judgeRows } from './judge-rows.ts';
 import { type MatchedTable, matchTables } from './match-rows.ts';
@@ -37,7 +37,7 @@ export function compareRows(
   [before, now]: readonly [CountedCopy, CountedCopy],
   past: SeriesPast,
   pair: PairDatabases,
-): { changes: CopyChange[]; notCompared: string[] } {
+): { changes: LocatedChange[]; notCompared: string[] } {
   const match = (from: CountedCopy, to: CountedCopy) =>
     pair(from, to).flatMap(({ path, ...sides }) =>
       matchTables(sides.before, sides.now).map((table) => ({ path, table })),
@@ -67,7 +67,7 @@ export function compareRows(
       sincePrevious: since.get(id)?.measure() ?? null,
     };
   };
-  const changes: CopyChange[] = [];
+  const changes: LocatedChange[] = [];
   const notCompared: string[] = [];
   for (const { path, table } of match(before, now)) {
     const measured = table.measure();

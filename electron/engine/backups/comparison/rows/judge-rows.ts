@@ -15,6 +15,7 @@ const BACKFILL_STEPS = 7;
 
 interface Finding {
   isAlarm: boolean;
+  mayBeEncrypted: boolean;
   count: number;
   of: number;
   usual: Usual;
@@ -33,9 +34,16 @@ export function judgeRows(
     }).`;
   const found: FoundChange[] = [];
   const loss = isComplete ? judgeVanished(changes, readHistory) : null;
+  const toChange = ({ isAlarm }: Finding, text: string, cause: FoundChange['cause']): FoundChange => ({
+    kind: isAlarm ? 'ransomware' : 'changed',
+    table: name,
+    cause,
+    text,
+  });
+  const hasShrunk = isSignificantLoss(rows.before, rows.now);
   // The comparison of row counts already warns about a table that shrank.
-  if (loss !== null && (loss.isAlarm || !isSignificantLoss(rows.before, rows.now)))
-    found.push({ kind: loss.isAlarm ? 'ransomware' : 'changed', text: describe(loss, 'vanished') });
+  if (loss !== null && (loss.isAlarm || !hasShrunk))
+    found.push(toChange(loss, describe(loss, 'vanished'), hasShrunk ? 'deletion' : causeOf([loss])));
   const columns = changes.columns
     .flatMap((column) => {
       const finding = judgeColumn(column, changes, readHistory);
@@ -45,8 +53,11 @@ export function judgeRows(
   const [worst] = columns;
   if (worst === undefined) return found;
   const names = `${columns.length === 1 ? 'Column' : 'Columns'}: ${listSome(columns.map((column) => column.name))}.`;
-  return [...found, { kind: worst.isAlarm ? 'ransomware' : 'changed', text: `${describe(worst, 'changed')} ${names}` }];
+  return [...found, toChange(worst, `${describe(worst, 'changed')} ${names}`, causeOf(columns))];
 }
+
+const causeOf = (findings: readonly Finding[]): FoundChange['cause'] =>
+  findings.some(({ mayBeEncrypted }) => mayBeEncrypted) ? undefined : 'update';
 
 function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Finding | null {
   const { vanished: count, old: of } = changes;
@@ -56,7 +67,9 @@ function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Fi
   // Since an older reference backup, retention may have removed every old row, a part each night.
   if (history.untilPrevious?.isPruned === true && history.sincePrevious?.isPruned === true) return null;
   const usual = findUnusual(share, history, ({ vanished, old }) => vanished / old);
-  return usual && { isAlarm: share >= ALARM_SHARE && usual.steps >= SHORTEST_HISTORY, count, of, usual };
+  // Rows whose keys were encrypted look like other rows.
+  const mayBeEncrypted = share >= ALARM_SHARE;
+  return usual && { isAlarm: mayBeEncrypted && usual.steps >= SHORTEST_HISTORY, mayBeEncrypted, count, of, usual };
 }
 
 function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () => TableHistory): Finding | null {
@@ -83,7 +96,9 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
   const usual = isBlatant ? findUsual(history, shareOf) : isNew ? null : findUnusual(share, history, shareOf);
   if (usual === null || (count < MIN_FOR_ALARM && !isBlatant)) return null;
   const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= MIN_FOR_ALARM || turnedOpaque);
-  return { isAlarm: share >= ALARM_SHARE && isCertain && !mayBeMaintenance(column), count, of, usual };
+  const isRewritten = share >= ALARM_SHARE && !mayBeMaintenance(column);
+  const mayBeEncrypted = turnedOpaque || (isRewritten && (isBlatant || isText(now.type) || isBinary(now.type)));
+  return { isAlarm: isRewritten && isCertain, mayBeEncrypted, count, of, usual };
 }
 
 /**

@@ -18,8 +18,11 @@ import { filesOfBaselines, RestoreMeasurement } from './restore-measurement.ts';
 import { isDumpOfOtherData, isRestoredByOthers, reportUnrestored } from './unrestored-dumps.ts';
 import { reportUndeclared } from './undeclared-databases.ts';
 import { guardRoot } from './guard-root.ts';
+import { countData } from './count-data.ts';
+import type { RestoreScope } from '../../../backups/core/restore-scope.ts';
+import type { ProductionWitness } from '../../../backups/core/production-witness.ts';
 
-export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile'>;
+export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile' | 'witnesses'>;
 type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
 
 export interface ComparedBackups {
@@ -34,6 +37,7 @@ interface TestedRestore {
   result: ProbeResult;
   /** The paths of the dumps in its backup that are not of this system. */
   otherDumps: string[];
+  notes: ComparisonRow[];
 }
 
 const keyOf = ({ check, into, backup }: Restore): string => JSON.stringify([check, into, backup]);
@@ -50,12 +54,8 @@ export class BackupComparer {
     this.#selected = selected;
   }
 
-  /** Runs the restore test of a backup, and measures what each step takes from it. */
-  async observe(
-    check: string,
-    { restores = [], excluded = [] }: Steps,
-    test: (observer: Observer) => Promise<ProbeResult>,
-  ): Promise<ProbeResult> {
+  /** Prepares to measure what each step takes from a backup, while a restore test has it open. */
+  watch(check: string, { restores = [], excluded = [] }: Steps, scope: RestoreScope | undefined) {
     const deployment = this.#deployment;
     const selected = this.#selected;
     const targets = restores.map(({ into }) => into);
@@ -66,15 +66,39 @@ export class BackupComparer {
         return [restore, new RestoreMeasurement({ deployment, restore, targets, selected, guard })];
       }),
     );
-    const known = { deployment, excluded, production: selected.baseline.measurement.databases };
+    const witness: ProductionWitness = {
+      scope,
+      key: `${selected.baseline.system}/${check}`,
+      reportsDifferences: false,
+      count: () => countData([...measurements.values()], { deployment, excluded, selected }),
+      notes: [],
+    };
+    const see = async (content: OpenedContent): Promise<void> => {
+      for (const measurement of measurements.values()) await measurement.see(content);
+    };
+    return { measurements, witness, see, digestsFile: sampledIn(filesOfBaselines(selected)) };
+  }
+
+  /** Runs the restore test of a backup, and keeps its measurements for `compare`. */
+  async observe(
+    check: string,
+    steps: Steps,
+    test: (observer: Observer) => Promise<ProbeResult>,
+    scope?: RestoreScope,
+  ): Promise<ProbeResult> {
+    const { measurements, witness, see, digestsFile } = this.watch(check, steps, scope);
+    const { excluded = [] } = steps;
+    const known = { deployment: this.#deployment, excluded, production: this.#selected.baseline.measurement.databases };
     const otherDumps: string[] = [];
     const onOpened = async (content: OpenedContent): Promise<void> => {
-      for (const measurement of measurements.values()) await measurement.see(content);
+      await see(content);
       if (await isDumpOfOtherData(content, known)) otherDumps.push(content.origin.path);
     };
-    const result = await test({ onOpened, digestsFile: sampledIn(filesOfBaselines(selected)) });
+    const witnesses = measurements.size === 0 ? [] : [{ ...witness, reportsDifferences: true }];
+    const result = await test({ onOpened, digestsFile, witnesses });
+    const notes = isVerified(result.outcome) ? witness.notes : [];
     for (const [restore, measurement] of measurements)
-      this.#tested.set(keyOf(restore), { measurement, result, otherDumps });
+      this.#tested.set(keyOf(restore), { measurement, result, otherDumps, notes });
     return result;
   }
 
@@ -112,6 +136,7 @@ export class BackupComparer {
     const rows = arrangeRows([
       ...comparison.rows,
       ...reportUndeclared(this.#deployment, this.#selected.baseline.measurement.databases, handled),
+      ...new Set(restores.flatMap((restore) => this.#tested.get(keyOf(restore))?.notes ?? [])),
       ...this.#listUncovered(steps),
       ...this.#listUnrestored(restores, others),
     ]);

@@ -8,7 +8,7 @@ import type { Occasion } from '../../../baselines/occasion.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
 import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
 
-interface MeasuredBackups {
+export interface MeasuredBackups {
   deployment: Deployment;
   excluded: readonly string[];
   selected: SelectedBaseline;

@@ -96,6 +96,13 @@ export class RestoreMeasurement {
     };
   }
 
+  /** Returns the paths of the dumps and database files that these items were measured in. */
+  listDatabaseParts(items: readonly string[]): string[] {
+    const embedded = this.#embedded.filter(({ item }) => items.includes(item.id));
+    const parts = isDatabaseId(this.#into.kind) ? [this.#choose() ?? []].flat() : embedded;
+    return parts.map(({ path }) => path);
+  }
+
   /** Returns why a run would refuse the step. */
   findRefusal(): string | null {
     return this.#choose()?.refusal ?? null;
