@@ -64,7 +64,15 @@ function rowsOf(output: string, kind: string, fields: number): string[][] {
 
 const valuesOf = (output: string, kind: string): string[] => rowsOf(output, kind, 1).flat();
 
+/** `docker run` without `--rm` leaves such containers: they are not running, and have no mount, port or restart policy. */
+function listOneOffs(output: string): string[] {
+  return rowsOf(output, 'exited', 4).flatMap(([id = '', mounts, ports, restart = '']) =>
+    mounts === '0' && ports === '0' && ['', 'no'].includes(restart) ? id : [],
+  );
+}
+
 function parseContainers(output: string): ListedContainer[] {
+  const oneOffs = listOneOffs(output);
   const all = rowsOf(output, 'container', 6).map(
     ([id = '', names = '', status = '', image = '', ports = '', project = '']) => ({
       id,
@@ -78,8 +86,9 @@ function parseContainers(output: string): ListedContainer[] {
       ),
     }),
   );
+  const lasting = all.filter(({ id, project }) => project !== '' || !oneOffs.includes(id));
   // Where `docker` is an alias of Podman, both list the same containers.
-  return [...new Map(all.map((container) => [container.id, container])).values()];
+  return [...new Map(lasting.map((container) => [container.id, container])).values()];
 }
 
 function parseProcesses(output: string, sockets: string): Listener[] {

@@ -95,6 +95,15 @@ it('gives containers and their ports to their project', () => {
   expect([...owned.keys()]).toEqual(['project:wiki', 'container:wiki-web-1', 'port:8001']);
 });
 
+it('leaves out an exited container, unless it has a mount, a port or a restart policy', () => {
+  const states = { once: '0|0|no', stored: '1|0|no', served: '0|1|', parked: '0|0|unless-stopped' };
+  const lines = Object.entries(states).flatMap(([name, state]) => [
+    `container|${name}|${name}|Exited (0) 2 days ago|tool:1||`,
+    `exited|${name}|${state}`,
+  ]);
+  expect(undecided({ lines })).toEqual(['container:stored', 'container:served', 'container:parked']);
+});
+
 it('lists the jobs that somebody has added or configured, and a running timer only once', () => {
   const files = [
     '0|/etc/crontab',

@@ -44,6 +44,9 @@ inventory_containers() {
   format="{{if or$signs}}{{$lookup \"com.docker.compose.project\"}}{{end}}"
   "$1" ps -a --no-trunc --format "container|{{.ID}}|{{.Names}}|{{.Status}}|{{.Image}}|{{.Ports}}|$format" ||
     echo "unlisted|$1"
+  format='exited|{{.Id}}|{{len .Mounts}}|{{len .HostConfig.PortBindings}}|{{.HostConfig.RestartPolicy.Name}}'
+  "$1" ps -aq --filter status=exited --filter status=created 2>/dev/null |
+    xargs -r "$1" container inspect --format "$format" 2>/dev/null || true
 }
 
 # Prints the process behind each listening socket. A worker that has inherited the socket comes after its parent.
