@@ -2,6 +2,14 @@
 import type { ProductionComparison } from '../../contract/production-comparison.ts';
 import type { Deployment } from '../../contract/snapshot.ts';
 
+/** An exclude pattern of a backup job. */
+export interface ExcludeRule {
+  /** Receives an absolute path on the server. */
+  matches(path: string): boolean;
+  /** For example "*.db in line 3 of /etc/restic/excludes". */
+  place: string;
+}
+
 export interface Occasion {
   /** What is expected: production's baseline, or the backup from which a system was rebuilt. */
   reference: 'production' | 'backup';
@@ -15,6 +23,7 @@ export interface Occasion {
   paused: readonly string[];
   /** The new address for each address of the old site. */
   addresses: ReadonlyMap<string, string>;
+  excludeRules?: readonly ExcludeRule[] | undefined;
 }
 
 /** One part of the two measurements. */

@@ -30,10 +30,14 @@ export function notCompared(cells: Cells, reason: string): ComparisonRow {
   return { ...shortenCells(cells), result: 'not-compared', reason: shorten(reason) };
 }
 
-export function different(cells: Cells, { identity, effect, data_item, log }: FoundDifference): ComparisonRow {
+export function different(
+  cells: Cells,
+  { identity, effect, data_item, log, is_shared }: FoundDifference,
+): ComparisonRow {
   const id = hash('sha256', JSON.stringify([cells.part, effect, identity])).slice(0, 12);
   const difference: Difference = { id, effect };
   if (data_item !== undefined) difference.data_item = data_item;
+  if (is_shared) difference.is_shared = is_shared;
   if (log !== undefined) difference.log = log.slice(-COMPARISON_LIMITS.logLines).map(shorten);
   return { ...shortenCells(cells), result: 'different', difference };
 }

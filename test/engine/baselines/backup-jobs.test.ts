@@ -110,3 +110,17 @@ it('notes a database that was dumped after files were added that the archive lac
   expect(await notesOf('early.tar', 'first.sql')).toEqual([]);
   expect(await notesOf('late.tar', 'last.sql')).toEqual([]);
 });
+
+it('reports a dump that nothing restores as a shared difference, unless a package has installed it', async () => {
+  const shop = new MeasuredShop();
+  await shop.startPostgres();
+  shop.run(`${FILL}; createdb other; psql -Xq other -c 'CREATE TABLE members AS SELECT generate_series(1, 9) AS id'
+    mkdir ../root; cd ../root; mkdir -p opt/forum srv var/lib/dpkg/info; cp -a ../site site
+    pg_dump other | tee opt/forum/demo.sql >srv/club.sql; echo /opt/forum/demo.sql >var/lib/dpkg/info/forum.list
+    tar -cf "$BACKUPS/root.tar" .`);
+  await measure(shop);
+  const { rows } = await shop.check({ site: { at: 'root.tar', only: 'site' } });
+  expect(rows.filter(({ item }) => item.startsWith('Dump'))).toMatchObject([
+    { item: 'Dump srv/club.sql', difference: { is_shared: true } },
+  ]);
+});

@@ -5,7 +5,7 @@ import { countPresences, type Fate, type FileRules } from './findings.ts';
 import { fingerprintsOf } from './fingerprints.ts';
 import type { FileGroup, MeasuredTree, TreeEntry } from './measured.ts';
 import { LIKENESS, Moves } from './moves.ts';
-import { below, isDatabaseFile, isWithin, lineageOf } from './paths.ts';
+import { below, isCacheOrLog, isDatabaseFile, isRuntimeFile, isWithin, lineageOf } from './paths.ts';
 import { hasSameMtime, TreeIndex, wholeSeconds } from './tree-index.ts';
 
 const IF_DIFFERING: Readonly<Record<Order, Fate>> = { before: 'altered', around: 'concurrent', after: 'changed' };
@@ -79,6 +79,8 @@ class LaterBaselineRules implements FileRules {
   readonly #rotated: Moves;
   readonly #moves: readonly Moves[];
   readonly #possibleMoves: readonly Moves[];
+  /** The backup's files that production no longer has, whatever they look like. */
+  readonly #gone: Moves;
   readonly #emptyBefore = new Map<string, boolean>();
   /** How many files of the backup may be production's under another name, where names are not all known. */
   #spare: number | undefined;
@@ -96,6 +98,10 @@ class LaterBaselineRules implements FileRules {
     this.#rotated = new Moves(vacated, (file) => `${LIKENESS.name(file)}/${LIKENESS.untouched(file)}`);
     this.#moves = [new Moves(gone, LIKENESS.name), new Moves(replaced, LIKENESS.stem)];
     this.#possibleMoves = [new Moves(gone, LIKENESS.stem), new Moves(gone, LIKENESS.kind)];
+    this.#gone = new Moves(
+      gone.filter((file) => !isRuntimeFile(file) && !isCacheOrLog(file.path)),
+      () => '',
+    );
   }
 
   absent(file: TreeEntry): Fate {
@@ -108,8 +114,7 @@ class LaterBaselineRules implements FileRules {
     if (timeline.hasStayed(file)) return this.#rotated.claim(file) ? 'moved' : 'missing';
     if (this.#untouched.claim(file)) return 'moved';
     if (created !== 'after' && this.#moves.some((moves) => moves.claim(file))) return 'moved';
-    if (created === 'before')
-      return this.#possibleMoves.some((moves) => moves.claim(file)) || this.#takeSpare(1) ? 'undated' : 'missing';
+    if (created === 'before') return this.#mayBeMoved(file) ? 'undated' : 'missing';
     if (this.#isInOmittedFolder(file)) return 'missing';
     if (this.#isOldCopy(file)) return 'missing';
     if (atPath === 'around' || created === 'around') return 'concurrent';
@@ -155,6 +160,17 @@ class LaterBaselineRules implements FileRules {
     const isPlainCopy = database.digest === undefined ? hasSameMtime(database, copy) : database.digest === copy.digest;
     const order = this.#timeline.orderOf(log.mtime);
     return isPlainCopy && (order === 'before' || (order === 'around' && this.#timeline.isFresh));
+  }
+
+  /** For a file that is older than the backup. The doubt ends once a baseline has seen it here before a backup. */
+  #mayBeMoved(file: TreeEntry): boolean {
+    const before = this.#earlier.at(-1);
+    const wasHere = before !== undefined && before.tree.at >= (file.born ?? file.ctime) ? before.has(file) : undefined;
+    if (wasHere === true) return false;
+    if (this.#possibleMoves.some((moves) => moves.claim(file)) || this.#takeSpare(1)) return true;
+    // With a new folder, name and size, nothing identifies it. It may even have come from outside the volume.
+    const isEdited = file.mtime >= this.#timeline.likelyStart;
+    return isEdited && (wasHere === false || this.#gone.claim(file));
   }
 
   /** An mtime is the weakest evidence, so it only counts if there is no baseline from before the backup. */

@@ -90,9 +90,13 @@ function compareTree(
     ...describedCaches(occasion.deployment, expected.item),
     ...excludedInside(occasion.excluded, expected.item),
   ];
-  const rows = contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded));
+  const top = occasion.deployment.data.find(({ id }) => id === expected.item)?.path ?? '';
+  const findExclusion = (path: string) => occasion.excludeRules?.find((rule) => rule.matches(`${top}/${path}`))?.place;
+  const rows = contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded), findExclusion);
   const surplus = later === undefined ? null : reportSurplus(reference, subject, baselines, unneeded);
-  return surplus === null ? rows : [...rows.filter(({ result }) => result !== 'expected'), surplus];
+  return surplus === null
+    ? rows
+    : [...rows.filter(({ result, raises }) => result !== 'expected' || raises !== undefined), surplus];
 }
 
 function absentRow(expected: MeasuredTree, { subject }: Occasion): ComparisonRow {

@@ -7,7 +7,7 @@ import { type Cells, different, expected, matching, notCompared } from '../rows.
 import type { Doubt, Explanation, Fate, Finding } from './findings.ts';
 import { describeAmount, listSome, nameOfItem, titleOfItem } from './labels.ts';
 import type { MeasuredTree } from './measured.ts';
-import { below, endingOf, isDatabaseFile, lineageOf } from './paths.ts';
+import { below, endingOf, isCacheOrLog, isDatabaseFile, lineageOf } from './paths.ts';
 
 const EXPLANATIONS: readonly (readonly [Explanation, string, string])[] = [
   ['newer', 'is newer', 'are newer'],
@@ -20,13 +20,18 @@ const EXPLANATIONS: readonly (readonly [Explanation, string, string])[] = [
 const DOUBTS: readonly (readonly [Doubt, string])[] = [
   ['concurrent', 'The backup may already have been running when they were written. The next backup must have them.'],
   ['maybe-deleted', 'They may have been deleted or changed after production was measured. Refresh the system.'],
-  ['undated', 'Their times do not show whether they were added, moved or changed after the backup.'],
+  [
+    'undated',
+    'Their times do not show whether they were added, moved or changed after the backup. The next backup must have them.',
+  ],
   ['replaced', 'They are gone, and the application has written similar files in their place.'],
   ['unsampled', 'A baseline has no room for this many files, so a sample was compared.'],
   ['unread', 'Their sizes match, but their content could not be compared.'],
 ];
 
 const MAX_LOSS_ROWS = 20;
+/** The number of files in a row for which an exclude pattern is looked up. */
+const MAX_SEARCHED = 50;
 /** From this many files on, an ending that is absent everywhere is taken for a rule of the backup job. */
 const PATTERN_FILES = 3;
 
@@ -44,10 +49,41 @@ const totalOf = (findings: readonly Finding[]): { files: number; bytes: number }
 const namesOf = (findings: readonly Finding[]): string[] =>
   [...new Set(findings.map(({ file, folder }) => file?.path ?? below(folder, '…')))].sort();
 
+const pathOf = ({ file, folder }: Finding): string => file?.path ?? `${folder}/`;
+
+/** Returns where a backup job excludes a path of the volume or folder. */
+type FindExclusion = (path: string) => string | undefined;
+
 export function contentRows(
   reference: MeasuredTree,
   found: MeasuredTree,
   findings: readonly Finding[],
+  findExclusion: FindExclusion,
+): ComparisonRow[] {
+  // If the backup has nothing else, the logs are the volume's data.
+  const mayLackCaches = found.backup !== undefined && found.files > 0;
+  const isCache = (one: Finding): boolean => mayLackCaches && one.fate === 'missing' && isCacheOrLog(pathOf(one));
+  const caches = findings.filter(isCache);
+  const excused = findings.map((one): Finding => (isCache(one) ? { ...one, fate: 'unneeded' } : one));
+  const rows = judgeFindings(reference, found, excused, findExclusion);
+  if (caches.length === 0) return rows;
+  const cells: Cells = {
+    part: 'files',
+    item: `Caches and logs in ${nameOfItem(reference.item)}`,
+    production: describeAmount(totalOf(caches)),
+    found: `Not in the backup (${listSome(namesOf(caches))})`,
+  };
+  return [
+    ...rows,
+    { ...expected(cells, 'a recovery does not need them'), raises: { code: 'excluded', level: 'note' } },
+  ];
+}
+
+function judgeFindings(
+  reference: MeasuredTree,
+  found: MeasuredTree,
+  findings: readonly Finding[],
+  findExclusion: FindExclusion,
 ): ComparisonRow[] {
   const byFate = Map.groupBy(findings, ({ fate }) => fate);
   const withFate = (fate: Fate): Finding[] => byFate.get(fate) ?? [];
@@ -57,7 +93,7 @@ export function contentRows(
     production: describeAmount(reference),
     found: describeAmount(found),
   };
-  const losses = groupLosses(findings).map(([scope, lost]) => lossRow(found, scope, lost));
+  const losses = groupLosses(findings).map(([scope, lost]) => lossRow(found, scope, lost, findExclusion));
   const doubts = DOUBTS.flatMap(([fate, reason]) => {
     const open = withFate(fate);
     if (open.length === 0) return [];
@@ -124,7 +160,12 @@ function titleOf(item: string, { kind, name }: Scope, lost: readonly Finding[]):
   return name === '' ? `Files in ${top}` : `Files in ${top}/${name}`;
 }
 
-function lossRow({ item, backup }: MeasuredTree, scope: Scope, lost: readonly Finding[]): ComparisonRow {
+function lossRow(
+  { item, backup }: MeasuredTree,
+  scope: Scope,
+  lost: readonly Finding[],
+  findExclusion: FindExclusion,
+): ComparisonRow {
   const isBackup = backup !== undefined;
   const names = namesOf(lost);
   const total = totalOf(lost);
@@ -133,7 +174,10 @@ function lossRow({ item, backup }: MeasuredTree, scope: Scope, lost: readonly Fi
   const alteration = isBackup ? 'Other content in the backup' : 'Other content than the backup';
   const problem = scope.kind === 'content' ? alteration : absence;
   const isSelfExplanatory = scope.kind === 'folder' ? total.files > 1 : title.endsWith(`/${names.join()}`);
-  const found = isSelfExplanatory ? problem : `${problem} (${listSome(names)})`;
+  const named = isSelfExplanatory ? problem : `${problem} (${listSome(names)})`;
+  const searched = scope.kind === 'content' ? [] : lost.slice(0, MAX_SEARCHED);
+  const rules = [...new Set(searched.flatMap((one) => findExclusion(pathOf(one)) ?? []))];
+  const found = rules.length === 0 ? named : `${named}; a backup job excludes ${listSome(rules)}`;
   const members = scope.kind === 'folder' || scope.kind === 'ending' ? [] : [String(total.files), ...names];
   return different(
     { part: 'files', item: title, production: describeAmount(total), found },

@@ -2,6 +2,7 @@
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
 import { ENGINES } from '../../databases/registry.ts';
+import { inFolderOf } from '../../backups/names/folders.ts';
 
 export const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 export const endingOf = (path: string): string => /(?<=[^/])\.[a-z]\w{0,9}$/iu.exec(path)?.[0].toLowerCase() ?? '';
@@ -36,6 +37,24 @@ const LOCK_BYTES = 1024;
 export function isRuntimeFile({ path, size }: { path: string; size: number }): boolean {
   if (path.includes('.nfs') && DELETED_ON_NFS.test(path)) return true;
   return UNFINISHED.test(path) || (size <= LOCK_BYTES && LOCK.test(path));
+}
+
+const TOOL_CACHE = /(?:^|\/)(?:\.(?:cache|npm|thumbnails|pnpm-store|node-gyp|\w+[_-]cache)|__pycache__|_cacache)\//u;
+const WORK_FOLDER = /(?:^|\/)(?:caches?|te?mp)\//u;
+const LOG_FOLDER = /(?:^|\/)_?logs?\/$/u;
+const LOG_FILE = /[._]log(?:[.-][\d.-]{1,30})?(?:\.(?:gz|xz|zst|old))?$/u;
+/** Databases and message brokers call their data a log too, and an audit log is a record. */
+const DATA_LOG =
+  /(?:^|\/)\d+\.log$|(?<![a-z])(?:audit|wal|redo|bin|commit|raft|journal|transactions?|txn?|db)(?:log)?(?![a-z])/iu;
+const DOCUMENT = /\.(?:pdf|docx?|xlsx?|pptx?|od[tsp])$/iu;
+const OF_USERS = inFolderOf('users');
+
+/** @param path A file, or a folder with a trailing slash if the names of its files are unknown. */
+export function isCacheOrLog(path: string): boolean {
+  if (TOOL_CACHE.test(path)) return true;
+  // People give their own folders such names too.
+  if (OF_USERS.test(path) || DOCUMENT.test(path) || isDatabaseFile(path.replace(/-wal$/u, ''))) return false;
+  return WORK_FOLDER.test(path) || ((LOG_FILE.test(path) || LOG_FOLDER.test(path)) && !DATA_LOG.test(path));
 }
 
 /** Returns the folders inside an item that are data items of their own, and are measured as such. */

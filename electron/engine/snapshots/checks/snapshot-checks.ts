@@ -53,6 +53,8 @@ import { CHECK_RULES } from './earlier-rules.ts';
 import { judgeUnencrypted } from './judge-unencrypted.ts';
 import { judgeUnknownData } from './judge-unknown-data.ts';
 import { howToExclude } from '../../../contract/setup-commands.ts';
+import { readExcludeRules } from './comparison/exclude-rules.ts';
+import type { KnownData } from './comparison/unrestored-dumps.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -91,7 +93,20 @@ export class SnapshotChecks implements SnapshotProber {
       return result;
     };
     if (coverage === undefined) return test({});
-    return this.#comparerOf(name, context)?.observe(check, coverage, test, scope) ?? test({});
+    const neighbours = () => this.#dataOfSystemsAt(probe.at, context);
+    return this.#comparerOf(name, context)?.observe(check, coverage, test, { scope, neighbours }) ?? test({});
+  }
+
+  #dataOfSystemsAt(at: string, { runbooks }: ProbeContext): KnownData[] {
+    const users = (runbooks?.() ?? []).filter(({ checks }) =>
+      checks.some(({ block }) => block.kind === 'backup' && block.at === at),
+    );
+    const settings = new Map(users.map(({ front, system }) => [front.system, system?.definition.snapshot]));
+    return [...settings].flatMap(([system, snapshot]) => {
+      const deployment = this.#store.latest(system);
+      const production = new BaselineStore(this.#store.dataDir).latest(system)?.measurement.databases ?? [];
+      return deployment === null ? [] : { deployment, excluded: Object.keys(snapshot?.exclude ?? {}), production };
+    });
   }
 
   #comparerOf(system: string, { clock }: ProbeContext): BackupComparer | null {
@@ -121,7 +136,8 @@ export class SnapshotChecks implements SnapshotProber {
       const backup = { ...restore.backup, restores: partsRestoredFrom(restore.check, restores) };
       await this.probeBackup(restore.check, backup, { ...context, hidesData: true }, runbook, probe);
     }
-    const compared = comparer.compare(probe, context.otherBackups?.() ?? [], context.clock.now());
+    const rules = restores.length === 0 ? [] : await readExcludeRules(this.#store, system, context);
+    const compared = comparer.compare(probe, context.otherBackups?.() ?? [], context.clock.now(), rules);
     if (restores.length === 0 && compared.comparison.rows.length === 0) return null;
     const acceptances: Acceptances = context.acceptances?.(system) ?? new Map();
     return { ...compared, comparison: withAcceptances(compared.comparison, acceptances) };

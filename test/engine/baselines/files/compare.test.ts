@@ -23,6 +23,7 @@ import { FILES_KEY, type FolderMeasuring, measureFolder, volumeItem } from '../.
 import { makeBench } from '../../../support/probe.ts';
 import { sampleReading } from '../../../support/snapshots.ts';
 import { sourceFolder } from '../../../support/source-folder.ts';
+import { parseExcludeRules } from '../../../../electron/engine/snapshots/checks/comparison/exclude-rules.ts';
 
 const bench = makeBench({});
 afterAll(() => bench.remove());
@@ -205,6 +206,35 @@ onLinux('a backup', () => {
     volume.run('echo b >new/b.png');
     volume.backUp('--exclude=a.png');
     expect(differences(await volume.compare())).toEqual(['File data/new/a.png']);
+  });
+
+  it('may lack a file that was moved, renamed and edited since, but the next one may not', async () => {
+    const volume = new Volume();
+    const first = await volume.measure();
+    volume.backUp();
+    volume.run('mv notes/1.txt scans/minutes.md; sleep 0.05; echo agreed >>scans/minutes.md');
+    const second = await volume.measure();
+    expect(results(await volume.compare(second))).toEqual(['not-compared']);
+    volume.backUp('--exclude=minutes.md');
+    volume.run('rm notes/2.txt; : >scans/new; echo signed >>scans/minutes.md');
+    expect(differences(await volume.compare(undefined, [first, second]))).toEqual(['File data/scans/minutes.md']);
+  });
+
+  it('may lack caches and logs, but not data with such names, for which it names the exclude line', async () => {
+    const paths = '.cache/a app/__pycache__/a.pyc tmp/a store/CURRENT store/000003.log uploads/a uploads/tmp/b';
+    const volume = new Volume(`for path in ${paths}; do mkdir -p $(dirname $path); echo a >$path; done`);
+    volume.backUp("--exclude=.cache --exclude=__pycache__ --exclude=tmp --exclude='*.log'");
+    const excludeRules = parseExcludeRules([
+      { path: '/opt/save.sh', content: Buffer.from('# --exclude store\ntar -c -X /opt/skip --exclude="*.log" /srv') },
+      { path: '/opt/skip', content: Buffer.from('/tmp\n\ntmp\n') },
+    ]);
+    const expected = await volume.measure();
+    const found = await volume.measureBackup([expected]);
+    expect(compareFiles({ expected, found, history: [] }, { ...OCCASION, excludeRules })).toMatchObject([
+      { item: 'File data/store/000003.log', found: expect.stringContaining('*.log in line 2 of /opt/save.sh') },
+      { item: 'Folder data/uploads/tmp', found: expect.stringContaining('excludes tmp in line 3 of /opt/skip') },
+      { result: 'expected', production: '4 files, 8 bytes', raises: { code: 'excluded', level: 'note' } },
+    ]);
   });
 
   it('must have all of a volume that was filled at once, two hours before', async () => {

@@ -15,12 +15,13 @@ import { findUncovered } from '../judge-coverage.ts';
 import { compareBackups } from './compare-backups.ts';
 import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
 import { filesOfBaselines, RestoreMeasurement } from './restore-measurement.ts';
-import { isDumpOfOtherData, isRestoredByOthers, reportUnrestored } from './unrestored-dumps.ts';
+import { isRestoredByOthers, type KnownData, OtherDumps, reportUnrestored } from './unrestored-dumps.ts';
 import { reportUndeclared } from './undeclared-databases.ts';
 import { guardRoot } from './guard-root.ts';
 import { countData } from './count-data.ts';
-import type { RestoreScope } from '../../../backups/core/restore-scope.ts';
+import { filterOfOthers, type RestoreScope } from '../../../backups/core/restore-scope.ts';
 import type { ProductionWitness } from '../../../backups/core/production-witness.ts';
+import type { ExcludeRule } from '../../../baselines/occasion.ts';
 
 export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile' | 'witnesses'>;
 type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
@@ -84,21 +85,21 @@ export class BackupComparer {
     check: string,
     steps: Steps,
     test: (observer: Observer) => Promise<ProbeResult>,
-    scope?: RestoreScope,
+    { scope, neighbours }: { scope: RestoreScope | undefined; neighbours: () => KnownData[] },
   ): Promise<ProbeResult> {
     const { measurements, witness, see, digestsFile } = this.watch(check, steps, scope);
     const { excluded = [] } = steps;
     const known = { deployment: this.#deployment, excluded, production: this.#selected.baseline.measurement.databases };
-    const otherDumps: string[] = [];
+    const dumps = new OtherDumps(known, neighbours, filterOfOthers(scope));
     const onOpened = async (content: OpenedContent): Promise<void> => {
       await see(content);
-      if (await isDumpOfOtherData(content, known)) otherDumps.push(content.origin.path);
+      await dumps.see(content);
     };
     const witnesses = measurements.size === 0 ? [] : [{ ...witness, reportsDifferences: true }];
     const result = await test({ onOpened, digestsFile, witnesses });
     const notes = isVerified(result.outcome) ? witness.notes : [];
     for (const [restore, measurement] of measurements)
-      this.#tested.set(keyOf(restore), { measurement, result, otherDumps, notes });
+      this.#tested.set(keyOf(restore), { measurement, result, otherDumps: dumps.paths, notes });
     return result;
   }
 
@@ -107,7 +108,12 @@ export class BackupComparer {
   }
 
   /** @param others The backup checks of other systems. */
-  compare(steps: Steps, others: readonly ProbeOf<'backup'>[], now: number): ComparedBackups {
+  compare(
+    steps: Steps,
+    others: readonly ProbeOf<'backup'>[],
+    now: number,
+    excludeRules?: readonly ExcludeRule[],
+  ): ComparedBackups {
     const { restores = [], excluded = [] } = steps;
     const measured: MeasuredRestore[] = [];
     const problems: Statement[] = [];
@@ -131,6 +137,7 @@ export class BackupComparer {
       selected: this.#selected,
       restores: measured,
       now,
+      excludeRules,
     });
     const handled = [...excluded, ...measured.flatMap(({ items }) => items)];
     const rows = arrangeRows([

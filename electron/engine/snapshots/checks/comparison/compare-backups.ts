@@ -14,6 +14,7 @@ export interface MeasuredBackups {
   selected: SelectedBaseline;
   restores: readonly MeasuredRestore[];
   now: number;
+  excludeRules?: Occasion['excludeRules'];
 }
 
 export function backupOccasion(deployment: Deployment, excluded: readonly string[]): Occasion {
@@ -27,6 +28,7 @@ export function compareBackups({
   selected,
   restores,
   now,
+  excludeRules,
 }: MeasuredBackups): ProductionComparison {
   const { measurement, measured_at } = selected.baseline;
   const restored = new Set(restores.flatMap(({ items }) => items));
@@ -44,6 +46,6 @@ export function compareBackups({
     at: iso(now),
     measured_at,
     backup_at: times.length === 0 ? null : iso(Math.min(...times)),
-    rows: compareMeasurements(compared, backupOccasion(deployment, excluded)),
+    rows: compareMeasurements(compared, { ...backupOccasion(deployment, excluded), excludeRules }),
   };
 }
