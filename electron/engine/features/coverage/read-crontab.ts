@@ -17,8 +17,8 @@ import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory
 import { familyOf, isSecretVariable, expandVariables } from '../../snapshots/inventory/recognise.ts';
 import { readArguments } from '../../snapshots/inventory/read-arguments.ts';
 import { type Expand, readShell } from '../../base/shell/read-shell.ts';
+import { listCronLines, parseCronLine } from '../../base/shell/cron-line.ts';
 
-const JOB = /^[ \t]*(?:@[a-z]+|(?:[\d*][\d*,/~-]*[ \t]+){3}[\w*,/-]+[ \t]+[\w*,/#-]+)[ \t]+(\S.*)$/mu;
 const SECRET_FILE_OPTIONS = '--password-file --passphrase-file --defaults-file --defaults-extra-file';
 const SYSTEM_PROGRAM = /^\/(?:usr\/|snap\/)?(?:s?bin|lib|libexec|share)\//u;
 const DATE = /^(?:\$\(|`)\s*(?:[\w/]*\/)?date\b/u;
@@ -39,7 +39,7 @@ interface Shell {
 }
 
 export function isCrontab(text: string): boolean {
-  return JOB.test(text);
+  return listCronLines(text).length > 0;
 }
 
 export function readCrontab(inventory: Inventory, file: string, text: string): void {
@@ -48,12 +48,12 @@ export function readCrontab(inventory: Inventory, file: string, text: string): v
   const lines = text.split(/\r?\n/u);
   const hasUsers =
     /^\/etc\/crontab$|\/cron\.d\//u.test(file) ||
-    lines.some((line) => /^(?:root|postgres|www-data|backup)\s/u.test(JOB.exec(line)?.[1] ?? ''));
+    listCronLines(text).some(({ rest }) => /^(?:root|postgres|www-data|backup)\s/u.test(rest));
   for (const [index, line] of lines.entries()) {
     const where = `${inventory.nameOf(file)}:${index + 1}`;
     const shell = { inventory, file, where, variables, folder: '~', depth: 0 };
     const [, name, value = ''] = /^\s*(\w+)\s*=\s*["']?(.*?)["']?\s*$/u.exec(line) ?? [];
-    const job = JOB.exec(line)?.[1];
+    const job = parseCronLine(line)?.rest;
     if (name !== undefined) assign(shell, name, value);
     else if (job !== undefined) {
       const before = inventory.jobs.length;

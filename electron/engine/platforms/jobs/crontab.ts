@@ -1,6 +1,7 @@
 /** Parses a crontab, and pauses its jobs. No side effects. */
 import { posix } from 'node:path';
 import { PAUSED_LINE } from './paused-state.ts';
+import { parseCronLine } from '../../base/shell/cron-line.ts';
 
 export interface CrontabEntry {
   /** The index of its line, after `withoutPauses`. */
@@ -15,7 +16,6 @@ export interface CrontabEntry {
   pausedAs: string | null;
 }
 
-const ENTRY = /^\s*-?(@[a-z]+|(?:[\d*~][\d*,/~-]*\s+){3}[\w*,/~-]+\s+[\w*,/#~-]+)\s+(\S.*)$/su;
 const VARIABLE = /^\s*([A-Za-z_]\w*)\s*=(.*)$/su;
 const PAUSED = new RegExp(String.raw`^${PAUSED_LINE}([\w.@-]*) `, 'u');
 /** Debian's crontab command adds these lines, with the current date. */
@@ -29,7 +29,7 @@ const linesOf = (text: string): string[] => text.replace(HEADER, '').split('\n')
 
 /** The distribution's own lines only start the periodic scripts, which are jobs by themselves. */
 function isOfDistribution(path: string, line: string): boolean {
-  const [user, ...words] = ENTRY.exec(line)?.[2]?.split(/\s+/u) ?? [];
+  const [user, ...words] = parseCronLine(line)?.rest.split(/\s+/u) ?? [];
   return path === '/etc/crontab' && user === 'root' && words.every((word) => RUN_PARTS_WORD.test(word));
 }
 
@@ -38,14 +38,14 @@ export function parseCrontab(path: string, text: string): CrontabEntry[] {
   return linesOf(text).flatMap((written, line) => {
     const [, name, value = ''] = VARIABLE.exec(written) ?? [];
     if (name !== undefined) variables.set(name, value.trim().replace(/^(["'])(.*)\1$/u, '$2'));
-    const [, times, rest = ''] = ENTRY.exec(written.replace(PAUSED, '')) ?? [];
-    if (times === undefined || isOfDistribution(path, written)) return [];
-    const withUser = isUserCrontab(path) ? `${posix.basename(path)} ${rest}` : rest;
+    const job = parseCronLine(written.replace(PAUSED, ''));
+    if (job === null || isOfDistribution(path, written)) return [];
+    const withUser = isUserCrontab(path) ? `${posix.basename(path)} ${job.rest}` : job.rest;
     const [, user, command = ''] = /^(\w[\w.@$-]{0,63})\s+(\S.*)$/su.exec(withUser) ?? [];
     if (user === undefined) return [];
     return {
       line,
-      times: times.split(/\s+/u).join(' '),
+      times: job.times.split(/\s+/u).join(' '),
       user,
       // cron passes whatever follows a bare percent sign as input.
       command: command.replace(/(?<!\\)%.*/su, '').replaceAll('\\%', '%'),

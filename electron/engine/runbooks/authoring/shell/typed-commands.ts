@@ -1,11 +1,12 @@
 /** Extracts the commands from a code block by removing prompts and output and marking placeholders. */
 import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
+import { listCronLines } from '../../../base/shell/cron-line.ts';
 
 /** A shell parses `<name>` as two redirections, so placeholders use different delimiters during parsing. */
 export const BLANK = /‹([^›]+)›/gu;
 
-const CRONTAB_LINE =
-  /^[ \t]*(?:(?:[\d*][\d*,/-]*[ \t]+){3}(?:[\w*,/-]+[ \t]+){2}|@(?:reboot|hourly|daily|weekly|monthly)[ \t]+)\S/mu;
+/** In a batch file or a Makefile, a command can start with @ too. */
+const isSchedule = (times: string): boolean => !times.startsWith('@') || /^@(?:reboot|midnight|[a-z]+ly)$/u.test(times);
 
 export function markPlaceholders(text: string): string {
   return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) =>
@@ -38,7 +39,7 @@ export function removePrompts(block: string): {
       : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block)
         ? 'This block contains a prompt from another program.'
         : null;
-    const isCrontab = CRONTAB_LINE.test(block) && !block.includes('<<');
+    const isCrontab = listCronLines(block).some(({ times }) => isSchedule(times)) && !block.includes('<<');
     return {
       text: block,
       hasOutput: false,
