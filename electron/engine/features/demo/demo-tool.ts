@@ -9,7 +9,6 @@ import { errorMessage } from '../../../contract/error-message.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { shopScript } from './shop-data.ts';
 import { createDatabase, installDatabase, queryDatabase } from './shop-database.ts';
-import { unpackImage } from './oci-layout.ts';
 import { RELEASED_NAME_OPTION } from './released.ts';
 import { openValue } from './seal-value.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
@@ -175,6 +174,7 @@ async function openCredential(option: Options, print: (text: string) => void): P
 }
 
 async function unpack(option: Options, print: (text: string) => void): Promise<void> {
+  const { unpackImage } = await import('./oci-layout.ts');
   mkdirSync(option('to'), { recursive: true });
   print(json(await unpackImage(option('image'), option('to'))));
 }

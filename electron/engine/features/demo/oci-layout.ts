@@ -6,18 +6,12 @@ import { dirname, join, normalize } from 'node:path';
 import { Readable } from 'node:stream';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
-import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
+import { blobName, type BlobRef, MEDIA_TYPES } from '../../snapshots/store/oci.ts';
+import { readOciLayout } from '../../checks/readiness/image/oci-layout.ts';
+import { ImageFault } from '../../checks/readiness/image/image.ts';
 
-const CONFIG = 'application/vnd.oci.image.config.v1+json';
-const MANIFEST = 'application/vnd.oci.image.manifest.v1+json';
-const LAYER = 'application/vnd.oci.image.layer.v1.tar+gzip';
-
-const Digest = z.string().regex(/^sha256:[0-9a-f]{64}$/u);
-const Descriptor = z.looseObject({ mediaType: z.string(), digest: Digest, size: z.int() });
-const Index = z.looseObject({ schemaVersion: z.literal(2), manifests: z.array(Descriptor).min(1) });
-const Manifest = z.looseObject({ schemaVersion: z.literal(2), config: Descriptor, layers: z.array(Descriptor) });
-type Descriptor = z.infer<typeof Descriptor>;
+const ANOTHER_COPY = { hint: 'Use the image from another copy of the recovery kit.' };
 
 /** `files` is keyed by the path inside the image. */
 export interface ImageContent {
@@ -30,10 +24,6 @@ function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 }
 
-function blobPath(layout: string, digest: string): string {
-  return join(layout, 'blobs', 'sha256', digest.slice('sha256:'.length));
-}
-
 async function tarOf(files: ImageContent['files']): Promise<Buffer> {
   const archive = pack();
   for (const [name, content] of Object.entries(files))
@@ -42,9 +32,9 @@ async function tarOf(files: ImageContent['files']): Promise<Buffer> {
   return buffer(archive);
 }
 
-function storeBlob(layout: string, mediaType: string, bytes: Uint8Array): Descriptor {
+function storeBlob(layout: string, mediaType: string, bytes: Uint8Array): BlobRef {
   const digest = digestOf(bytes);
-  writeFileSync(blobPath(layout, digest), bytes);
+  writeFileSync(join(layout, blobName(digest)), bytes);
   return { mediaType, digest, size: bytes.length };
 }
 
@@ -52,7 +42,7 @@ function storeBlob(layout: string, mediaType: string, bytes: Uint8Array): Descri
 export async function writeOciLayout(layout: string, content: ImageContent): Promise<string> {
   mkdirSync(join(layout, 'blobs', 'sha256'), { recursive: true });
   const tar = await tarOf(content.files);
-  const layer = storeBlob(layout, LAYER, gzipSync(tar));
+  const layer = storeBlob(layout, `${MEDIA_TYPES.layer}+gzip`, gzipSync(tar));
   const platform = { architecture: 'amd64', os: 'linux' };
   const image = {
     ...platform,
@@ -60,26 +50,16 @@ export async function writeOciLayout(layout: string, content: ImageContent): Pro
     config: { Entrypoint: content.entrypoint },
     rootfs: { type: 'layers', diff_ids: [digestOf(tar)] },
   };
-  const config = storeBlob(layout, CONFIG, Buffer.from(JSON.stringify(image)));
+  const config = storeBlob(layout, MEDIA_TYPES.config, Buffer.from(JSON.stringify(image)));
   const manifest = storeBlob(
     layout,
-    MANIFEST,
-    Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: MANIFEST, config, layers: [layer] })),
+    MEDIA_TYPES.manifest,
+    Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: MEDIA_TYPES.manifest, config, layers: [layer] })),
   );
   const entry = { ...manifest, platform, annotations: { 'org.opencontainers.image.ref.name': content.tag } };
   writeFileSync(join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests: [entry] }));
   writeFileSync(join(layout, 'oci-layout'), JSON.stringify({ imageLayoutVersion: '1.0.0' }));
   return manifest.digest;
-}
-
-function readBlob(layout: string, descriptor: Descriptor): Buffer {
-  const bytes = readFileSync(blobPath(layout, descriptor.digest));
-  if (digestOf(bytes) !== descriptor.digest) {
-    throw new EngineError('bad', `The image is corrupt: a blob does not match its digest ${descriptor.digest}.`, {
-      hint: 'Use the image from another copy of the recovery kit.',
-    });
-  }
-  return bytes;
 }
 
 async function unpackLayer(bytes: Uint8Array, folder: string): Promise<number> {
@@ -88,9 +68,11 @@ async function unpackLayer(bytes: Uint8Array, folder: string): Promise<number> {
   for await (const entry of entries) {
     const name = normalize(entry.header.name);
     if (name.startsWith('..') || name.startsWith('/'))
-      throw new EngineError('refused', `The image contains a path outside its root: ${entry.header.name}.`, {
-        hint: 'Use the image from another copy of the recovery kit.',
-      });
+      throw new EngineError(
+        'refused',
+        `The image contains a path outside its root: ${entry.header.name}.`,
+        ANOTHER_COPY,
+      );
     const content = await buffer(entry);
     if (entry.header.type !== 'file') continue;
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -105,16 +87,20 @@ export async function unpackImage(
   layout: string,
   folder: string,
 ): Promise<{ digest: string; layers: number; files: number }> {
-  const index = Index.parse(JSON.parse(readFileSync(join(layout, 'index.json'), 'utf8')));
-  const [top] = index.manifests;
-  if (top === undefined)
-    throw new EngineError('refused', 'The OCI layout does not contain an image.', {
-      hint: 'Use the image from another copy of the recovery kit.',
-    });
-  const manifest = Manifest.parse(JSON.parse(readBlob(layout, top).toString('utf8')));
-  readBlob(layout, manifest.config);
-  const layers = manifest.layers.map((layer) => readBlob(layout, layer));
+  const context = { progress: () => undefined, signal: new AbortController().signal };
+  const { images } = await readOciLayout(layout, { platform: undefined, tag: undefined }, context).catch(
+    rethrowAsCorrupt,
+  );
+  const [image] = images;
+  if (image === undefined || image.absent > 0)
+    throw new EngineError('refused', 'The OCI layout does not contain a complete image.', ANOTHER_COPY);
   let files = 0;
-  for (const layer of layers) files += await unpackLayer(layer, folder);
-  return { digest: top.digest, layers: layers.length, files };
+  for (const path of image.layerPaths) files += await unpackLayer(readFileSync(path), folder);
+  return { digest: `sha256:${image.manifest}`, layers: image.layers, files };
+}
+
+function rethrowAsCorrupt(thrown: unknown): never {
+  throw thrown instanceof ImageFault
+    ? new EngineError('bad', `The image is corrupt: ${thrown.message}.`, ANOTHER_COPY)
+    : thrown;
 }

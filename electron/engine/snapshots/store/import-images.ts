@@ -6,13 +6,7 @@ import { createReadStream, openSync } from 'node:fs';
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import {
-  Digest,
-  isFromRegistry,
-  SNAPSHOT_LIMITS,
-  type SnapshotImage,
-  type StoredImage,
-} from '../../../contract/snapshot.ts';
+import { isFromRegistry, SNAPSHOT_LIMITS, type SnapshotImage, type StoredImage } from '../../../contract/snapshot.ts';
 import { TarFault } from '../../backups/formats/tar/tar-fault.ts';
 import { readMembers } from '../../backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../../backups/layers/byte-source.ts';
@@ -21,14 +15,13 @@ import { readAt, withFile } from '../../base/files/file-access.ts';
 import { contentDigest, ImageConfig, ImageFault } from '../../checks/readiness/image/image.ts';
 import { imageLabel } from './images.ts';
 import type { Blob, IncomingBlobs } from './incoming-blobs.ts';
-import { type BlobRef, MEDIA_TYPES, OciManifest } from './oci.ts';
+import { type BlobRef, MEDIA_TYPES, type OciManifest, walkManifests } from './oci.ts';
 import { storeRegistryImage } from './registry-form.ts';
 import type { FindLayer } from './stored-layers.ts';
 
 const SavedImages = z
   .array(z.object({ Config: z.string(), Layers: z.array(z.string()).max(SNAPSHOT_LIMITS.layers).nullish() }))
   .max(SNAPSHOT_LIMITS.images * 8);
-const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SNAPSHOT_LIMITS.items) });
 /** Before Docker 25, each layer has three files. */
 const MAX_ENTRIES = 20_000;
 
@@ -65,7 +58,7 @@ export async function importImages(
   for (const image of wanted) {
     const name = `image ${imageLabel(image)}`;
     // With the containerd store, the id is the digest of a manifest or index instead of the config.
-    const manifests = manifestsBelow(image.id, blobs);
+    const manifests = walkManifests(image.id, blobs).images;
     const configs = [image.id, ...manifests.map(({ content }) => content.config.digest)];
     const entry = saved.find(({ Config }) => configs.includes(entryNamed(Config)?.digest ?? ''));
     const config = entryNamed(entry?.Config ?? '');
@@ -162,16 +155,6 @@ async function unpack(
   });
   finishCurrent();
   return (name) => files.get(links.get(posix.normalize(name)) ?? posix.normalize(name));
-}
-
-function manifestsBelow(digest: string, blobs: IncomingBlobs, depth = 0): { digest: string; content: OciManifest }[] {
-  const json = blobs.readJson(digest);
-  const content = OciManifest.safeParse(json).data;
-  if (content !== undefined) return [{ digest, content }];
-  const children = depth < 2 ? (Index.safeParse(json).data?.manifests ?? []) : [];
-  return [...new Set(children.map((child) => child.digest))].flatMap((child) =>
-    manifestsBelow(child, blobs, depth + 1),
-  );
 }
 
 /** Adds the first of the files that has the layer's content. */

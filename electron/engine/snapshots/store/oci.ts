@@ -17,6 +17,33 @@ export type BlobRef = z.infer<typeof BlobRef>;
 export const OciManifest = z.object({ config: BlobRef, layers: z.array(BlobRef).max(SNAPSHOT_LIMITS.layers) });
 export type OciManifest = z.infer<typeof OciManifest>;
 
+const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SNAPSHOT_LIMITS.items) });
+
+interface ManifestTree {
+  /** The digests of all indexes and manifests, parents first. */
+  digests: Set<string>;
+  images: { digest: string; content: OciManifest }[];
+  /** Those that are missing, corrupt or nested too deeply. */
+  unreadable: string[];
+}
+
+/** @param root The digest of a manifest or an index. */
+export function walkManifests(root: string, blobs: { readJson(digest: string): unknown }): ManifestTree {
+  const tree: ManifestTree = { digests: new Set(), images: [], unreadable: [] };
+  const visit = (digest: string, depth: number): void => {
+    if (tree.digests.has(digest)) return;
+    tree.digests.add(digest);
+    const json = blobs.readJson(digest);
+    const content = OciManifest.safeParse(json).data;
+    const index = Index.safeParse(json).data;
+    if (content !== undefined) tree.images.push({ digest, content });
+    else if (index === undefined || depth > 1) tree.unreadable.push(digest);
+    else for (const child of index.manifests) visit(child.digest, depth + 1);
+  };
+  visit(root, 0);
+  return tree;
+}
+
 export const blobName = (digest: string): string => `blobs/sha256/${hexOf(digest)}`;
 
 export interface NamedImage {

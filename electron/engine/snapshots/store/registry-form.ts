@@ -4,17 +4,15 @@
  */
 import { copyFileSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { Digest, SNAPSHOT_LIMITS, type SnapshotImage, type StoredImage } from '../../../contract/snapshot.ts';
+import type { SnapshotImage, StoredImage } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { formatPlatform, ImageConfig, matchesPlatform } from '../../checks/readiness/image/image.ts';
 import { type HasImages, imageLabel, type ImageStore } from './images.ts';
 import type { IncomingBlobs } from './incoming-blobs.ts';
-import { type BlobRef, MEDIA_TYPES, OciManifest } from './oci.ts';
+import { type BlobRef, MEDIA_TYPES, type OciManifest, walkManifests } from './oci.ts';
 import { hexOf } from './paths.ts';
 
-const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SNAPSHOT_LIMITS.items) });
 /** Windows base layers are not in the registry. */
 const IS_FOREIGN = /foreign|nondistributable/u;
 
@@ -27,19 +25,11 @@ export function storeRegistryImage(image: SnapshotImage, blobs: IncomingBlobs): 
     new EngineError('bad', `Image ${imageLabel(image)} could not be copied: ${what}.`, {
       hint: 'Check that the image can be pulled from its registry, then try again.',
     });
-  const manifests = new Map<string, OciManifest | null>();
-  const visit = (digest: string, depth: number): void => {
-    if (manifests.has(digest)) return;
-    const json = blobs.readJson(digest);
-    const content = OciManifest.safeParse(json).data;
-    const index = Index.safeParse(json).data;
-    if (content === undefined && (index === undefined || depth > 1))
-      throw refuse(`manifest ${hexOf(digest).slice(0, 12)} is missing, corrupt or of an unsupported type`);
-    manifests.set(digest, content ?? null);
-    if (content === undefined) for (const child of index?.manifests ?? []) visit(child.digest, depth + 1);
-  };
-  visit(image.id, 0);
-  const contents = [...manifests.values()].filter((content) => content !== null);
+  const { digests, images, unreadable } = walkManifests(image.id, blobs);
+  const [broken] = unreadable;
+  if (broken !== undefined)
+    throw refuse(`manifest ${hexOf(broken).slice(0, 12)} is missing, corrupt or of an unsupported type`);
+  const contents = images.map(({ content }) => content);
   const parts = contents.flatMap(({ config, layers }) => [config, ...layers]);
   const needed = parts.filter(({ mediaType }) => !IS_FOREIGN.test(mediaType));
   const absent = needed.find(({ digest, size }) => !blobs.has(digest) || blobs.sizeOf(digest) !== size);
@@ -57,7 +47,7 @@ export function storeRegistryImage(image: SnapshotImage, blobs: IncomingBlobs): 
     manifest: blobs.addJson(asOciManifest(own)).digest,
     config: own.config.digest,
     original: {
-      manifests: [...manifests.keys()].map(sized),
+      manifests: [...digests].map(sized),
       blobs: [...new Set(needed.map(({ digest }) => digest))].map(sized),
     },
   };

@@ -62,17 +62,32 @@ const IMAGE_CONFIGS: ReadonlySet<string> = new Set([
 
 /** File paths by digest. */
 type Blobs = ReadonlyMap<string, string>;
+type ReadContext = Pick<ProbeContext, 'progress' | 'signal'>;
+
+interface LayoutImage extends FoundImage {
+  /** The verified files, lowest layer first. */
+  layerPaths: string[];
+}
+
+interface LayoutReading extends ImageReading {
+  images: readonly LayoutImage[];
+}
 
 /** @throws ImageFault if the image is corrupt, does not match the request or is not an OCI layout. */
 export async function readOciImage(path: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
   if (statSync(path).isDirectory()) {
     const copied = existsSync(join(path, 'oci-layout')) ? null : listSkopeoImages(path);
-    return copied === null ? readImages(listLayout(path), wanted, context) : readEach(copied, wanted, context);
+    return copied === null ? readOciLayout(path, wanted, context) : readEach(copied, wanted, context);
   }
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     await withFreeSpace(context, statSync(path).size, (guarded) => unpack(path, folder, guarded));
-    return await readImages(listLayout(folder), wanted, context);
+    return await readOciLayout(folder, wanted, context);
   });
+}
+
+/** @throws ImageFault */
+export async function readOciLayout(folder: string, wanted: WantedImage, context: ReadContext): Promise<LayoutReading> {
+  return readImages(listLayout(folder), wanted, context);
 }
 
 /** Each of skopeo's folders must be complete by itself, even if another one has the same layer. */
@@ -98,11 +113,11 @@ function withTag(manifests: readonly Descriptor[], tag: string | undefined): rea
 async function readImages(
   { manifests, files }: ImageFiles,
   wanted: WantedImage,
-  context: ProbeContext,
-): Promise<ImageReading> {
+  context: ReadContext,
+): Promise<LayoutReading> {
   await checkBlobs(files, context);
   const blobs = new Map(files.map(({ digest, path }) => [digest, path]));
-  const images: FoundImage[] = [];
+  const images: LayoutImage[] = [];
   for (const chosen of chooseManifests(blobs, manifests, wanted)) images.push(await judgeImage(blobs, chosen, context));
   const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
   if (fitting.length === 0)
@@ -130,7 +145,7 @@ function listLayout(folder: string): ImageFiles {
   return { manifests, files };
 }
 
-async function checkBlobs(files: ImageFiles['files'], context: ProbeContext): Promise<void> {
+async function checkBlobs(files: ImageFiles['files'], context: ReadContext): Promise<void> {
   if (files.length === 0) throw new ImageFault('no blobs were found');
   for (const [index, { digest, path }] of files.entries()) {
     const [algorithm = '', name = ''] = digest.split(':');
@@ -186,8 +201,8 @@ function imagesBelow(
 async function judgeImage(
   blobs: Blobs,
   { digest, indexes, manifest }: ChosenManifest,
-  context: ProbeContext,
-): Promise<FoundImage> {
+  context: ReadContext,
+): Promise<LayoutImage> {
   const config = parseImageJson(readBlob(blobs, manifest.config), ImageConfig, 'the config');
   const contents = config.rootfs.diff_ids;
   if (contents.length !== manifest.layers.length)
@@ -204,6 +219,7 @@ async function judgeImage(
     platform: formatPlatform(config),
     layers: manifest.layers.length,
     absent,
+    layerPaths: manifest.layers.flatMap((layer) => blobs.get(layer.digest) ?? []),
   };
 }
 
@@ -211,7 +227,7 @@ async function judgeImage(
  * The digest covers the compressed bytes, and the diff_id covers the decompressed bytes. A mismatch means a tampered or
  * inconsistent image.
  */
-async function checkLayer(blobs: Blobs, layer: Descriptor, diffId: string, context: ProbeContext): Promise<void> {
+async function checkLayer(blobs: Blobs, layer: Descriptor, diffId: string, context: ReadContext): Promise<void> {
   const path = blobPath(blobs, layer);
   const name = `layer ${hexOf(layer.digest).slice(0, 12)}…`;
   if (statSync(path).size !== layer.size) throw new ImageFault(`${name} does not match the size in the manifest`);
