@@ -5,7 +5,7 @@ import { AbsolutePath } from '../../../electron/contract/snapshot.ts';
 import { SnapshotSettings } from '../../../electron/contract/system.ts';
 import { MeasuredFiles, TreeEntry } from '../../../electron/engine/baselines/files/measured.ts';
 import { MeasuredServices } from '../../../electron/engine/baselines/services/measured.ts';
-import { measureLayer } from '../../../electron/engine/platforms/compose/measure/layers.ts';
+import { measureLayer } from '../../../electron/engine/platforms/compose/measure/files.ts';
 import { listContainers } from '../../../electron/engine/platforms/compose/measure/services.ts';
 import { parseContainers } from '../../../electron/engine/platforms/compose/read/inspect.ts';
 import { JobHost } from '../../../electron/engine/platforms/jobs/read/job-host.ts';

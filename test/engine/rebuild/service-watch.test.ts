@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { SnapshotManifest } from '../../../electron/contract/snapshot.ts';
 import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
 import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
-import { startRemaining } from '../../../electron/engine/platforms/compose/rebuild/start-services.ts';
+import { startRemaining } from '../../../electron/engine/platforms/compose/rebuild/tasks.ts';
 import { waitForDatabase } from '../../../electron/engine/rebuild/database-tasks.ts';
 import { judgeStart, judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';
 import { requestPage } from '../../../electron/engine/rebuild/health-tasks.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { splitImages } from '../../../electron/engine/platforms/compose/rebuild/split-images.ts';
+import { splitImages } from '../../../electron/engine/platforms/compose/rebuild/images.ts';
 
 /** Each letter is a layer, and a capital is a large one. */
 const sizeOf = (images: readonly string[]): number =>

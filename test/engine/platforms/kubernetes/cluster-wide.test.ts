@@ -42,7 +42,7 @@ import {
 import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
 import { rebuildOf } from './rebuild/stand-in-cluster.ts';
 import type { TaskContext } from '../../../../electron/engine/rebuild/task.ts';
-import { listChanges } from '../../../../electron/engine/platforms/kubernetes/measure/changes.ts';
+import { listChanges } from '../../../../electron/engine/platforms/kubernetes/measure/measuring.ts';
 
 useCheapScryptStandIn();
 

@@ -19,7 +19,9 @@ import type { Image } from './inspect.ts';
 import { localFiles } from './local-files.ts';
 import { type ProjectFiles, readProjectFiles } from './project-files.ts';
 import { declaredService, imageNameOf, roleOf, selectProfiles, type Service } from './services.ts';
-import { withClientDatabases } from './database-names.ts';
+import { detectApplications } from '../../../applications/detect.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { ExpectedServer } from '../../../databases/core/database-reading.ts';
 import { otherImageGaps, withOtherImages } from './read-images.ts';
 
 export interface LocalCopy {
@@ -127,4 +129,23 @@ function unsetVariables({ model, variables }: ProjectFiles, { name }: Service): 
       `The service ${name} uses ${joinWithAnd([...names])}, which no file defines. Add production's value to .env next to the Compose file.`,
     );
   });
+}
+
+/**
+ * Finds the name of a database that the application creates itself, if its server cannot be asked.
+ * Only replaces the image's default database, which is named after the engine.
+ */
+function withClientDatabases(server: ExpectedServer, services: readonly Service[]): ExpectedServer {
+  const own = services.find(({ name }) => name === server.id);
+  const settings = [...(own?.environment ?? [])];
+  const isDefault = server.databases.join() === server.engine && engineOfServer(server).sql !== undefined;
+  if (!isDefault || settings.some(([name]) => name.endsWith('_DB'))) return server;
+  const urls = services.flatMap(({ environment }) =>
+    [...environment.values()].flatMap((value) => URL.parse(value) ?? []),
+  );
+  const inUrls = urls.filter(({ hostname }) => hostname === server.id).map(({ pathname }) => pathname.slice(1));
+  const stated = inUrls.filter((name) => /^[\w-]+$/u.test(name));
+  const applications = detectApplications(services.map(({ imageName }) => imageName));
+  const names = stated.length > 0 ? stated : applications.flatMap(({ default_database: name }) => name ?? []);
+  return names.length === 0 ? server : { ...server, databases: [...new Set(names)] };
 }

@@ -5,9 +5,31 @@ import type { TaggedImage } from '../../../snapshots/store/images.ts';
 import { storedImageName } from '../../../snapshots/store/paths.ts';
 import { type ContextOf, nulSeparated, resultOf, type Runner } from '../../../rebuild/task.ts';
 import { TransferMeter } from '../../../base/tool/transfer-meter.ts';
-import { splitImages } from './split-images.ts';
 
 const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
+
+/** The share of bytes that may be sent twice, because both archives need a layer. */
+const MAX_REPEATED = 0.03;
+/** Keeps the images that share large layers together. */
+const COST_OF_ADDED_BYTE = 10;
+
+/**
+ * An engine receives a whole archive before it unpacks the layers, one by one. Two archives use two processors.
+ * @param sizeOf Counts a shared layer once.
+ */
+export function splitImages<Image>(images: readonly Image[], sizeOf: (some: readonly Image[]) => number): Image[][] {
+  const first: Image[] = [];
+  const second: Image[] = [];
+  for (const image of images.toSorted((a, b) => sizeOf([b]) - sizeOf([a]))) {
+    const costIn = (part: Image[]): number => {
+      const before = sizeOf(part);
+      return before + COST_OF_ADDED_BYTE * (sizeOf([...part, image]) - before);
+    };
+    (costIn(first) <= costIn(second) ? first : second).push(image);
+  }
+  const isCheap = sizeOf(first) + sizeOf(second) <= (1 + MAX_REPEATED) * sizeOf(images);
+  return second.length > 0 && isCheap ? [first, second] : [[...images]];
+}
 
 function withTag(name: string): string | null {
   const tagged = /:[^/]*$/u.test(name) ? name : `${name}:latest`;

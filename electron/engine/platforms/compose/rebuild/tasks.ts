@@ -1,16 +1,24 @@
 /** The tasks that rebuild a Compose project. */
-import { judgeStopped } from '../../../rebuild/failed-services.ts';
+import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
-import { nulSeparated, type RebuildTask, resultOf, type Runners, type TaskContext } from '../../../rebuild/task.ts';
+import {
+  nulSeparated,
+  type RebuildTask,
+  resultOf,
+  type Runner,
+  type Runners,
+  type TaskContext,
+} from '../../../rebuild/task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
-import { resolveUpstreams } from './resolve-upstreams.ts';
+import { createTurns } from '../../../base/platform/turns.ts';
+import { findProxySnapshots } from '../../../snapshots/links/stored-links.ts';
 import { composeOptions, projectOf, standaloneNames } from './project.ts';
 import { anonymousVolumes, createVolumes, createZoneFiles } from './resources.ts';
 import { listPreparers } from './preparers.ts';
-import { startRemaining, up } from './start-services.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { NO_ARCHIVING_FILE } from '../own-files.ts';
 import { connectDefaultBridge, createNetworks } from './networks.ts';
 import { createPaused, listPaused, markPaused, writeHolds } from './paused.ts';
@@ -25,6 +33,60 @@ const describeProject: RebuildTask = async ({ snapshot: get }) => {
       compose_options: composeOptions(snapshot),
     },
   };
+};
+
+/** The systems behind one proxy are rebuilt in parallel. */
+const takeTurn = createTurns();
+
+/**
+ * Gets an nginx container running while some of its upstreams have not been rebuilt, and reloads it after each one.
+ * A failure is only a warning, because the health check and the comparison judge the result.
+ */
+const resolveUpstreams: RebuildTask = async ({ snapshot, store, isLive, run, print, signal }) => {
+  const proxies = [snapshot(), ...findProxySnapshots(store, snapshot())].flatMap(({ links }) => links?.proxies ?? []);
+  for (const { at, static_upstreams: all } of proxies) {
+    // A name with a dot comes from DNS, which only a rehearsal lacks.
+    const names = all.filter((name) => /^\w[\w.-]*$/u.test(name) && !(isLive && name.includes('.')));
+    if (!('container' in at) || names.length === 0) continue;
+    const input = nulSeparated([at.project, at.service, at.container, names.join(' ')]);
+    const { ok, error } = await takeTurn(at.container, () => run(input), signal);
+    if (!ok) print(`Warning: The proxy ${at.container} was not reloaded. ${error}`);
+  }
+  return {};
+};
+
+/** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
+const UP_MS = 10 * 60_000;
+
+const up: Runner<'compose-up'> = async (context) => {
+  const { args, values, open, run } = context;
+  // Without a list of services, Compose would start all of them.
+  if (args.services === '') return {};
+  // An error message of Compose can quote a secret.
+  await open();
+  const judge = args.services === findValue(values, 'compose_started') ? judgeStart : explainStart;
+  return judge(context, await run(undefined, UP_MS), args.services.split(' '));
+};
+
+/** Compose gives up at the first service that fails. The others are started without it, as they are after a reboot. */
+export const startRemaining: RebuildTask = async (context) => {
+  const { values, services, open, print, run } = context;
+  let candidates = readValue(values, 'compose_started').split(' ');
+  for (;;) {
+    const listed = (await services?.list()) ?? [];
+    // Compose only waits for the services that it is given, so those that are still starting stay in the list.
+    const remaining = listed
+      .filter(({ name, health }) => candidates.includes(name) && health !== 'unhealthy')
+      .filter(({ state, restarts }) => state === 'stopped' || (state === 'running' && restarts === 0));
+    const waiting = remaining.filter(({ state }) => state === 'stopped').map(({ name }) => name);
+    if (waiting.length === 0 || remaining.length === candidates.length) return {};
+    candidates = remaining.map(({ name }) => name);
+    print(`Starting without the failed services: ${waiting.join(', ')}.`);
+    await open();
+    const result = await run(nulSeparated(candidates), UP_MS);
+    const judged = await judgeStart(context, result, candidates);
+    if (result.ok || judged.problem !== undefined) return judged;
+  }
 };
 
 function runningServices({ snapshot, settings }: TaskContext): string[] {

@@ -3,9 +3,35 @@ import type { KubernetesSettings } from '../../../../contract/system.ts';
 import type { PlatformMeasuring } from '../../measuring.ts';
 import { ProductionCluster } from '../read/kubectl.ts';
 import { accessToCluster } from '../read/kubernetes-source.ts';
-import { Cluster } from '../rebuild/cluster.ts';
-import { listChanges } from './changes.ts';
+import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
+import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { expected } from '../../../baselines/rows.ts';
+import type { ContextOf } from '../../../rebuild/task.ts';
+import { classMapOf } from '../rebuild/planned-objects.ts';
+import { NO_CLASS } from '../../../../contract/rebuild.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listGaps } from './gaps.ts';
+
+const changed = (item: string, production: string, found: string, reason: string): ComparisonRow =>
+  expected({ part: 'services', item, production, found }, reason);
+
+/** Lists the names that a rebuild has replaced on purpose. No side effects. */
+export function listChanges(context: Pick<ContextOf<'compare'>, 'snapshot' | 'args' | 'values'>): ComparisonRow[] {
+  const { namespace } = namespaceOf(context.snapshot());
+  const target = context.args.namespace;
+  const registries = readValue(context.values, 'renamed_registries');
+  const rows: ComparisonRow[] = [];
+  if (target !== namespace) rows.push(changed('Namespace', namespace, target, 'the target has this name'));
+  if (registries !== '') rows.push(changed('Image registry', registries, 'Replaced', 'the digests are the same'));
+  for (const kind of ['storage', 'ingress'] as const)
+    for (const [old, now] of classMapOf(context, kind)) {
+      // A claim template without a class gets the default one, which its claims then name.
+      if (kind === 'storage' && old === NO_CLASS) continue;
+      rows.push(changed(`${capitalize(kind)} class`, old, now, 'the rebuild has replaced the class'));
+    }
+  return rows;
+}
 
 export const KUBERNETES_MEASURING: PlatformMeasuring<KubernetesSettings> = {
   production: (folder, request) => async (signal, work) => {

@@ -14,8 +14,9 @@ import { chooseClasses, claimSpecsOf, ingressClassOf } from './classes.ts';
 import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { checkVelero } from '../velero/locations.ts';
 import { findClaimImage, hasClaims, NO_TOOL_IMAGE } from './images.ts';
-import { judgeNodes, judgeVersion } from './judge-cluster.ts';
-import { type Fields, listOf, nameOf } from './objects.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { processorOfPlatform } from '../../../snapshots/store/processors.ts';
+import { type Fields, listOf, nameOf, recordsAt } from './objects.ts';
 import { checkServer, outsideDatabasesOf } from './outside-servers.ts';
 import { listHoldBack, type PhasedEntry, phaseOf } from './phases.ts';
 import { checkImageSource, requestedAddress } from './serve-images.ts';
@@ -29,6 +30,53 @@ import { listActive } from './old-cluster.ts';
 /** Other kinds, such as the service account `default`, also exist in an empty namespace. */
 const SIGNS_OF_SYSTEM =
   'deployments,statefulsets,daemonsets,cronjobs,jobs,pods,persistentvolumeclaims,secrets,configmaps,services';
+
+const minorOf = (version: string): number => Number(/^v?1\.(\d+)/u.exec(version)?.[1]);
+
+/** An older cluster may still serve all APIs, which are checked one by one. */
+function judgeVersion(snapshot: Snapshot, version: string): RebuildFinding {
+  const old = namespaceOf(snapshot).version;
+  return minorOf(version) < minorOf(old)
+    ? warning(
+        'version',
+        `The cluster runs Kubernetes ${version}, and production ran ${old}. It may refuse newer fields.`,
+        'Use the same or a later version.',
+      )
+    : passed('version', `The cluster runs Kubernetes ${version}.`, version);
+}
+
+export function judgeNodes({ images }: Snapshot, nodes: readonly Fields[] | null): RebuildFinding {
+  const needed = [...new Set(images.map(({ platform }) => processorOfPlatform(platform)))].filter((one) => one !== '');
+  if (nodes === null)
+    return {
+      about: 'processor',
+      outcome: 'unknown',
+      text: 'The nodes may not be read.',
+      fix: `Check that they have ${needed.join(' and ')} processors.`,
+    };
+  const ready = nodes.filter(
+    (node) =>
+      textAt(node, 'spec', 'unschedulable') !== 'true' &&
+      recordsAt(node, 'status', 'conditions').some(({ type, status }) => type === 'Ready' && status === 'True'),
+  );
+  if (ready.length === 0)
+    return failed('processor', 'The cluster has no node that is ready.', 'Add a node, and install a network plugin.');
+  const own = [...new Set(ready.map((node) => textAt(node, 'status', 'nodeInfo', 'architecture') ?? ''))];
+  const text = `The nodes have ${own.join(' and ')} processors`;
+  if (needed.some((one) => !own.includes(one)))
+    return failed(
+      'processor',
+      `${text}, but production ran ${needed.join(' and ')} images.`,
+      `Add ${needed.join(' and ')} nodes.`,
+    );
+  return needed.length > 0 && own.some((one) => !needed.includes(one))
+    ? warning(
+        'processor',
+        `${text}, but production only ran ${needed.join(' and ')} images.`,
+        'Keep the pods off the other nodes.',
+      )
+    : passed('processor', `${text}.`, own.join(', '));
+}
 
 export async function inspectCluster(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport> {
   const { snapshot, system, args, env, isLive } = request;

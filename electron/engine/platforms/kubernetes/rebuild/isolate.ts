@@ -5,14 +5,14 @@
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
-import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
 import { waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { Cluster, type ClusterContext, type ClusterTask } from './cluster.ts';
 import { registryOf } from './images.ts';
-import { describePod, type Fields, fieldsAt, statusesOf } from './objects.ts';
+import { describePod, type Fields, fieldsAt, recordsAt, statusesOf } from './objects.ts';
 import { LOGIN_SECRET } from './planned-objects.ts';
 import { findLogin, repositoryOf } from './registry.ts';
 import { refuseProduction, refuseSandbox } from './sandbox-namespace.ts';
@@ -20,7 +20,8 @@ import { loginSecret, outcomeOf, testPod, waitForServiceAccount } from './test-p
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { neighboursOf } from './neighbours.ts';
 import { CONTROLLER_LABEL } from './sandbox-controller.ts';
-import { controllerPolicy, isolationPolicy, POLICY_NAME } from './sandbox-policies.ts';
+import { isIP } from 'node:net';
+import { NAME_LABEL } from './namespace-renamer.ts';
 import { waitForImageServer } from './wait-for-nodes.ts';
 import { controllersOf } from '../../../runbooks/system-file/platforms/kubernetes/controllers.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
@@ -30,6 +31,52 @@ const PROBE_SECONDS = 600;
 const ATTEMPTS = 3;
 const BLOCKED = 9;
 const CONNECT = [`blocked=${BLOCKED}`, scriptFile(new URL('./connect-to-api.sh', import.meta.url))].join('\n');
+
+const POLICY_NAME = 'blackstart-isolation';
+
+const inNamespace = (name: string): Fields => ({ namespaceSelector: { matchLabels: { [NAME_LABEL]: name } } });
+const dnsPorts = (port: number): Fields[] => ['UDP', 'TCP'].map((protocol) => ({ protocol, port }));
+
+const policy = (name: string, spec: Fields): Fields => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name },
+  spec,
+});
+
+/** The pods reach each other, those of the neighbouring namespaces and the cluster's DNS, and nothing else. */
+function isolationPolicy(neighbours: readonly string[]): Fields {
+  const peers = [{ podSelector: {} }, ...neighbours.map(inNamespace)];
+  return policy(POLICY_NAME, {
+    podSelector: {},
+    policyTypes: ['Ingress', 'Egress'],
+    ingress: [{ from: peers }],
+    egress: [
+      { to: peers },
+      // The address is that of NodeLocal DNSCache.
+      { to: [inNamespace('kube-system'), { ipBlock: { cidr: '169.254.20.10/32' } }], ports: dnsPorts(53) },
+      { to: [inNamespace('openshift-dns')], ports: dnsPorts(5353) },
+    ],
+  });
+}
+
+/** @param api The Service of the API server and its EndpointSlice. Network plugins differ in which address they see. */
+function controllerPolicy(api: readonly Fields[]): Fields {
+  const rules = api.map((one) => {
+    const ofEndpoints = recordsAt(one, 'endpoints').flatMap((endpoint) => listAt(endpoint, 'addresses'));
+    const addresses = [...listAt(one, 'spec', 'clusterIP'), ...ofEndpoints].map(String);
+    return {
+      to: addresses.map((address) => ({ ipBlock: { cidr: `${address}/${isIP(address) === 6 ? 128 : 32}` } })),
+      ports: [...recordsAt(one, 'spec', 'ports'), ...recordsAt(one, 'ports')].map(({ port }) => ({ port })),
+    };
+  });
+  return policy('blackstart-controller', {
+    podSelector: { matchLabels: CONTROLLER_LABEL },
+    policyTypes: ['Egress'],
+    // An empty list would allow everything.
+    egress: rules.filter(({ to, ports }) => to.length > 0 && ports.length > 0),
+  });
+}
 
 export const isolateNamespace: ClusterTask = async (context) => {
   const cluster = new Cluster(context);

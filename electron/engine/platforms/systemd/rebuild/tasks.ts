@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
-import type { SnapshotImage, Snapshot } from '../../../../contract/snapshot.ts';
+import type { Snapshot, SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
@@ -21,10 +21,10 @@ import {
   type TaskContext,
 } from '../../../rebuild/task.ts';
 import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
-import { engineOfUnit } from '../../../databases/registry.ts';
+import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { loadedServers, dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
-import { withDatabaseSettings } from './database-settings.ts';
+import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
@@ -195,4 +195,15 @@ export const SYSTEMD: HostPlatform = {
 
 function mainConfigOf({ files }: Snapshot, unit: string): string | null {
   return engineOfUnit(unit)?.server.packaged?.mainConfig?.(files, unit) ?? null;
+}
+
+/** Replaces the settings of the packaged database servers among the files that a rebuild installs. */
+export function withDatabaseSettings(
+  { database_servers: servers }: Pick<Snapshot, 'database_servers'>,
+  given: readonly ConfigFile[],
+): ConfigFile[] {
+  return servers.reduce(
+    (files, server) => engineOfServer(server).server.packaged?.withSettings(server, files) ?? files,
+    [...given],
+  );
 }

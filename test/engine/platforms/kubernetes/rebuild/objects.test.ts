@@ -8,7 +8,7 @@ import { systemClock } from '../../../../../electron/engine/base/platform/clock.
 import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
 import { chooseClasses } from '../../../../../electron/engine/platforms/kubernetes/rebuild/classes.ts';
-import { judgeNodes } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster.ts';
+import { judgeNodes } from '../../../../../electron/engine/platforms/kubernetes/rebuild/inspect-cluster.ts';
 import { isPodOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
 import {
   cloudNativePgVersions,
