@@ -9,6 +9,8 @@ import { describeDnsChanges } from '../engine/rebuild/describe-handover.ts';
 import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
 import type { Session } from './session.ts';
 import type { Colour } from './terminal.ts';
+import { findingsFor } from '../contract/findings.ts';
+import { printFindings } from './print-findings.ts';
 
 type Output = Pick<Session, 'terminal' | 'command'>;
 
@@ -43,12 +45,11 @@ export function withCommands({ command }: Output, list: ReturnToNormal) {
   return { ...list, items };
 }
 
-function listDetails({ command }: Output, journal: SiteJournal, incident: string, item: NormalItem): string[] {
+function listDetails(journal: SiteJournal, incident: string, item: NormalItem): string[] {
   // An answers file confirms the cutover before anybody has seen the records.
   if (item.dns !== undefined) return describeDnsChanges({ dns: item.dns });
-  if (item.state === 'done') return [];
-  if (item.kind === 'rotation') return describeRotation(toRotation(readSecretLists(journal, incident)));
-  return item.kind === 'differences' ? item.systems.map((system) => command(['system', 'comparison', system])) : [];
+  if (item.state === 'done' || item.kind !== 'rotation') return [];
+  return describeRotation(toRotation(readSecretLists(journal, incident)));
 }
 
 /** Prints nothing if the incident has no list. */
@@ -59,8 +60,10 @@ export function printNormalList(output: Output, journal: SiteJournal, incident: 
   terminal.line('', terminal.paint('bold', describeProgress(list)));
   for (const item of withCommands(output, list).items) {
     const sign = terminal.paint(...SIGNS[item.is_manual ? 'manual' : item.state]);
-    const lines = [item.detail, ...listDetails(output, journal, incident, item)];
+    const lines = [item.detail, ...listDetails(journal, incident, item)];
     if (item.command !== null) lines.push(item.command);
     terminal.line(`${sign} ${escapeInvisible(item.title)}`, ...lines.map((line) => `    ${escapeInvisible(line)}`));
   }
+  const findings = list.items.flatMap((item) => item.findings ?? []);
+  printFindings(output, findingsFor('return-to-normal', findings));
 }

@@ -5,13 +5,14 @@ import { readDataFolder } from '../engine/data-folder/open/read-data-folder.ts';
 import { renderUnsigned, signPaper } from '../engine/reports/signed-pages/paper.ts';
 import type { Terminal } from './terminal.ts';
 import type { BasicSession, Session } from './session.ts';
+import { readFindings } from '../engine/features/status/collect-home.ts';
 
 export function withDataFolder(session: BasicSession): Session {
   const { folderOptions, keep, devicePassphrase, terminal } = session;
   let writing: DataFolder | undefined;
   let isShared = false;
   const openWriter = (): DataFolder => {
-    const folder = keep(openForWriting({ ...folderOptions, isShared }));
+    const folder = keep(openForWriting({ ...folderOptions, isShared, readFindings }));
     folder.journal.lock.tryHold('moment')?.();
     return folder;
   };

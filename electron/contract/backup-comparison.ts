@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { describeDifference, effectOf, isOpenDifference, ProductionComparison } from './production-comparison.ts';
 import { WORST_FIRST } from './proof-tree.ts';
-import { type CheckResult, ProbeResult } from './readiness.ts';
+import { type CheckResult, ProbeResult, Evidence } from './readiness.ts';
 import { pluralize } from './wording.ts';
 
 const DIFFERENCES_SHOWN = 3;
@@ -12,6 +12,16 @@ export const ComparedEvidence = z.object({
   /** The result of everything else that the check examines. */
   without_differences: ProbeResult.pick({ outcome: true, summary: true }),
 });
+
+/** Recorded as `compared_backups`, so that a restore point keeps its differences after later backups were compared. */
+export const ComparedBackup = z.object({
+  system: z.string(),
+  check: z.string(),
+  /** The facts of its test that identify the restore point. */
+  identity: Evidence,
+  differences: z.array(z.string()),
+});
+export type ComparedBackup = z.infer<typeof ComparedBackup>;
 
 /** Adds a comparison to a result. The differences that nobody has accepted can make its outcome worse. */
 export function withComparison(result: ProbeResult, comparison: ProductionComparison): ProbeResult {

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { BackupFault, type Evidence } from './readiness.ts';
 import { ProofLevel } from './vocabulary.ts';
 import { RestoreSize } from './restore-size.ts';
+import { toSentence } from './wording.ts';
 
 const Text = z.string();
 const Count = z.number();
@@ -19,6 +20,25 @@ export const LevelRecord = z.object({
   ms: Count.exactOptional(),
 });
 export type LevelRecord = z.infer<typeof LevelRecord>;
+
+/** An `Observation` of a restore test. */
+const BackupWarning = z.object({
+  outcome: z.literal('warn'),
+  text: Text,
+  code: z.literal('backup-test').exactOptional(),
+  subject: Text.exactOptional(),
+});
+export type BackupWarning = z.infer<typeof BackupWarning>;
+
+export const warnOfTest = (text: string): BackupWarning => ({ outcome: 'warn', text: toSentence(text) });
+export const warnOfData = (text: string): BackupWarning => ({ ...warnOfTest(text), code: 'backup-test' });
+
+/** Returns the warnings that a recovery must repeat. */
+export const caveatsOf = (warnings: readonly BackupWarning[]): string[] =>
+  warnings.flatMap(({ code, text }) => (code === undefined ? [] : text));
+
+/** A rehearsal in a sandbox settles the warning with this subject. */
+export const NOT_LOADED_SUBJECT = 'Not loaded';
 
 const VERDICT = {
   /** The highest level that was verified. */
@@ -50,6 +70,8 @@ const VERDICT = {
   if_accepted: z.object({ outcome: Text, rungs: z.array(LevelRecord), fault: BackupFault.exactOptional() }),
   /** Time of the last clean backup, if there are signs of ransomware. */
   last_clean_at: Text.nullable(),
+  /** Each warning. Those with a code also apply to the restored data, unlike those about the series or this laptop. */
+  observations: z.array(BackupWarning),
   /** Notes on the limits of the test. They do not count as a warning. */
   note: Text,
   /** What was checked, if the backup was read but not restored. */
@@ -216,3 +238,8 @@ export function findOldestPart({ restored_parts: recorded }: Evidence) {
   const parts = TIME.restored_parts.safeParse(recorded).data ?? [];
   return parts.toSorted((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at))[0];
 }
+
+export const addWarnings = (facts: BackupFacts, more: readonly BackupWarning[]): BackupFacts => ({
+  ...facts,
+  observations: [...(facts.observations ?? []), ...more],
+});

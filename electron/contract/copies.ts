@@ -6,6 +6,7 @@ import { formatBytes, pluralize } from './wording.ts';
 import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
 import { FetchAccess } from './target-fetch.ts';
 import { RestoreSize } from './restore-size.ts';
+import { Finding, findingsFor, describeFinding } from './findings.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const RestorePointTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -28,6 +29,8 @@ export const OfferedRestorePoint = z.object({
   standing: RestorePointTestStatus,
   /** Result of its restore test, or the reason why it may be unreliable. */
   note: z.string(),
+  /** What its restore test and its comparison with production have found. */
+  findings: z.array(Finding).exactOptional(),
   proven_at: z.string().nullable(),
   /** Time of the latest row or latest recoverable point, if a test has read it. */
   newest_at: z.string().nullable(),
@@ -240,9 +243,24 @@ export const describeBackupSize = ({ size }: OfferedRestorePoint): string =>
 
 export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
 
-export function describeRestorePointStatus({ standing, suspect, is_tampered }: OfferedRestorePoint): string {
+export const INCOMPLETE = 'Incomplete';
+
+type WithFindings = Pick<OfferedRestorePoint, 'findings'>;
+
+export const findingsOfPoint = ({ findings = [] }: WithFindings): Finding[] => findingsFor('restore-points', findings);
+
+export const lacksData = (point: WithFindings): boolean =>
+  findingsOfPoint(point).some(({ level }) => level === 'not-ready');
+
+export function describeRestorePointStatus(copy: OfferedRestorePoint): string {
+  const { standing, suspect, is_tampered } = copy;
   if (is_tampered === true) return TAMPERING_LABELS.tampered;
+  if (suspect === undefined && standing !== 'failed' && lacksData(copy)) return INCOMPLETE;
   return suspect === undefined || standing === 'failed'
     ? RESTORE_POINT_STATUS_LABELS[standing]
     : TAMPERING_LABELS.suspect;
 }
+
+/** Returns its findings, or else the result of its test. */
+export const explainRestorePoint = (copy: OfferedRestorePoint): string =>
+  (copy.is_tampered ? '' : findingsOfPoint(copy).map(describeFinding).join(' ')) || copy.note;

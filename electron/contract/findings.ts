@@ -1,7 +1,7 @@
 /** Everything that Blackstart knows against a recovery is a finding. Verdicts, screens and documents are views of that one list. */
 import { z } from 'zod';
 import { Fix, Prerequisite, VERDICT_LABELS } from './prerequisites.ts';
-import { joinWithAnd, systemName } from './wording.ts';
+import { joinWithAnd, systemName, pluralize } from './wording.ts';
 
 export const MAX_REASON_LENGTH = 500;
 
@@ -189,6 +189,18 @@ export function nameOwners({ systems, server }: Finding): string {
   if (systems.length === 0) return server ?? '';
   return systems.length > MAX_NAMED_SYSTEMS ? `${systems.length} systems` : joinWithAnd(systems.map(systemName));
 }
+
+const MAX_NAMED_SUBJECTS = 3;
+
+export function nameSubjects(findings: readonly Finding[]): string {
+  const subjects = [...new Set(findings.map(({ subject }) => subject))];
+  const rest = subjects.splice(MAX_NAMED_SUBJECTS).length;
+  return joinWithAnd(rest === 0 ? subjects : [...subjects, `${rest} more`]);
+}
+
+/** Returns a phrase such as "2 open findings (Folder uploads and Table orders)". */
+export const countFindings = (open: readonly Finding[]): string =>
+  `${pluralize(open.length, 'open finding', 'open findings')} (${nameSubjects(open)})`;
 
 export const labelOf = ({ level, accepted }: Finding): string =>
   accepted === undefined ? LEVEL_LABELS[level] : 'Accepted';

@@ -36,8 +36,10 @@ export const IncidentCheck = z.object({
   host_keys: z.array(HostKey),
   /** Only the old sites of rebuilds. */
   old_sites: z.array(OldSiteCheck),
-  /** The backups that were not found. */
-  backups: z.array(z.object({ system: z.string(), outcome: z.enum(['fail', 'unknown']), text: z.string() })).optional(),
+  /** The backups that were not found, and as warnings those whose restore point has findings. */
+  backups: z
+    .array(z.object({ system: z.string(), outcome: z.enum(['fail', 'unknown', 'warn']), text: z.string() }))
+    .optional(),
 });
 export type IncidentCheck = z.infer<typeof IncidentCheck>;
 

@@ -39,7 +39,7 @@ export function assessSystem(system: IncidentSystem, run: RunView | undefined): 
     is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
     ...(isLateWithUpload(run) && { is_late_with_upload: true }),
     health: isDisputed ? { ...health, state: 'disputed' } : health,
-    warnings: listWarnings(system, run),
+    warnings: [...new Set(listWarnings(system, run))],
     overrides: run === undefined ? [] : describeOverrides(run),
   };
 }

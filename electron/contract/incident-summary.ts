@@ -15,6 +15,7 @@ import { ChangedValue, AdHocCommand } from './run/unplanned.ts';
 import { SecretRotation } from './secret-rotation.ts';
 import { RunStatus } from './vocabulary.ts';
 import { FailedTests } from './failed-backup.ts';
+import { Finding } from './findings.ts';
 
 const Seconds = z.number().nullable();
 
@@ -100,6 +101,7 @@ const Attempt = z.object({
   /** Only in a rehearsal. */
   untested_steps: z.int().optional(),
   comparison: ProductionComparison.optional(),
+  findings: z.array(Finding).optional(),
   /** What a rebuild left to be done. */
   dns: SiteHandover.shape.dns.optional(),
   action_items: z.array(z.string()).optional(),

@@ -28,7 +28,7 @@ import {
   systemName,
   toSentence,
 } from './wording.ts';
-import { nameOpenDifferences } from './comparison-view.ts';
+import { describeOpenFindings } from './run/outcome.ts';
 
 export interface OutageFigure {
   label: string;
@@ -82,7 +82,7 @@ function measuredDuration(seconds: number, target: number | null = null): string
 }
 
 /** Page one lists this many entries of a kind. The annex has all of them. */
-const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, differences: 3, overrides: 3, open: 10 };
+const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, findings: 3, overrides: 3, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
   if (texts.length <= most) return [...texts];
@@ -107,25 +107,25 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
         ],
       },
       ...describeOverrides(outage),
-      ...describeDifferences(outage),
+      ...describeFindings(outage),
       whatIsOpen(outage),
       ...(kept.length === 0 ? [] : [{ title: 'Runbook changes', paragraphs: kept, isList: true as const }]),
     ],
   };
 }
 
-function findDifferences({ attempts }: IncidentSummary, system: string): string | null {
-  const last = attempts.findLast((attempt) => attempt.system === system && attempt.comparison !== undefined);
-  return nameOpenDifferences(last?.comparison);
+function listFindings({ attempts }: IncidentSummary, system: string): string[] {
+  const own = attempts.filter((attempt) => attempt.system === system);
+  return describeOpenFindings(own.findLast(({ comparison }) => comparison !== undefined) ?? own.at(-1) ?? {});
 }
 
 /** Many readers stop after the headline. */
 function describeDoubts(outage: IncidentSummary, systems = outage.systems): string[] {
   const overrides = listOverrides(systems).length;
-  const different = systems.map(({ system }) => system).filter((system) => findDifferences(outage, system) !== null);
+  const affected = systems.map(({ system }) => system).filter((system) => listFindings(outage, system).length > 0);
   return [
     overrides > 0 && `${pluralize(overrides, 'failed step was', 'failed steps were')} overridden.`,
-    different.length > 0 && `${nameSystems(different)} differed from production.`,
+    affected.length > 0 && `${nameSystems(affected)} had open findings.`,
   ].filter((sentence) => sentence !== false);
 }
 
@@ -134,15 +134,12 @@ function describeOverrides({ systems }: IncidentSummary): IncidentPage['sections
   return paragraphs.length === 0 ? [] : [{ title: 'Overridden steps', paragraphs }];
 }
 
-function describeDifferences(outage: IncidentSummary): IncidentPage['sections'] {
+function describeFindings(outage: IncidentSummary): IncidentPage['sections'] {
   const { systems } = outage;
-  const notes = systems.flatMap(({ system }) => {
-    const text = findDifferences(outage, system);
-    return text === null ? [] : [{ system, text }];
-  });
+  const notes = systems.flatMap(({ system }) => listFindings(outage, system).map((text) => ({ system, text })));
   if (notes.length === 0) return [];
-  const paragraphs = withRest(mergeNotes(notes, systems), MAX_COUNT.differences, 'comparison', 'comparisons');
-  return [{ title: 'Differences from production', paragraphs }];
+  const paragraphs = withRest(mergeNotes(notes, systems), MAX_COUNT.findings, 'finding', 'findings');
+  return [{ title: 'Open findings at the end of the recovery', paragraphs }];
 }
 
 /** Returns the figures and the table as lines of text. */

@@ -29,6 +29,7 @@ import { ExerciseOutcome } from './tabletop/result.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
 import { SiteScreenshot } from './rebuilt-site.ts';
+import { Finding } from './findings.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -314,6 +315,8 @@ export const Report = z.object({
   not_proven: z.array(LeftOutStep.extend({ proven_by: z.string() })).optional(),
   not_taken: z.array(LeftOutStep).optional(),
   rebuild: RebuildProgress.optional(),
+  /** What the system carries after a live run. Unlike `findings`, these are not action items. */
+  carried_findings: z.array(Finding).optional(),
   site_screenshot: SiteScreenshot.optional(),
   data: ReportData,
   results: Results,

@@ -15,6 +15,7 @@ import {
 } from './timeline/schemas.ts';
 import { selectForSystem, worstWarningsFirst } from './timeline/select-for-system.ts';
 import { DAY_MS, iso } from './wording.ts';
+import { findingsOfPoint } from './copies.ts';
 
 export * from './timeline/schemas.ts';
 
@@ -47,7 +48,9 @@ export function listRestorePoints({ systems }: Systems): RestorePoint[] {
   return groupTimes(systems).map(({ from, at }) => {
     const rows = systems.map((system) => {
       const { backups } = pickBackups(system, at);
+      const findings = backups.flatMap(({ point }) => findingsOfPoint(point));
       return {
+        ...(findings.length > 0 && { findings }),
         system: system.system,
         status: worstStatus(backups.map(({ status }) => status)),
         is_own: backups.some(({ dataAt, isTooLate }) => dataAt >= from && !isTooLate),
@@ -75,6 +78,17 @@ export function proposeRestorePoint(timeline: Evidence, incident?: KnownIncident
   const tested = new Set(sound.flatMap(({ backups }) => backups.filter(isVerified).map(({ track }) => track)));
   const verified = sound.findLast(({ backups }) => backups.every((one) => isVerified(one) || !tested.has(one.track)));
   return iso(((isAttack(timeline, incident) ? undefined : verified) ?? sound.at(-1))?.at ?? null);
+}
+
+/** Returns the latest earlier restore point with a verified backup for each incomplete one, or null if none is needed or exists. */
+export function findCompletePoint({ systems }: Systems, at: string): string | null {
+  const time = Date.parse(at);
+  const selected = systems.flatMap((system) => pickBackups(system, time).backups);
+  const lacking = new Set(selected.filter(({ status }) => status === 'incomplete').map(({ track }) => track));
+  if (lacking.size === 0) return null;
+  const isComplete = ({ status, track }: PickedBackup): boolean =>
+    status === 'verified' || (status === 'untested' && !lacking.has(track));
+  return iso(listCandidates(systems).findLast((one) => one.at < time && one.backups.every(isComplete))?.at ?? null);
 }
 
 /** Returns the restore point that is proposed once it has passed its test. */
@@ -184,7 +198,9 @@ function withFewest(candidates: readonly Candidate[], isBad: (backup: PickedBack
   return candidates.filter((_, index) => counts[index] === fewest);
 }
 
-const isVerified = ({ status }: PickedBackup): boolean => status === 'verified';
+/** An earlier backup loses other data than an incomplete one, so only the operator decides to go back. */
+const isVerified = ({ status, point }: PickedBackup): boolean =>
+  status === 'verified' || (status === 'incomplete' && point.proven_at !== null);
 
 export const worstStatus = (statuses: readonly (PointStatus | null)[]): PointStatus | null =>
   PointStatus.options.find((status) => statuses.includes(status)) ?? null;

@@ -1,6 +1,7 @@
 /** The list of what remains after a recovery, until the new site is protected again. */
 import { z } from 'zod';
 import { PausedJob, SiteHandover } from './rebuild.ts';
+import { Finding } from './findings.ts';
 
 export const NormalState = z.enum(['open', 'failed', 'done']);
 export type NormalState = z.infer<typeof NormalState>;
@@ -16,8 +17,10 @@ export const NormalItem = z.object({
   state: NormalState,
   /** A person has marked it as done, and Blackstart has no evidence. */
   is_manual: z.boolean(),
-  /** `caution` must be shown before it is released on `site`. */
-  job: PausedJob.extend({ site: z.string(), caution: z.string() }).optional(),
+  /** `caution` must be shown before it is released on `site`. `hold` says why it cannot be released yet. */
+  job: PausedJob.extend({ site: z.string(), caution: z.string(), hold: z.string().optional() }).optional(),
+  /** What the rebuilt systems carry, including what has been accepted since the hand-over. */
+  findings: z.array(Finding).optional(),
   dns: SiteHandover.shape.dns.optional(),
   /** The action items that it stands for and that are open, as RUNBOOK/ID. */
   action_items: z.array(z.string()).optional(),

@@ -25,6 +25,7 @@ import {
   ValueView,
 } from './run/unplanned.ts';
 import { CreatedRole } from './run/created-roles.ts';
+import { Finding } from './findings.ts';
 
 export const StepStatus = z.enum([
   'pending',
@@ -344,6 +345,7 @@ export const RunView = RunDocument.extend({
   current: StepPath.nullable(), // the step that needs the operator's attention
   lookout: z.array(z.string()), // warnings such as overrides, clock jumps and unattended approvals
   wrong_clock: z.string().optional(), // the warning about this laptop's clock at the start; also in `lookout`
+  findings: z.array(Finding).optional(), // what the system carries after a live run, with the acceptances of that time
   open_warnings: z.array(z.string()).optional(), // such as a stale snapshot; also at the end of `lookout`
   disk_problem: z.string().optional(), // why the journal cannot be written; also first in `lookout`
   begun_at: z.string().optional(),

@@ -219,6 +219,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     interruptions: run.interruptions,
     changed_values: run.changed_values,
     ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
+    ...(run.findings === undefined ? {} : { findings: run.findings }),
     commands: run.commands.map(({ output: _, ...command }) => command),
     ...toAttemptDetails(run),
   };

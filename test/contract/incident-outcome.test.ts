@@ -116,7 +116,7 @@ describe('the result', () => {
     });
     expect(judgeIncident(summary).title).toBe('Recovery not verified');
     expect(summary.systems[1]?.assessment?.health.state).toBe('failed');
-    expect(describeOutage(summary).headline).toContain('Wiki differed from production.');
+    expect(describeOutage(summary).headline).toContain('Wiki had open findings.');
   });
 
   it('leaves a system without data out of the data loss, but not one whose loss is unknown', () => {

@@ -518,7 +518,7 @@ describe('Tomas, with only the kit and two sheets', () => {
       .toEqual(['cutover confirmation']);
 
     const list = page.getByRole('region', { name: 'Return to normal' });
-    await list.getByText('No differences.').waitFor();
+    await list.getByText('No open findings.').waitFor();
     await look('end');
     await page.getByRole('cell', { name: earlierCopy }).scrollIntoViewIfNeeded();
     await look('kept');

@@ -65,7 +65,7 @@ it(
     ]);
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ item: 'Service web', found: 'Healthy' }));
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ part: 'sites', found: '200, “Gallery”' }));
-    expect((await laptop.run('normal')).stdout).toMatch(/○ Review the differences\s+2 differences \(Service scanner/u);
+    expect((await laptop.run('normal')).stdout).toMatch(/○ Review the findings\s+2 open findings \(Service scanner/u);
     expect(await laptop.status()).toMatchObject({ verdict: 'not-ready' });
   },
 );

@@ -60,13 +60,17 @@ it('recovers it on a server that only admits ubuntu, with its jobs paused', SLOW
   await admin.office.server.destroy();
   second = await admin.lab.startHost({ ...OFFICE_HOST, name: 'app2', sudoUser: 'ubuntu' });
   ({ incident } = await admin.recover(second));
-  const { stdout } = await admin.cli.run('action-items', 'list');
+  const { stdout } = await admin.cli.run('normal');
   expect(stdout.match(/srv\/exports \(1 file\)/gu), stdout).toHaveLength(1);
   expect(await second.run("grep -rE '^[^#].*(backup.sh|crm invoices)' /etc/cron* /var/spool/cron || true")).toBe('');
 });
 
 it('releases the jobs, and is then ordinary production with a green nightly run', SLOW, async () => {
   const { lab } = admin;
+  const held = await admin.cli.run('normal', 'release', '--all', '--yes', '--by', 'Kim');
+  expect(held).toMatchObject({ status: 1, stderr: expect.stringContaining('1 open finding (Unrestored files)') });
+  expect(await second.run("grep -rE '^[^#].*backup.sh' /etc/cron* /var/spool/cron || true")).toBe('');
+  await admin.run('normal', 'confirm', 'differences', '--reason', 'The exports are not needed.', '--by', 'Kim');
   await admin.run('normal', 'release', '--all', '--yes', '--by', 'Kim');
   await runCronJob(second, 'crm');
   await expect.poll(() => lab.mail.messages.at(-1)).toContain('Subject: Invoice');

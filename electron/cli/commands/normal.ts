@@ -73,7 +73,8 @@ async function release(session: Session, ids: string[], options: Options & { all
   const agreed: string[] = [];
   for (const { id, job } of paused) {
     terminal.progress(`${id} on ${job.site}. ${job.caution}`);
-    if (await agrees(session, options, 'Release it?')) agreed.push(id);
+    // The release of a held job fails with the reason, so nobody is asked.
+    if (job.hold !== undefined || (await agrees(session, options, 'Release it?'))) agreed.push(id);
   }
   if (agreed.length < paused.length && !isInteractiveSession(session)) throw needsConsent();
   await untilInterrupted(async (signal) => {

@@ -6,6 +6,7 @@ import {
   secondsLostWith,
   warnOfNewerMatch,
   whyLossUnknown,
+  lacksData,
 } from '../../contract/copies.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
@@ -17,13 +18,14 @@ import {
   type RestoreTimeline,
   selectRestorePoint,
   snapToRestorePoint,
+  findCompletePoint,
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
 import { formatUtcDateTime, iso } from '../../contract/wording.ts';
 import { describeFailedTests, testUntilSettled } from '../../contract/timeline/test-points.ts';
 import { listOverrides, testCopy } from './find-default-point.ts';
 import { chooseRestorePoint } from '../run-in-terminal/choose-restore-point.ts';
-import { describePoint, describeSelection, describeSigns } from './restore-point-text.ts';
+import { describePoint, describeSelection, describeSigns, offerCompletePoint } from './restore-point-text.ts';
 import type { StartDraft } from './start-draft.ts';
 
 const LATEST_SHOWN = 4;
@@ -62,8 +64,8 @@ function warnOfOverrides(draft: StartDraft, timeline: RestoreTimeline, { systems
 }
 
 export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
-  if (draft.request.restore_point === LATEST) return;
   const timeline = await draft.timeline();
+  if (draft.request.restore_point === LATEST) return printLatestFindings(draft, timeline);
   const { restore_point: at } = await draft.outlook();
   const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
   const lines =
@@ -72,9 +74,19 @@ export async function printRestorePoint(draft: StartDraft, { withSigns }: { with
       : [
           ...describeFailedTests(timeline, at).slice(0, LATEST_SHOWN),
           ...describeSelection(selection),
+          ...offerCompletePoint(timeline, selection.at),
           ...warnOfOverrides(draft, timeline, selection),
         ];
   for (const line of [...(withSigns ? describeSigns(timeline) : []), ...lines]) draft.questions.say(joinLines(line));
+}
+
+function printLatestFindings(draft: StartDraft, timeline: RestoreTimeline): void {
+  const at = listRestorePoints(timeline).at(-1)?.at;
+  if (at === undefined || listOverrides(draft, timeline).length > 0) return;
+  const warnings = selectRestorePoint(timeline, at, draft.incidentStart())
+    .warnings.filter(({ code }) => code === 'incomplete' || code === 'finding')
+    .map(({ text }) => `Warning: ${text}`);
+  for (const line of [...warnings, ...offerCompletePoint(timeline, at)]) draft.questions.say(joinLines(line));
 }
 
 /** Does not prompt if the latest restore point is beyond doubt. */
@@ -89,9 +101,10 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise
   request.restore_point = proposed;
   const { warnings } = selectRestorePoint(timeline, proposed, draft.incidentStart());
   if (points.length === 1 || (best === 0 && warnings.length === 0)) return;
+  const complete = findCompletePoint(timeline, proposed);
   for (const line of ['', ...describeSigns(timeline), 'Select a restore point.']) questions.say(joinLines(line));
   for (const [index, point] of points.entries())
-    if (index < LATEST_SHOWN || Math.abs(index - best) <= AROUND_PROPOSED)
+    if (index < LATEST_SHOWN || Math.abs(index - best) <= AROUND_PROPOSED || point.at === complete)
       questions.say(`  ${String(index + 1).padStart(3)}  ${describePoint(point, lastCleanAfterSigns(timeline))}`);
   for (;;) {
     const said = (await questions.line(`Number or time (Enter for ${enter}; p and a number to test one): `)).trim();
@@ -131,7 +144,10 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
   if (warning !== null) questions.say(joinLines(draft.about(system, warning)));
   const outage = Date.parse(draft.incidentStart());
   const isSound =
-    slot.chosen.suspect === undefined && slot.chosen.standing === 'proven' && !isLateBackup(slot.chosen, outage);
+    slot.chosen.suspect === undefined &&
+    slot.chosen.standing === 'proven' &&
+    !lacksData(slot.chosen) &&
+    !isLateBackup(slot.chosen, outage);
   const copy =
     (isSound && warning === null) || slot.copies.length === 1
       ? slot.chosen

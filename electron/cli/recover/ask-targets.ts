@@ -86,7 +86,8 @@ export function printCheck(draft: StartDraft, check: IncidentCheck): void {
   );
   const { backups = [] } = check;
   for (const { system, text } of backups) draft.questions.say(draft.about(system, text));
-  if (backups.length > 0) draft.questions.say('If the backups have moved, start again with --backups FOLDER.');
+  if (backups.some(({ outcome }) => outcome !== 'warn'))
+    draft.questions.say('If the backups have moved, start again with --backups FOLDER.');
   const { passed, of } = judgePreflight(check);
   if (draft.isSeveral) draft.questions.say(`${passed} of ${of} pre-flight checks passed.`);
 }

@@ -6,9 +6,11 @@ import {
   type RestorePoint,
   type RestoreSelection,
   type RestoreTimeline,
+  findCompletePoint,
 } from '../../contract/restore-timeline.ts';
 import { describeSuspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
+import { nameSubjects } from '../../contract/findings.ts';
 
 const MAX_NAMES = 4;
 
@@ -20,17 +22,38 @@ export function describeSigns({ signs }: RestoreTimeline): string[] {
   ];
 }
 
-/** Names only the systems that are not verified, so that a row stays short with many systems. */
+type Row = RestorePoint['systems'][number];
+
+const ROW_LABELS = { ...POINT_STATUS_LABELS, incomplete: POINT_STATUS_LABELS.failed, verified: 'With warnings' };
+
+function nameRow({ system, status, findings }: Row): string {
+  if (findings === undefined) return systemName(system);
+  return `${systemName(system)} (${status === 'incomplete' ? 'incomplete: ' : ''}${nameSubjects(findings)})`;
+}
+
+/** Names only the systems that are in doubt, so that a row stays short with many systems. */
 export function describePoint({ at, status, systems }: RestorePoint, lastClean: string | null): string {
-  const doubts = PointStatus.options.flatMap((one) => {
-    const names = systems.filter((row) => row.status === one).map(({ system }) => systemName(system));
-    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-    return one === 'verified' || names.length === 0
-      ? []
-      : [`${POINT_STATUS_LABELS[one]}: ${names.slice(0, MAX_NAMES).join(', ')}${more}`];
+  const doubted = PointStatus.options.flatMap((one) =>
+    systems
+      .filter((row) => row.status === one && (one !== 'verified' || row.findings !== undefined))
+      .map((row) => ({ label: ROW_LABELS[one], name: nameRow(row) })),
+  );
+  const doubts = [...Map.groupBy(doubted, ({ label }) => label)].map(([label, rows]) => {
+    const names = rows.slice(0, MAX_NAMES).map(({ name }) => name);
+    const more = rows.length > MAX_NAMES ? ` and ${rows.length - MAX_NAMES} more` : '';
+    return `${label}: ${names.join(', ')}${more}`;
   });
-  const result = systems.length > 1 && doubts.length > 0 ? doubts.join('. ') : POINT_STATUS_LABELS[status];
+  const needsNames = systems.length > 1 || systems[0]?.findings !== undefined;
+  const result = needsNames && doubts.length > 0 ? doubts.join('. ') : POINT_STATUS_LABELS[status];
   return `${formatUtcDateTime(at)}  ${result}${at === lastClean ? ' (last clean)' : ''}`;
+}
+
+export function offerCompletePoint(timeline: RestoreTimeline, at: string): string[] {
+  const complete = findCompletePoint(timeline, at);
+  if (complete === null) return [];
+  return [
+    `The latest restore point with no known gap is ${formatUtcDateTime(complete)}. To use it, start with --restore-point ${complete}`,
+  ];
 }
 
 export function describeSelection({ at, lost_s, meets_rpo, systems, warnings }: RestoreSelection): string[] {

@@ -17,10 +17,10 @@ import { type WatchOptions, watchRuns } from './watch-runs.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 import { formatComparisons } from '../comparison-text.ts';
 import { toOneLine } from '../printable.ts';
-import { nameOpenDifferences } from '../../contract/comparison-view.ts';
 import { DNS_TEXTS, type SiteHandover } from '../../contract/rebuild.ts';
 import { listUnfinishedClients } from '../../engine/recovery/incident/admit-run.ts';
 import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
+import { formatCutoverFindings } from '../handover-text.ts';
 
 export interface AttendOptions extends WatchOptions {
   answers?: string;
@@ -56,7 +56,7 @@ export async function attendRuns<T>(
   const drive: Attendance['drive'] = (live, answers) => {
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
     announce(prompt, live, { ...options, isAsked });
-    const stopShowing = showComparisonBeforeCutover(prompt, live);
+    const stopShowing = showFindingsBeforeCutover(prompt, live);
     return runWithAnswers(live, answers, {
       people: folder.people,
       env: io.env,
@@ -79,17 +79,27 @@ export async function attendRuns<T>(
   }
 }
 
-/** An answers file confirms the cutover at once, so the comparison is printed as soon as it exists, and again on a resume. */
-function showComparisonBeforeCutover({ folder, terminal, questions }: TerminalPrompt, { id }: LiveRun): () => void {
+/** An answers file confirms the cutover at once, so the findings are printed as soon as they exist, and again on a resume. */
+function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalPrompt, live: LiveRun): () => void {
+  const { id } = live;
+  let shown = '';
   const show = (): void => {
-    const { mode, system, rebuild } = folder.runs.view(id);
-    if (mode !== 'live' || rebuild?.comparison === undefined) return;
-    const [summary, ...lines] = formatComparisons(terminal, [rebuild.comparison], { isBrief: true });
-    questions.print([`${systemName(system)}: ${summary}`, ...lines].map(toOneLine).join('\n'));
+    if (live.runState.mode !== 'live') return;
+    const view = folder.runs.view(id);
+    const [summary, ...rows] = formatComparisons(terminal, [view.rebuild?.comparison ?? []].flat(), { isBrief: true });
+    const compared = summary === undefined ? [] : [`${systemName(view.system)}: ${summary}`, ...rows].map(toOneLine);
+    const text = [...compared, ...formatCutoverFindings(view)].join('\n');
+    if (text !== '' && text !== shown) questions.print(text);
+    shown = text;
   };
   show();
   return folder.runs.subscribe((news) => {
-    if (news.kind === 'event' && news.run === id && news.event.type === 'run.compared') show();
+    if (news.kind !== 'event' || news.run !== id) return;
+    const { type, data } = news.event;
+    const step =
+      type === 'step.result' ? live.runState.order.find(({ plan }) => plan.path === data['step']) : undefined;
+    const verb = step?.plan.block.at?.verb;
+    if (type === 'backup.restored' || verb === 'compare' || verb === 'hand-over') show();
   });
 }
 
@@ -98,9 +108,7 @@ function announce(
   { id, runState }: LiveRun,
   { namesSystems, verbose, isAsked }: AttendOptions & { isAsked: boolean },
 ): void {
-  const warnings = [...runState.chosenCopies.values()]
-    .flatMap(({ suspect, newer_match }) => [suspect, newer_match])
-    .filter((warning) => warning !== undefined);
+  const warnings = [...runState.chosenCopies.values()].flatMap(({ newer_match }) => newer_match ?? []);
   if (namesSystems === true) {
     for (const line of [`run ${id}`, ...warnings]) questions.say(`${systemName(runState.created.system)}: ${line}`);
     return;
@@ -143,9 +151,8 @@ function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean>
       questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
       // The output of the hand-over is not printed, but the cutover needs its DNS records and any port to forward.
       const handover = step.waiting_for === 'confirmation' ? view.rebuild?.handover : null;
-      const differences = nameOpenDifferences(view.rebuild?.comparison);
-      if (differences !== null) questions.say(terminal.paint('amber', toOneLine(differences)));
-      if (handover != null) questions.print(describeCutover(prompt, live, handover).join('\n'));
+      if (handover != null)
+        questions.print([...formatCutoverFindings(view), ...describeCutover(prompt, live, handover)].join('\n'));
       const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
       if (!goesOn && !signal.aborted)
         questions.say(`${name} is paused. Systems that do not depend on it continue; Ctrl-C stops them too.`);

@@ -8,6 +8,7 @@ import {
   whyLossUnknown,
   describeBackupSize,
   describeRestorePointStatus,
+  explainRestorePoint,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
@@ -33,7 +34,8 @@ export async function chooseRestorePoint(
   questions.say(`\nSelect a restore point for ${slot.title}.${only}`);
   for (const [index, copy] of slot.copies.entries()) {
     if (index >= SHOWN && copy !== best && !isLatestOfLocation(copy, slot)) continue;
-    const doubt = copy.standing === 'proven' || copy.note === '' ? '' : `. ${copy.note}`;
+    const note = copy.standing === 'proven' && copy.findings === undefined ? '' : explainRestorePoint(copy);
+    const doubt = note === '' ? '' : `. ${note}`;
     const lost = secondsLostWith(copy, outage);
     const facts = [
       formatUtcDateTime(copy.made_at),

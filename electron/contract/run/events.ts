@@ -187,6 +187,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   /** A task has sent images or programs. They share the link with the restores. */
   defineEvent('run.sent', SentData.shape),
   defineEvent('run.compared', { ...step, comparison: ComparisonSummary }),
+  /** What a restore step has found in its backup or, without a step, what was known about the system. */
+  defineEvent('run.findings', { of_step: StepPath.nullable(), findings: Blob }),
   /**
    * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.
    */

@@ -12,6 +12,8 @@ import {
   secondsOverRto,
 } from '../recovery-time.ts';
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
+import { findingsFor } from '../findings.ts';
+import type { ProductionComparison } from '../production-comparison.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -142,6 +144,14 @@ function stepWarnings(view: RunView): string[] {
   });
 }
 
+/** Rehearsals and the reports of earlier releases only have a comparison. */
+export function describeOpenFindings(
+  run: Pick<RunView, 'findings'> & { comparison?: ProductionComparison | undefined },
+): string[] {
+  if (run.findings === undefined) return [nameOpenDifferences(run.comparison) ?? []].flat();
+  return findingsFor('return-to-normal', run.findings).map(({ text }) => text);
+}
+
 /** Returns null while the run is unfinished. */
 export function judgeRun(view: RunView): RunOutcome | null {
   if (view.finished_at === null) return null;
@@ -175,7 +185,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
       warnings,
     };
   if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
-  if (differences !== null) warnings.unshift(differences);
+  warnings.unshift(...describeOpenFindings({ findings: view.findings, comparison }));
   if (exampleOfDemo(view.runbook.id) !== undefined) {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
     return { result: 'warning', title: 'Demo complete', summary, warnings };

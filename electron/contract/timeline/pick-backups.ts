@@ -83,7 +83,7 @@ function pickOfTrack(
   const dataAt = Math.max(madeAt(point), wal === null ? -Infinity : (walTarget ?? endOfArchive(track)));
   const isSuspect =
     point.status === 'suspect' || point.status === 'tampered' || findSuspicion(suspicions, dataAt) !== undefined;
-  const status = isSuspect && (point.status === 'verified' || point.status === 'untested') ? 'suspect' : point.status;
+  const status = isSuspect && point.status !== 'tampered' && point.status !== 'failed' ? 'suspect' : point.status;
   return { track, point, status, dataAt, isSuspect, isTooLate: early === undefined };
 }
 

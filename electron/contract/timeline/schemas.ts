@@ -1,24 +1,27 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedRestorePoint, TAMPERING_LABELS } from '../copies.ts';
+import { OfferedRestorePoint, TAMPERING_LABELS, INCOMPLETE } from '../copies.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';
 import { Suspicion } from '../suspicion.ts';
 import { Mode } from '../vocabulary.ts';
+import type { Finding } from '../findings.ts';
 
 /**
  * Worst first.
  * - `tampered`: its own test found signs of ransomware.
  * - `failed`: its test failed for another reason.
  * - `suspect`: it may have passed its test, but is later than the last clean backup of its host.
+ * - `incomplete`: it can be restored, but lacks data that production had.
  */
-export const PointStatus = z.enum(['tampered', 'failed', 'suspect', 'untested', 'verified']);
+export const PointStatus = z.enum(['tampered', 'failed', 'suspect', 'incomplete', 'untested', 'verified']);
 export type PointStatus = z.infer<typeof PointStatus>;
 
 export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
   ...TAMPERING_LABELS,
-  failed: 'Restore failed',
+  failed: 'Failed',
+  incomplete: INCOMPLETE,
   untested: 'Not verified',
   verified: 'Verified',
 };
@@ -45,6 +48,7 @@ export const TimelinePoint = OfferedRestorePoint.pick({
   is_from_future: true,
   proven_at: true,
   note: true,
+  findings: true,
 }).extend({ status: PointStatus });
 export type TimelinePoint = z.infer<typeof TimelinePoint>;
 
@@ -119,7 +123,7 @@ export interface RestorePoint {
    * In the order of the timeline's systems. `status` is null if the system has no backups. If `is_own` is false, the
    * system made no backup at this restore point and would use one from another time.
    */
-  systems: { system: string; status: PointStatus | null; is_own: boolean }[];
+  systems: { system: string; status: PointStatus | null; is_own: boolean; findings?: Finding[] }[];
 }
 
 /** The codes are listed worst first. */
@@ -129,6 +133,8 @@ export const RestoreWarning = z.object({
     'suspect',
     'suspect-snapshot',
     'failed',
+    'incomplete',
+    'finding',
     'unlisted',
     'none-early',
     'late',

@@ -1,11 +1,12 @@
 /** Turns the picked backups of one system into its run parameters, data loss and warnings. */
-import { isLateBackup, secondsLostWith } from '../copies.ts';
+import { isLateBackup, secondsLostWith, findingsOfPoint } from '../copies.ts';
 import { RECOVERY_TIME } from '../point-in-time.ts';
 import { pairSnapshots } from '../snapshot-pairing.ts';
 import { describeSuspicion, findSuspicion } from '../suspicion.ts';
 import { formatRoughDuration, formatUtcDateTime, HOUR_MS, iso, systemName } from '../wording.ts';
 import { pickBackups, type PickedBackup, type SystemPick } from './pick-backups.ts';
 import { RestoreWarning, type SystemSelection, type TimelineSystem } from './schemas.ts';
+import { describeFinding } from '../findings.ts';
 
 const FAR_APART_MS = HOUR_MS;
 
@@ -86,6 +87,13 @@ function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBack
     [isLateBackup(point, outage), 'late', `${subject} ${late}`],
     [status === 'untested', 'untested', `${subject} is not verified.`],
   ];
+  // The note of a failed test is its finding.
+  const findings = findingsOfPoint(point).filter(({ code }) => status !== 'failed' || code !== 'backup-test');
+  for (const finding of findings) {
+    const text = describeFinding(finding);
+    if (finding.level === 'not-ready') all.push([true, 'incomplete', `${subject} is incomplete. ${text}`]);
+    else all.push([true, 'finding', `${systemName(system)}: ${text}`]);
+  }
   return all.flatMap(([applies, code, text]): Warning[] => (applies ? [[code, text.trim()]] : []));
 }
 

@@ -11,7 +11,10 @@ export function listUntested({ systems }: RestoreTimeline, at: string | null): C
   if (at === null) return [];
   return systems
     .flatMap((system) => pickBackups(system, Date.parse(at)).backups)
-    .filter(({ point: { status, proven_at } }) => status === 'untested' || (status === 'suspect' && proven_at === null))
+    .filter(
+      ({ point: { status, proven_at } }) =>
+        status === 'untested' || ((status === 'suspect' || status === 'incomplete') && proven_at === null),
+    )
     .filter(({ track }) => track.check !== null)
     .sort((a, b) => (b.track.failed?.length ?? 0) - (a.track.failed?.length ?? 0))
     .map(({ track, point }) => ({ id: track.runbook, check: track.check, copy: point.name, location: point.location }));

@@ -2,7 +2,6 @@
 import { type KeptItem, type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
 import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
-import { listUnrestoredFiles } from '../rebuild/unrestored-files.ts';
 import { platformOf } from './registry.ts';
 import type { Runner, TaskContext } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
@@ -57,8 +56,6 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
   const action_items = [...(await listRenewals(context)), ...listServerWarnings(context), ...ofSite.action_items];
   const paused = await withWalDestination(context, ofSite.paused);
-  // Nothing is awaited from here on, so that parallel runs do not raise the same item.
-  action_items.push(...listUnrestoredFiles(context));
   const all = { ...ofSite, paused, kept, action_items };
   const handover = shorten(all);
   for (const line of describeHandover(all)) print(line);

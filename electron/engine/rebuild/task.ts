@@ -18,6 +18,7 @@ import type { RunRestores } from './compare-data.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
 import type { ServerHost } from '../snapshots/image-server/server-host.ts';
 import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/rebuild/declared-tasks.ts';
+import type { Finding } from '../../contract/findings.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -110,8 +111,8 @@ export interface RebuildRecords {
   listNeighbourContent(): string[];
   /** Includes what earlier runs of the incident kept on the same target. */
   listKeptData(): KeptItem[];
-  /** Returns true if another system of the incident has raised this action item. */
-  isRaisedByOthers(title: string): boolean;
+  /** Returns what was known to be missing from a rebuild, whichever restore point it has. */
+  listKnownFindings(): Promise<Finding[]>;
   raiseActionItems(titles: readonly string[]): void;
   /** Puts the new site on the list "Return to normal", unless this run has already done so. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;

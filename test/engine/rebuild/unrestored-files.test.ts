@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { DataItem } from '../../../electron/contract/snapshot.ts';
 import { findUnrestoredFiles } from '../../../electron/engine/snapshots/checks/comparison/find-unrestored-files.ts';
 import { SnapshotCatalog } from '../../../electron/engine/snapshots/store/catalog.ts';
-import { describeFolders } from '../../../electron/engine/snapshots/store/unrestored-files.ts';
+import { describeFolders, findingsOfUnrestored } from '../../../electron/engine/snapshots/store/unrestored-files.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { sampleFile, sampleReading } from '../../support/snapshots.ts';
 import { createLocalHost } from './local-host.ts';
@@ -29,7 +29,7 @@ const SERVER = `etc/crontab etc/fstab etc/ssh/sshd_config srv/reports/2026/1.tsv
   srv/shop/compose.blackstart.yaml srv/shop/app/Dockerfile srv/shop/app/src/index.php srv/shop/media/1.jpg
   dumps/shop-1.sql dumps/shop-1.sql.sha256 dumps/globals.sql dumps/site.tar var/lib/docker/volumes/metadata.db
   var/lib/docker/volumes/shop_pg/_data/base/1 var/lib/docker/volumes/old/_data/1`;
-const LEFT = 'srv/shop/app (2 files), srv/reports (1 file), var/lib/docker/volumes/old (1 file) and etc (2 of 3 files)';
+const LEFT = 'etc (2 of 3 files), srv/shop/app (2 files), srv/reports (1 file) and var/lib/docker/volumes/old (1 file)';
 
 it('names the topmost folders that nothing restores or stores, without the operating system', () => {
   expect(find(SERVER)).toBe(LEFT);
@@ -46,7 +46,12 @@ it('names the parent of many folders', () => {
   expect(find(`srv/shop/.env ${many} srv/reports/1`)).toBe('srv/shop (20 of 21 files) and srv/reports (1 file)');
 });
 
-it('hands over a build context and the folders, also on a laptop that imported the history', async () => {
+it('counts the files of the smallest folders that it does not name', () => {
+  const homes = Array.from({ length: 25 }, (_, index) => `home/user${index}/a`).join(' ');
+  expect(find(`${homes} etc/a etc/b`)).toMatch(/^etc \(2 files\), .* and 6 smaller folders \(6 files\)$/u);
+});
+
+it('hands over a build context, and knows the folders, also on a laptop that imported the history', async () => {
   const files = [sampleFile('/srv/shop/compose.yaml', 'services: {web: {build: ./app}}')];
   const { home, handOver } = await createLocalHost(async () => ({ ...reading, files }));
   const other = new SnapshotCatalog(`${home}/other`);
@@ -54,8 +59,9 @@ it('hands over a build context and the folders, also on a laptop that imported t
   const made_at = Date.parse('2026-01-02T03:04:05.6Z');
   other.recordUnrestored('shop', [{ check: 'backup-nas', location: ['/nas'], made_at, folders }]);
   new SnapshotCatalog(home).mergeHistory('shop', other);
-  expect((await handOver()).action_items).toEqual([
-    expect.stringContaining('build context in /srv/shop/app '),
+  expect((await handOver()).action_items).toEqual([expect.stringContaining('build context in /srv/shop/app ')]);
+  const findings = new SnapshotCatalog(home).unrestored('shop').flatMap((one) => findingsOfUnrestored('shop', one));
+  expect(findings.map(({ evidence }) => evidence)).toEqual([
     expect.stringContaining("blackstart restore /nas --time 2026-01-02T03:04:06Z --only 'srv/my reports' --to"),
   ]);
 });

@@ -8,6 +8,7 @@ import { summariseIncident } from '../../../electron/contract/summarise-incident
 import { at, nightFacts, nightRun } from '../../support/attack-night.ts';
 import { stepView } from '../../support/run-view.ts';
 import type { ImageServerView } from '../../../electron/contract/image-server.ts';
+import type { Finding } from '../../../electron/contract/findings.ts';
 
 const SYSTEMS = ['shop', 'wiki', 'billing'];
 const DNS: NonNullable<NormalItem['dns']> = [
@@ -22,6 +23,25 @@ const UNSTABLE: ComparisonRow = {
   result: 'different',
   difference: { id: '0123456789ab', effect: 'not-ready', log: ['cannot open fonts.cache'] },
 };
+const CARRIED = { systems: ['shop'], since: null, action: null, can_accept: true } satisfies Partial<Finding>;
+const FINDINGS: Finding[] = [
+  {
+    ...CARRIED,
+    id: '0123456789ab',
+    code: 'rebuild-differs',
+    level: 'not-ready',
+    subject: UNSTABLE.item,
+    text: 'The rebuild differs from production. Service resizer: Restarted 4 times (production: Running for 9 d).',
+  },
+  {
+    ...CARRIED,
+    id: 'ba9876543210',
+    code: 'backup-test',
+    level: 'at-risk',
+    subject: 'Test warning',
+    text: 'Backup shop.dump: A sequence is behind its table, so new rows can get duplicate values: orders.id.',
+  },
+];
 const OVERRIDDEN = { state: 'overridden', failure: 'The site answered with 502', reason: 'It is warming up' } as const;
 const WAITING = { state: 'waiting', waiting_for: 'confirmation', finished_at: null } as const;
 
@@ -59,6 +79,7 @@ function runOf(system: string, scene: string): RunView {
   const steps = [check, compare, cutover];
   return nightRun(system, {
     steps,
+    ...(hasTrouble && { findings: FINDINGS }),
     pace: 'lines',
     phases: steps.map(({ id, title }) => ({ id, title, budget_s: null })),
     rebuild: { site: 'server', server: 'root@srv2.night.example', snapshot: null, handover, comparison },
@@ -139,7 +160,10 @@ export function completionAnswers(scene: string, home: HomeView): [string, unkno
   const isClean = scene === 'end';
   const isServed = scene.startsWith('end-images');
   const items = [
-    item('differences', 'Review the differences', isClean ? 'No differences.' : 'Shop: 1 difference.', isClean),
+    {
+      ...item('differences', 'Review the findings', isClean ? 'No open findings.' : 'Shop: 2 open findings.', isClean),
+      findings: isClean ? [] : FINDINGS,
+    },
     { ...item('dns', 'Switch DNS', '1 record, confirmed at the cutover on 2026-12-28 06:49 UTC.', true), dns: DNS },
     item('job', 'Release worker (Shop)', 'It may repeat work that was done after the backup, such as sending mail.'),
     item(

@@ -94,7 +94,7 @@ const BY_KEYS = {
     await page.getByRole('slider').focus();
   },
   'attack-large': (page) => BY_KEYS.attack(page),
-  end: (page) => page.locator('.normal-list').waitFor(),
+  end: (page) => page.locator('.normal-items').waitFor(),
   'end-release': (page) => page.getByRole('button', { name: 'backup.timer' }).click(),
   'end-images': (page) => page.getByRole('button', { name: 'Serving images' }).click(),
   'end-images-stop': async (page) => {
@@ -102,7 +102,7 @@ const BY_KEYS = {
     await page.getByRole('button', { name: 'Stop…' }).click();
   },
   'end-images-move': (page) => page.getByRole('button', { name: 'Move the images' }).click(),
-  'end-review': (page) => page.getByRole('button', { name: 'Review the differences' }).click(),
+  'end-review': (page) => page.getByRole('button', { name: 'Review the findings' }).click(),
   'end-close': (page) => page.getByRole('button', { name: 'Close incident' }).click(),
   'end-run': (page) => page.getByRole('button', { name: 'Shop', exact: true }).first().click(),
   keys: async (page) => {

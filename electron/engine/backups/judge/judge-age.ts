@@ -7,6 +7,7 @@ import { unknown, type Verdict, warn } from '../core/outcome.ts';
 import type { BackupTiming } from '../core/reading.ts';
 import { judgeBackupSchedule } from '../core/schedule.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { addWarnings, warnOfTest } from '../../../contract/backup-facts.ts';
 
 export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'wal_rpo' | 'max_age' | 'schedule' | 'keeps'> {
   now: number;
@@ -29,7 +30,9 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
   const evidence = { ...verdict.evidence, ...copies.evidence };
   const isShown = timing.isOtherThanFile === true && (rpo ?? maxAge ?? schedule) !== undefined;
   const summary = [`${verdict.summary}${isShown ? source : ''}`, ...copies.warnings].join(' ');
-  return copies.warnings.length === 0 ? { ...verdict, summary, evidence } : warn(summary, evidence);
+  return copies.warnings.length === 0
+    ? { ...verdict, summary, evidence }
+    : warn(summary, addWarnings(evidence, copies.warnings.map(warnOfTest)));
 }
 
 /** With an RPO and a WAL archive, the age is measured from the end of the archive, not from the base backup. */

@@ -111,7 +111,7 @@ function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
   return result === part.result ? part : { ...part, result: { ...part.result, ...result, amount: '' } };
 }
 
-function describePart({ name, outcome, summary }: RestoreTestNode): string {
+export function describePart({ name, outcome, summary }: RestoreTestNode): string {
   const state = { fail: 'failed', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
   const subject = name === '.' ? 'The content of the backup' : `The part ${name}`;
   return `${subject} ${state}. ${toSentence(summary)}`;
@@ -166,7 +166,7 @@ function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome
 }
 
 /** Main content determines the overall outcome. A side part can only cause a warning. */
-function meaningOf(
+export function meaningOf(
   { found, isDatabase, result }: JudgedPart,
   { outcome }: RestoreTestNode,
   hasData: boolean,

@@ -17,6 +17,7 @@ import { databaseContentOf } from '../formats/database-contents.ts';
 import { type AgeDemands, findTooOld } from './judge-age.ts';
 import { judgeNode } from './judge-node.ts';
 import { isEssential } from '../parts/find-parts.ts';
+import { addWarnings, warnOfData } from '../../../contract/backup-facts.ts';
 
 export interface PartDemands extends AgeDemands, Pick<BackupSpec, 'restores' | 'database'> {
   /** The values of `only` in `restores` that match no file or folder at any depth. */
@@ -53,7 +54,7 @@ export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: P
   const warnings = parts.flatMap(({ successor }) => (successor === undefined ? [] : describeSuccessor(successor)));
   const summary = [(problem ?? measured).summary, ...new Set(warnings)].join(' ');
   if (problem !== undefined) return { ...problem, summary };
-  return warnings.length === 0 ? measured : warn(summary, measured.evidence);
+  return warnings.length === 0 ? measured : warn(summary, addWarnings(measured.evidence, warnings.map(warnOfData)));
 }
 
 export function listRestoredPaths(tree: OpenedNode, restore: PartRestore, database: string | undefined): string[] {

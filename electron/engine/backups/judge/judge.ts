@@ -9,6 +9,8 @@ import { describeFewRows } from './judge-demands.ts';
 import { judgeNode } from './judge-node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 import { type PartDemands, withRestoredParts } from './judge-restored-parts.ts';
+import { listWarnings } from './list-warnings.ts';
+import { warnOfData } from '../../../contract/backup-facts.ts';
 
 export interface Demands extends PartDemands, Pick<BackupSpec, 'rows' | 'only'> {
   /** A runbook check is decided by its own queries, and its summary omits counts. */
@@ -34,9 +36,13 @@ function findFirstFault(tree: BackupNode, demands: Demands): NodeVerdict {
     return { ...verdict, summary: 'The restore test was cancelled.' };
   const demanded = withMissing(verdict, [describeFewRows(demands, verdict.tables), missingPaths]);
   const problems = together.flatMap((one) => one.problems);
+  const judged = withRestoredParts(withProblems(demanded, problems), tree, demands);
+  const mayWarn = judged.outcome === 'warn' || judged.evidence.fault === 'too-old';
+  const ofSeveral = [...problems.map(({ text }) => warnOfData(text)), ...(judged.evidence.observations ?? [])];
   return {
     ...verdict,
-    ...withRestoredParts(withProblems(demanded, problems), tree, demands),
+    ...judged,
+    ...(mayWarn && { evidence: { ...judged.evidence, observations: listWarnings(tree, ofSeveral) } }),
     parts: [...verdict.parts, ...together.map(({ node }) => node)],
   };
 }

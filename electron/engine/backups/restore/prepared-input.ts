@@ -5,4 +5,6 @@ export interface PreparedInput {
   facts: Partial<Record<StageFact, string>>;
   /** Notes for the operator, as full sentences. */
   notes: string[];
+  /** The warnings that apply to the restored data. */
+  caveats?: string[];
 }

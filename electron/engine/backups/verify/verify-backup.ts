@@ -27,6 +27,7 @@ import { EVERY_PATH, filterOf, filterOfOthers, type PathFilter } from '../core/r
 import { RestoreSizes } from './restore-sizes.ts';
 import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
 import { listSuspiciousFiles } from '../comparison/measure-content.ts';
+import { addWarnings, warnOfData } from '../../../contract/backup-facts.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
@@ -66,6 +67,7 @@ export async function verifyBackup(
       ...verdict,
       outcome: 'warn',
       summary: `${verdict.summary} However, the backup is empty. Check the source of the backup job.`,
+      evidence: addWarnings(evidence, [warnOfData('The backup is empty. Check the source of the backup job.')]),
     };
   const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
   const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };

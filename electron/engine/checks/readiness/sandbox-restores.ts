@@ -1,6 +1,6 @@
 /** A full rehearsal in a sandbox completes the test of a Velero backup, or of a dump that is too large for this laptop. */
 import { z } from 'zod';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, NOT_LOADED_SUBJECT } from '../../../contract/backup-facts.ts';
 import { RestoredCopy } from '../../../contract/copies.ts';
 import { SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
@@ -49,7 +49,8 @@ export function afterSandboxRestores<T extends Result>(result: T, restores: read
   const summary = needsVelero(result)
     ? 'Velero restored the backup in a rehearsal in the sandbox.'
     : 'The backup was read in full on this laptop, and restored in a rehearsal in the sandbox.';
-  const evidence = { ...facts, level: 'restored', is_restored_in_sandbox: true };
+  const observations = factsOf(facts).observations?.filter(({ subject }) => subject !== NOT_LOADED_SUBJECT);
+  const evidence = { ...facts, ...(observations && { observations }), level: 'restored', is_restored_in_sandbox: true };
   return outcome === 'pass'
     ? { ...result, outcome, summary, evidence }
     : {

@@ -22,6 +22,15 @@ import { readNewSites, recordNewSite, recordSiteEvent, type RemainingWork } from
 import type { RunView } from '../../../contract/run.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { withoutLiveSandbox } from '../../runbooks/authoring/sandbox-text.ts';
+import { describeError } from '../../../contract/errors.ts';
+import { type Finding, isOpen } from '../../../contract/findings.ts';
+import { iso } from '../../../contract/wording.ts';
+import { createFinding } from '../../findings/create-finding.ts';
+import { listCarriedFindings, selectKnownFindings, toCarried } from '../../recovery/incident/carried-findings.ts';
+import { valuesInScope } from '../../recovery/run/state/state.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import type { DataFolderOptions } from './folder-options.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -51,20 +60,51 @@ function summariseComparison({ rebuild, coverage }: RunView): RemainingWork['com
   if (coverage?.comparison?.has_baseline !== true) return null;
   const rows = rebuild?.comparison?.rows ?? [];
   return {
-    differences: rows.flatMap(({ item, difference }) => (difference === undefined ? [] : { id: difference.id, item })),
     is_complete: coverage.comparison.uncompared.length === 0 && listUntried(rows).length === 0,
   };
 }
 
+interface RebuildFolder extends EditableFolder {
+  readonly options: DataFolderOptions;
+  readonly actionItems: ActionItems;
+  readonly incidents: Incidents;
+  readonly runs: RunManager;
+  readonly journal: Journal;
+  suspicions(): Suspicions;
+}
+
+function findLostServer({ library, incidents }: RebuildFolder, { system, incident }: RunView): string | null {
+  const systems = Map.groupBy(ownRunbooksIn(library.list()), ({ front }) => front.system);
+  const server = siteOfSystem(systems.get(system) ?? []) ?? null;
+  const moving = incident === undefined ? [system] : incidents.show(incident.id).members.map((one) => one.system);
+  return [...systems].some(([name, own]) => !moving.includes(name) && siteOfSystem(own) === server) ? null : server;
+}
+
+/** An error must not stop the recovery, so it becomes a finding. */
+async function listKnownFindings(folder: RebuildFolder, run: string): Promise<Finding[]> {
+  const { options, runs, journal } = folder;
+  const view = runs.view(run);
+  const { system } = view;
+  const values = valuesInScope(runs.stateOf(run), '');
+  try {
+    const all = (await options.readFindings?.(options)) ?? [];
+    // A target that an earlier rebuild has filled still lacks what that one left behind.
+    const isOccupied =
+      values['target_occupied'] === 'true' &&
+      view.site?.old === view.site?.new &&
+      !listCarriedFindings(journal, system).some(isOpen);
+    const dataAt = Date.parse(values['restore_point_at'] ?? '') || Infinity;
+    const known = selectKnownFindings(all, { system, lostServer: findLostServer(folder, view), isOccupied });
+    return [...listCarriedFindings(journal, system, dataAt), ...known];
+  } catch (thrown) {
+    const text = `What this rebuild leaves out could not be determined. ${describeError(thrown)}`;
+    return [createFinding(system, { code: 'unrestored-files', level: 'at-risk', text })];
+  }
+}
+
 /** All operations can be repeated. */
 export function createRebuildRecords(
-  folder: EditableFolder & {
-    readonly actionItems: ActionItems;
-    readonly incidents: Incidents;
-    readonly runs: RunManager;
-    readonly journal: Journal;
-    suspicions(): Suspicions;
-  },
+  folder: RebuildFolder,
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
@@ -83,11 +123,7 @@ export function createRebuildRecords(
         .filter((one) => one.id !== run && one.runbook.id === runbook && one.rebuild?.server === rebuild?.server);
       return [...earlier.map(({ id }) => id), run].flatMap((id) => listKeptData(folder.runs.stateOf(id)));
     },
-    isRaisedByOthers(title) {
-      const runs = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);
-      const { findings } = folder.actionItems.plan();
-      return findings.some((item) => item.title === title && item.runbook !== runbook && runs.includes(item.run ?? ''));
-    },
+    listKnownFindings: () => listKnownFindings(folder, run),
     raiseActionItems(titles) {
       // An earlier attempt may have raised them. An item that was closed since then was about another server.
       const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);
@@ -108,7 +144,9 @@ export function createRebuildRecords(
       const has_backups = Object.keys(backups).length > 0;
       const is_served = folder.runs.stateOf(run).order.some(({ captures }) => Boolean(captures['image_server']));
       const site = { rebuild: run, incident: incident.id, system, address, has_backups, is_served };
-      recordNewSite(folder.journal, site, { dns, paused, comparison: summariseComparison(view) });
+      const now = iso(folder.options.clock.now());
+      const findings = (view.findings ?? []).filter(isOpen).map((finding) => toCarried(finding, system, now));
+      recordNewSite(folder.journal, site, { dns, paused, findings, comparison: summariseComparison(view) });
     },
     recordMove(needsKey) {
       const data = { rebuild: run, cutover_at: folder.runs.view(run).restored_at, needs_key: needsKey };

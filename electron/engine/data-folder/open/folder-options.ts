@@ -6,6 +6,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { CredentialsOptions } from '../../audit-log/credentials/credentials.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import type { Finding } from '../../../contract/findings.ts';
 
 export interface DataFolderOptions {
   dataDir: string;
@@ -19,6 +20,8 @@ export interface DataFolderOptions {
   withKit?: boolean;
   /** Finds a runbook that has no file of its own. Returns null for any other id. */
   findGenerated?: (id: string) => (LibraryEntry & { runbook: Runbook }) | null;
+  /** Returns the findings of all systems and servers. A live rebuild records them, but a higher layer derives them. */
+  readFindings?: (options: DataFolderOptions) => Promise<Finding[]>;
   /** Base folder for relative paths. */
   base?: string;
   /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */

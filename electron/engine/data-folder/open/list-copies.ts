@@ -18,6 +18,7 @@ import type { Suspicions } from '../../recovery/point-selection/spread-suspicion
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import type { Laptop } from '../../backups/recognise/backup-locations.ts';
 import { answerTimeoutSignal } from '../../base/platform/answer-timeout.ts';
+import { readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
@@ -69,6 +70,7 @@ export function listRestorePoints(
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
     marks: () => readRestoreTestMarks(folder.journal),
+    compared: () => readComparedPoints(folder.journal),
     suspicions: () => folder.suspicions(),
     dead: readOutageStatus(folder.journal).dead,
     now: folder.options.clock.now(),

@@ -35,6 +35,10 @@ export async function releaseJob(
   const { job, rebuild } = findJob(journal, incident, item);
   if (rebuild === undefined) return;
   if (job.backup !== undefined && job.backup.is_wal !== true) requireOthersRecovered(folder, incident, rebuild, job);
+  if (job.hold !== undefined)
+    throw new EngineError('bad', `${job.name} was not released. ${job.hold}`, {
+      hint: 'Copy what you need from the backups. Then accept each finding, or mark “Review the findings” as done.',
+    });
   const request = createRequest(folder, rebuild, job.release);
   recordSiteEvent(journal, { type: 'normal.releasing', data: { rebuild, item } }, by);
   const { ok, reason, ssh, stderr } = await folder.runTool({ ...request, signal });

@@ -21,6 +21,10 @@ import { type PlannedSystem, planIncident } from './plan-incident.ts';
 import { siteKeyOf } from './select-systems.ts';
 import { withMovedHosts } from './moved-hosts.ts';
 import { listProvidedEarlier } from './cluster-neighbours.ts';
+import { findingsOfPoint } from '../../../contract/copies.ts';
+import { countFindings } from '../../../contract/findings.ts';
+
+type BackupProblems = NonNullable<IncidentCheck['backups']>;
 
 interface Checked extends SystemCheck {
   planned: PlannedSystem;
@@ -101,19 +105,21 @@ async function checkBackups(
   { runs }: DataFolder,
   { system, locator: id, params }: PlannedSystem,
   listings: RestorePointListings,
-): Promise<NonNullable<IncidentCheck['backups']>> {
+): Promise<BackupProblems> {
   const prepared = await runs.prepare({ id, mode: 'live', params }, listings).catch((thrown: unknown) => {
     // The check of the system reports why it cannot be prepared.
     if (thrown instanceof EngineError) return null;
     throw thrown;
   });
-  return (prepared?.copies ?? [])
-    .filter(({ found }) => found === 'missing' || found === 'unknown')
-    .map(({ title, found, problem }) => ({
-      system,
-      outcome: found === 'missing' ? 'fail' : 'unknown',
-      text: `Backup “${title}”: ${problem ?? 'The selected restore point does not exist.'}`,
-    }));
+  return (prepared?.copies ?? []).flatMap(({ title, found, problem, chosen }): BackupProblems => {
+    if (found === 'missing' || found === 'unknown') {
+      const text = `Backup “${title}”: ${problem ?? 'The selected restore point does not exist.'}`;
+      return [{ system, outcome: found === 'missing' ? 'fail' : 'unknown', text }];
+    }
+    const findings = chosen === null ? [] : findingsOfPoint(chosen);
+    if (findings.length === 0) return [];
+    return [{ system, outcome: 'warn', text: `Backup “${title}” has ${countFindings(findings)}.` }];
+  });
 }
 
 function asTenant({ planned: { system, site, target, runbook, params }, snapshot, disks, rebuild }: Checked): Tenant[] {

@@ -1,5 +1,5 @@
 /** Builds the restore point timeline of the systems that an incident recovers. */
-import type { OfferedRestorePoint } from '../../../contract/copies.ts';
+import { type OfferedRestorePoint, lacksData } from '../../../contract/copies.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import {
   createTimeline,
@@ -127,6 +127,7 @@ function listPoints(copies: readonly OfferedRestorePoint[], ofArchive: readonly 
         proven_at,
         ...(has_wal_archive === true ? { has_wal_archive } : {}),
         ...(copy.is_from_future === true ? { is_from_future: copy.is_from_future } : {}),
+        ...(copy.findings && { findings: copy.findings }),
         note: isEarlier && copy.is_tampered === true ? '' : note,
         status: statusOf(copy, isEarlier),
       };
@@ -134,9 +135,11 @@ function listPoints(copies: readonly OfferedRestorePoint[], ofArchive: readonly 
     .sort((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at));
 }
 
-function statusOf({ standing, suspect, is_tampered }: OfferedRestorePoint, isBeforeSigns: boolean): PointStatus {
+function statusOf(copy: OfferedRestorePoint, isBeforeSigns: boolean): PointStatus {
+  const { standing, suspect, is_tampered } = copy;
   if (is_tampered === true) return isBeforeSigns ? 'untested' : 'tampered';
   if (standing === 'failed') return 'failed';
   if (suspect !== undefined && !isBeforeSigns) return 'suspect';
+  if (lacksData(copy)) return 'incomplete';
   return standing === 'none' ? 'untested' : 'verified';
 }

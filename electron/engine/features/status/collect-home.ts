@@ -4,7 +4,7 @@ import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { listInvalidSystems, listUnloaded } from '../../runbooks/format/library.ts';
-import type { SystemsReader } from '../../data-folder/open/systems-reader.ts';
+import { type SystemsReader, readSystems } from '../../data-folder/open/systems-reader.ts';
 import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { hasEnrolledKey } from './escrow-facts.ts';
@@ -12,6 +12,8 @@ import { type JudgedHome, judgeHome } from './home-view.ts';
 import { readLinkedFacts } from './linked-facts.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../data-folder/open/read-suspicions.ts';
+import type { Finding } from '../../../contract/findings.ts';
+import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts';
 
 /** @param chosen Defaults to all runbooks except the built-in examples. */
 export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<JudgedHome> {
@@ -45,4 +47,15 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     marks: readRestoreTestMarks(folder.journal),
     suspicions: readSuspicions(folder),
   });
+}
+
+/** Unlike in the home view, each system keeps its own entry of a shared finding. */
+export async function readFindings(options: DataFolderOptions): Promise<Finding[]> {
+  const reader = readSystems(options);
+  try {
+    const { systems, all_findings: all } = await loadHome(reader, options.clock.now());
+    return [...systems.flatMap(({ findings }) => findings), ...all.filter((one) => one.systems.length === 0)];
+  } finally {
+    reader.close();
+  }
 }

@@ -9,6 +9,8 @@ import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import { fillRunbook } from './filled-runbook.ts';
 import type { KnownWays } from './recovery-needs.ts';
 import { findSinglePoints } from './single-points.ts';
+import { listCarriedFindings } from '../../recovery/incident/carried-findings.ts';
+import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts';
 
 export interface StoredSystem {
   system: string;
@@ -19,7 +21,12 @@ export interface StoredSystem {
 
 export function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
   const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
-  return [...findSinglePoints(filled, known), ...listRefreshNotes(stored)];
+  return [
+    ...findSinglePoints(filled, known),
+    ...listRefreshNotes(stored),
+    ...listCarriedFindings(stored.journal, stored.system),
+    ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),
+  ];
 }
 
 /** The checks warn once the snapshot is some days old. */

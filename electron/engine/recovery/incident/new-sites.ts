@@ -8,12 +8,20 @@ import { NormalState } from '../../../contract/return-to-normal.ts';
 import { defineEvent } from '../../../contract/run/define-event.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
+import { Finding } from '../../../contract/findings.ts';
+import { createFinding } from '../../findings/create-finding.ts';
 
 const RemainingWork = SiteHandover.pick({ dns: true, paused: true }).extend({
   /** Null if production had not been measured. */
   comparison: z
-    .object({ differences: z.array(z.object({ id: z.string(), item: z.string() })), is_complete: z.boolean() })
+    .object({
+      is_complete: z.boolean(),
+      /** Earlier releases recorded these instead of the findings. */
+      differences: z.array(z.object({ id: z.string(), item: z.string() })).optional(),
+    })
     .nullable(),
+  /** Those that were open at the hand-over. */
+  findings: z.array(Finding).optional(),
 });
 export type RemainingWork = z.infer<typeof RemainingWork>;
 
@@ -45,6 +53,7 @@ type Opened = Omit<Extract<SiteEvent, { type: 'normal.opened' }>['data'], 'work'
 export const KEY_ITEM = 'key';
 
 export interface NewSite extends Opened, RemainingWork {
+  findings: Finding[];
   opened_at: string;
   moved: { cutover_at: string | null; needs_key: boolean } | null;
   /** The first refresh that succeeded after the move and after the last release, or else the last that failed. */
@@ -74,7 +83,7 @@ const NO_RESULT: ItemResult = {
 };
 
 /** Verifying the audit log reports the missing blob. */
-const LOST_WORK: RemainingWork = { dns: [], paused: [], comparison: { differences: [], is_complete: false } };
+const LOST_WORK: RemainingWork = { dns: [], paused: [], comparison: { is_complete: false } };
 
 /** Returns the latest site of each system, oldest first. The work on a site that was replaced is obsolete. */
 export function readNewSites(journal: SiteJournal): NewSite[] {
@@ -91,13 +100,21 @@ export function readNewSites(journal: SiteJournal): NewSite[] {
       const work = text === null ? LOST_WORK : RemainingWork.parse(JSON.parse(text));
       const progress = { opened_at: stored.wall, moved: null, refresh: null, results: new Map() };
       sites.delete(opened.system);
-      sites.set(opened.system, { ...opened, ...work, ...progress });
+      sites.set(opened.system, { ...opened, ...work, ...progress, findings: findingsOf(opened, work) });
       continue;
     }
     const site = [...sites.values()].find(({ rebuild }) => rebuild === event.data.rebuild);
     if (site !== undefined) apply(site, event);
   }
   return [...sites.values()];
+}
+
+function findingsOf({ system }: Opened, { findings, comparison }: RemainingWork): Finding[] {
+  if (findings !== undefined) return findings;
+  return (comparison?.differences ?? []).map(({ id, item: subject }) => {
+    const text = `${subject} differed from production after the rebuild.`;
+    return createFinding(system, { id, code: 'rebuild-differs', level: 'at-risk', subject, text, can_accept: true });
+  });
 }
 
 function apply(site: NewSite, { type, data }: Exclude<SiteEvent, { type: 'normal.opened' }>): void {

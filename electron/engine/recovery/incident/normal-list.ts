@@ -8,10 +8,10 @@ import { formatUtcDateTime, pluralize, systemName, toSentence } from '../../../c
 import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
-import { listSome } from '../../backups/contents/list-some.ts';
-import { readAcceptances } from '../../findings/acceptances.ts';
 import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
 import { readIncidents } from './read-incidents.ts';
+import { countFindings, type Finding, findingsFor, mergeFindings } from '../../../contract/findings.ts';
+import { FINDINGS_ITEM, findingsOfSite, needsOldBackups } from './carried-findings.ts';
 
 const open = (text: string): ItemResult => ({ state: 'open', text, is_manual: false });
 const done = (text: string): ItemResult => ({ state: 'done', text, is_manual: false });
@@ -25,11 +25,12 @@ export function readNormalList(
   allSites = readNewSites(journal),
 ): ReturnToNormal | null {
   const sites = allSites.filter((site) => site.incident === incident);
+  const findings = sites.flatMap((site) => findingsOfSite(journal, site));
   const items = [
-    ...listDifferences(journal, sites),
+    ...listFindings(sites, findings),
     ...listDns(sites),
     ...listRotation(journal, incident),
-    ...listJobs(sites),
+    ...listJobs(sites, findingsFor('return-to-normal', findings).filter(needsOldBackups)),
     ...listImages(sites),
     ...listRefresh(sites),
     ...listBackup(sites),
@@ -50,7 +51,7 @@ export const isUnfinished = (list: NormalProgress): boolean => list.done < list.
 
 /** One item stands for all systems. While it is open, it names only those that lack something. */
 function combine(
-  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key'>,
+  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key' | 'findings'>,
   sites: readonly NewSite[],
   judge: (site: NewSite) => ItemResult,
 ): NormalItem[] {
@@ -74,17 +75,19 @@ function combine(
   ];
 }
 
-function listDifferences(journal: SiteJournal, sites: readonly NewSite[]): NormalItem[] {
-  if (sites.every(({ comparison }) => comparison === null)) return [];
-  return combine({ kind: 'differences', title: 'Review the differences' }, sites, ({ system, comparison }) => {
+function listFindings(sites: readonly NewSite[], all: readonly Finding[]): NormalItem[] {
+  if (sites.every(({ comparison, findings }) => comparison === null && findings.length === 0)) return [];
+  const head = { kind: FINDINGS_ITEM, title: 'Review the findings', findings: mergeFindings(all) } as const;
+  return combine(head, sites, ({ system, comparison }) => {
+    const own = findingsFor(
+      'return-to-normal',
+      all.filter(({ systems }) => systems.includes(system)),
+    );
+    if (own.length > 0) return open(`${countFindings(own)}.`);
     // Without a baseline, the health check or the operator has checked the data during the run.
     if (comparison === null) return done('Not compared.');
-    const { differences, is_complete } = comparison;
-    const accepted = readAcceptances(journal, system);
-    const names = differences.filter(({ id }) => !accepted.has(id)).map(({ item }) => item);
-    if (names.length > 0) return open(`${pluralize(names.length, 'difference', 'differences')} (${listSome(names)}).`);
-    if (!is_complete) return open('The comparison is incomplete. Log in and check the data.');
-    return done(differences.length === 0 ? 'No differences.' : 'All differences are accepted.');
+    if (!comparison.is_complete) return open('The comparison is incomplete. Log in and check the data.');
+    return done('No open findings.');
   });
 }
 
@@ -145,13 +148,20 @@ function describeCaution({ schedule, backup, effect }: PausedJob): string {
   return `${when}It writes to ${where}, and may prune the old restore points.`;
 }
 
+function describeHold({ backup }: PausedJob, undecided: readonly Finding[]): string | undefined {
+  if (backup === undefined || backup.is_wal === true || backup.may_prune === false || undecided.length === 0)
+    return undefined;
+  return `It stays paused, because the old restore points may have the only copy of data that was not restored. First decide ${countFindings(undecided)}.`;
+}
+
 /** The backup jobs come last, because releasing them can remove the way back. */
-function listJobs(sites: readonly NewSite[]): NormalItem[] {
+function listJobs(sites: readonly NewSite[], undecided: readonly Finding[]): NormalItem[] {
   const jobs = sites.flatMap(({ system, address, paused, results }) =>
     paused.map((job, index): NormalItem => {
       const namesakes = paused.slice(0, index).filter(({ name }) => name === job.name).length;
       const id = `${system}/${job.name}${namesakes === 0 ? '' : `#${namesakes + 1}`}`;
-      const caution = describeCaution(job);
+      const hold = describeHold(job, undecided);
+      const caution = `${describeCaution(job)} ${hold ?? ''}`.trim();
       const { state, text, is_manual } = results.get(id) ?? open(caution);
       return {
         id,
@@ -161,7 +171,7 @@ function listJobs(sites: readonly NewSite[]): NormalItem[] {
         detail: text,
         state,
         is_manual,
-        job: { ...job, site: address, caution },
+        job: { ...job, site: address, caution, ...(hold !== undefined && { hold }) },
       };
     }),
   );

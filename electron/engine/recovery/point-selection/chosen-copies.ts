@@ -13,6 +13,9 @@ import type { RestorePointOffer } from './offer-restore-points.ts';
 import { toMark } from './proof-marks.ts';
 import { isReadyToRun } from '../../../contract/vocabulary.ts';
 import { listBestCopies } from './best-copies.ts';
+import { type Finding, isOpen, ownerOf, nameSubjects } from '../../../contract/findings.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { createFinding } from '../../findings/create-finding.ts';
 
 export function toSlot(offer: RestorePointOffer): CopySlot {
   const {
@@ -68,7 +71,22 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
     ...(suspect.length === 0 ? {} : { newer_suspect: suspect.length }),
   };
   const warning = warnOfNewerMatch({ title, copies }, chosen);
-  return { ...copy, slot, title, ...counts, ...(warning === null ? {} : { newer_match: warning }) };
+  const findings = copy.findings && { findings: fitIntoEvent(copy.name, copy.findings) };
+  return { ...copy, ...findings, slot, title, ...counts, ...(warning === null ? {} : { newer_match: warning }) };
+}
+
+const FINDINGS_BYTES = 10_000;
+
+/** The test's findings come first, because a rebuild's own comparison finds the differences again. */
+function fitIntoEvent(name: string, all: readonly Finding[]): Finding[] {
+  const kept = all.toSorted((a, b) => Number(a.code === 'backup-differs') - Number(b.code === 'backup-differs'));
+  while (Buffer.byteLength(JSON.stringify(kept)) > FINDINGS_BYTES) kept.pop();
+  const rest = all.filter((finding) => !kept.includes(finding) && isOpen(finding));
+  const [worst] = rest;
+  if (worst === undefined) return kept;
+  const subject = `${pluralize(rest.length, 'more finding', 'more findings')} about backup ${name}`;
+  const text = `${subject}: ${nameSubjects(rest)}.`;
+  return [...kept, createFinding(ownerOf(worst), { code: worst.code, level: worst.level, subject, text })];
 }
 
 /** Pins the selected restore points, so that a backup that arrives later is not restored instead. */

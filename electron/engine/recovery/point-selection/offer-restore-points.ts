@@ -39,6 +39,8 @@ import {
   selectableLocationsOf,
 } from '../../backups/recognise/backup-locations.ts';
 import { isFile } from '../../base/files/file-access.ts';
+import { mergeFindings } from '../../../contract/findings.ts';
+import { type ComparedPoint, findingsOfTest } from './point-findings.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -49,6 +51,7 @@ export interface CopySources {
   recognise(backup: NamedBackup, runbook: Runbook): Promise<Found>;
   laptopOf(runbook: Runbook): Laptop;
   marks(): readonly RestoreTestMark[];
+  compared(): readonly ComparedPoint[];
   suspicions(): Suspicions;
   builtInsOf(runbook: Runbook): Readonly<Record<string, string>>;
   listings: RestorePointListings;
@@ -116,7 +119,7 @@ const NO_BACKUP = { copies: [], chosen: null, mark: null, isChosen: () => false 
 export async function offerRestorePoints(run: RunToRestore, sources: CopySources): Promise<RestorePointOffer[]> {
   const uses = listCopyUses(run, (runbook) => sources.builtInsOf(runbook));
   if (uses.length === 0) return [];
-  const known = { marks: sources.marks(), suspicions: sources.suspicions() };
+  const known = { marks: sources.marks(), compared: sources.compared(), suspicions: sources.suspicions() };
   const byValue = [...Map.groupBy(uses, ({ chooser }) => chooser.path).values()];
   return Promise.all(
     byValue.flatMap(([use, ...more]) => (use === undefined ? [] : [offer(use, [use, ...more], known, sources)])),
@@ -127,7 +130,7 @@ export async function offerRestorePoints(run: RunToRestore, sources: CopySources
 async function offer(
   use: CopyUse,
   all: readonly CopyUse[],
-  known: { marks: readonly RestoreTestMark[]; suspicions: Suspicions },
+  known: Pick<Judging, 'marks' | 'compared'> & { suspicions: Suspicions },
   sources: CopySources,
 ): Promise<RestorePointOffer> {
   const { chooser, runbook, scope } = use;
@@ -148,7 +151,7 @@ async function offer(
   if (typeof limit === 'string') return { ...about, ...NO_BACKUP, problem: limit, obstacle: 'open' };
   if (chooser.value === null) return { ...about, ...NO_BACKUP, problem: FOUND_IN_RUN, obstacle: 'open' };
   const { value } = chooser;
-  const judging = { use, value, limit, marks: known.marks, suspicions, now: sources.now };
+  const judging = { ...known, use, value, limit, suspicions, now: sources.now };
   const usual = await list(use, sources);
   const usualCopies = 'problem' in usual ? [] : judge(usual, { ...judging, value: '' }).copies;
   const further = await listFurther(usual, usualCopies, judging, sources);
@@ -367,13 +370,14 @@ interface Judging {
   value: string;
   limit: TimeLimit | null;
   marks: readonly RestoreTestMark[];
+  compared: readonly ComparedPoint[];
   suspicions: readonly Suspicion[];
   now: number;
 }
 
 type Judged = Pick<RestorePointOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'>;
 
-function judge(listing: Listing, { use, value, limit, marks, suspicions, now }: Judging): Judged {
+function judge(listing: Listing, { use, value, limit, marks, compared, suspicions, now }: Judging): Judged {
   // A check has read the first location, so its result says nothing about another copy of a repository.
   const place = { at: listing.at, check: listing.isFurther ? null : (use.check?.id ?? null) };
   const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
@@ -384,6 +388,15 @@ function judge(listing: Listing, { use, value, limit, marks, suspicions, now }: 
   const applies = (mark: RestoreTestMark): boolean =>
     !hasWal || mark.fault !== 'ransomware' || timeOfMark(mark) <= (limit?.at ?? Infinity);
   const markOf = (copy: DatedRestorePoint): RestoreTestMark | null => marksOf(copy).findLast(applies) ?? null;
+  const { system } = use.runbook.front;
+  const ofSystem = compared.filter((one) => one.system === system);
+  const findingsOf = (copy: DatedRestorePoint, mark: RestoreTestMark | null): Pick<OfferedRestorePoint, 'findings'> => {
+    const findings = mergeFindings([
+      ...(mark === null ? [] : findingsOfTest(system, copy.name, mark)),
+      ...ofSystem.flatMap((one) => (matchesRestorePoint(one.mark, copy, place) ? one.findings : [])),
+    ]);
+    return findings.length === 0 ? {} : { findings };
+  };
   // Like the restore step, check both the time in the name and the time found by reading the backup.
   const earlyOf = (copies: readonly DatedRestorePoint[]): readonly DatedRestorePoint[] => {
     if (limit === null) return copies;
@@ -425,6 +438,7 @@ function judge(listing: Listing, { use, value, limit, marks, suspicions, now }: 
       made_at: madeAt,
       ...identifyContent(copy, mark),
       standing,
+      ...findingsOf(copy, mark),
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: latestOf(copy),

@@ -31,6 +31,7 @@ import { communications } from './build-communications.ts';
 import { summariseIncident } from '../../../contract/summarise-incident.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { toReportActionItem } from './report-action-item.ts';
+import { findingsFor } from '../../../contract/findings.ts';
 
 export interface ReportSources {
   view: RunView;
@@ -100,6 +101,7 @@ export function buildReport(sources: ReportSources): Report {
     lines: buildLines({ ...view, spans }, sources.now),
     ...gaps,
     ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
+    ...(view.findings === undefined ? {} : { carried_findings: findingsFor('report', view.findings) }),
     ...(sources.screenshot === undefined ? {} : { site_screenshot: sources.screenshot }),
     data: dataGroup(sources, checks, execution, facts, history),
     results,

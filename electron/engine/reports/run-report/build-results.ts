@@ -17,6 +17,7 @@ import {
 import { hasFailedCheck, describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
+import { countFindings, findingsFor } from '../../../contract/findings.ts';
 
 export function buildResults(
   view: RunView,
@@ -86,7 +87,9 @@ function stillRunning({ left_running = [] }: RunView): string {
     .join('');
 }
 
-function differing({ rebuild }: RunView): string {
+function differing({ rebuild, findings = [] }: RunView): string {
+  const open = findingsFor('return-to-normal', findings);
+  if (open.length > 0) return ` It has ${countFindings(open)}.`;
   const comparison = rebuild?.comparison;
   return comparison?.rows.some(isOpenDifference) === true ? ` ${describeComparisons([comparison])}` : '';
 }

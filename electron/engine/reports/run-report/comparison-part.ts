@@ -1,4 +1,4 @@
-/** Renders comparisons with production as report blocks. */
+/** Renders findings and comparisons with production as report blocks. */
 import {
   COMPARISON_TITLE,
   describeComparisons,
@@ -24,6 +24,7 @@ import {
   type StatusMark,
   statusMark,
 } from '../../base/document/block.ts';
+import { describeFinding, type Finding, findingsFor, labelOf } from '../../../contract/findings.ts';
 
 const MARKS: Readonly<Record<RowStatus, readonly [StatusMark['tone'], string]>> = {
   'not-ready': ['bad', '×'],
@@ -66,7 +67,15 @@ export function comparisonBlocks(comparisons: readonly ProductionComparison[]): 
   ];
 }
 
-export function comparisonParts({ rebuild }: Report): ReportPart[] {
-  if (rebuild?.comparison === undefined) return [];
-  return [{ id: 'comparison', title: COMPARISON_TITLE, blocks: comparisonBlocks([rebuild.comparison]) }];
+export function findingBlocks(findings: readonly Finding[] = []): ReportBlock[] {
+  const rows = findingsFor('report', findings).map((one) => [labelOf(one), describeFinding(one), one.id]);
+  return rows.length === 0 ? [] : [{ kind: 'table', head: ['Level', 'Finding', 'ID'], rows, none: '' }];
+}
+
+export function comparisonParts({ rebuild, carried_findings }: Report): ReportPart[] {
+  const compared = rebuild?.comparison === undefined ? [] : comparisonBlocks([rebuild.comparison]);
+  return [
+    { id: 'carried-findings', title: 'Findings', blocks: findingBlocks(carried_findings) },
+    { id: 'comparison', title: COMPARISON_TITLE, blocks: compared },
+  ].filter(({ blocks }) => blocks.length > 0);
 }

@@ -8,6 +8,7 @@ import type { Report, ReportStep } from '../../../contract/report.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 import { describeRowResult } from '../../../contract/comparison-view.ts';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { describeFinding, type Finding, labelOf } from '../../../contract/findings.ts';
 
 const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | null>> = {
   number: (step) => step.number,
@@ -47,23 +48,29 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
   deviation: (step) => step.deviation,
 };
 
-/** A compared item uses the columns of a step, so that the file stays one table. */
+/** Compared items and findings use the columns of a step, so that the file stays one table. */
+const toRecord = (cells: Readonly<Record<string, string | undefined>>): (string | null)[] =>
+  Object.keys(COLUMNS).map((column) => cells[column] ?? null);
+
+const findingRecord = (one: Finding): (string | null)[] =>
+  toRecord({ id: one.id, title: one.subject, kind: 'finding', state: labelOf(one), verdict: describeFinding(one) });
+
 function comparisonRecord(row: ComparisonRow): (string | null)[] {
-  const cells: Readonly<Record<string, string | undefined>> = {
+  return toRecord({
     id: row.difference?.id,
     title: row.item,
     kind: 'comparison',
     state: row.result,
     verdict: describeRowResult(row),
     assertions: `expected ${row.production}, actual ${row.found}`,
-  };
-  return Object.keys(COLUMNS).map((column) => cells[column] ?? null);
+  });
 }
 
 export function reportCsv(report: Report): string {
   const rows = report.execution.map((step) => Object.values(COLUMNS).map((column) => column(step)));
   const compared = report.rebuild?.comparison?.rows.map(comparisonRecord) ?? [];
-  return stringify([Object.keys(COLUMNS), ...rows, ...compared], {
+  const findings = report.carried_findings?.map(findingRecord) ?? [];
+  return stringify([Object.keys(COLUMNS), ...rows, ...compared, ...findings], {
     escape_formulas: true,
     record_delimiter: 'windows',
     cast: { string: (text) => escapeInvisible(text) },

@@ -8,8 +8,9 @@ import { DATA_NOT_VERIFIED, isDataUnverified } from '../../../contract/run/outco
 import type { ReportSheet } from '../../base/document/sheet.ts';
 import { assessRto } from './results-part.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
+import { isOpen } from '../../../contract/findings.ts';
 
-export function headlineOf({ results, identity, outage, rebuild }: Report): ReportSheet['verdict'] {
+export function headlineOf({ results, identity, outage, rebuild, carried_findings }: Report): ReportSheet['verdict'] {
   const { met, rpo, verdict: sentence } = results;
   if (met !== true || identity.type === 'escrow verification') return { met, sentence };
   const system = identity.type === 'live' ? outage?.systems.find((one) => one.system === identity.system) : undefined;
@@ -25,6 +26,7 @@ export function headlineOf({ results, identity, outage, rebuild }: Report): Repo
   if (results.overrides !== undefined)
     return { met: null, answer: 'Overridden', sentence: `${sentence} ${results.overrides[0] ?? ''}` };
   if (rebuild?.comparison?.rows.some(isOpenDifference) === true) return { met: null, answer: 'Differences', sentence };
+  if (carried_findings?.some(isOpen) === true) return { met: null, answer: 'Open findings', sentence };
   if (isDataUnverified(results.coverage))
     return { met: null, answer: 'Partly assessed', sentence: `${sentence} ${DATA_NOT_VERIFIED}` };
   if (!judged.includes(null)) return { met, sentence };

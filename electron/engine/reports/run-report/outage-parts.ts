@@ -12,7 +12,7 @@ import {
   statusMark,
 } from '../../base/document/block.ts';
 import { incidentParts } from './incident-parts.ts';
-import { comparisonBlocks } from './comparison-part.ts';
+import { comparisonBlocks, findingBlocks } from './comparison-part.ts';
 
 /** @param detailed The run that the numbered parts of the report are about. */
 export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
@@ -47,8 +47,8 @@ export function outageParts(outage: IncidentSummary, detailed: string | null): R
   ];
 }
 
-function attemptComparison({ comparison }: Attempt): ReportBlock[] {
-  return comparison === undefined ? [] : comparisonBlocks([comparison]);
+function attemptComparison({ comparison, findings }: Attempt): ReportBlock[] {
+  return [...findingBlocks(findings), ...(comparison === undefined ? [] : comparisonBlocks([comparison]))];
 }
 
 function titledTable(text: string, head: readonly string[], rows: readonly ReportCell[][]): ReportBlock[] {

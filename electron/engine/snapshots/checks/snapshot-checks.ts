@@ -158,7 +158,8 @@ export class SnapshotChecks implements SnapshotProber {
       verdictFromError(thrown, context.signal),
     );
     const result = compared === null ? judged : withComparison(judged, compared.comparison);
-    return { ...result, evidence: { ...result.evidence, ...state, rules: CHECK_RULES } };
+    const ofBackups = compared?.backups && { compared_backups: compared.backups };
+    return { ...result, evidence: { ...result.evidence, ...state, rules: CHECK_RULES, ...ofBackups } };
   }
 
   async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: CheckHost): Promise<Statement[]> {

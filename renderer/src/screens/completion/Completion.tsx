@@ -1,7 +1,6 @@
 /** The end of every recovery and rehearsal, for one system or many. It shows the result, and judges nothing itself. */
 import { Fragment, type ReactNode } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
-import { isOpenDifference } from '../../../../electron/contract/production-comparison.ts';
 import type { ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
@@ -17,6 +16,7 @@ import { NormalList } from './NormalList.tsx';
 import { OpenActionItems } from './OpenActionItems.tsx';
 import { END, FIGURES } from './texts.ts';
 import { KEPT_TEXTS } from '../../../../electron/contract/rebuild.ts';
+import { findingsFor } from '../../../../electron/contract/findings.ts';
 import './completion.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
@@ -61,12 +61,14 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
   const runs = summary.systems.flatMap(({ system }) => attempts.findLast((run) => run.system === system) ?? []);
   const [only] = runs.length === 1 ? runs : [];
   const items = normal?.items ?? [];
-  // The list opens all comparisons, so only those with differences are repeated.
-  const isListed = items.some(({ kind }) => kind === 'differences');
-  const compared = runs.filter(({ rebuild }) => !isListed || rebuild?.comparison?.rows.some(isOpenDifference));
+  // The list has the findings, and opens all comparisons.
+  const review = items.find(({ kind }) => kind === 'differences');
+  const compared = review === undefined ? runs : [];
+  const listed = findingsFor('return-to-normal', review?.findings ?? []);
+  const warnings = outcome.warnings.filter((warning) => !listed.some(({ text }) => warning.endsWith(text)));
   return (
     <div className="end-body">
-      <Lines tone="amber" label={END.warnings} lines={outcome.warnings} />
+      <Lines tone="amber" label={END.warnings} lines={warnings} />
       {normal !== null && <NormalList list={normal} summary={summary} runs={runs} />}
       {summary.systems.length > 0 && <Figures summary={summary} runs={runs} />}
       {compared.map((view) => (

@@ -17,6 +17,7 @@ import { RunComparison } from '../comparison/RunComparison.tsx';
 import { DnsRecords } from '../run/rebuild/Handover.tsx';
 import { NORMAL } from './texts.ts';
 import { MOVE_CAUTION } from '../../../../electron/contract/image-server.ts';
+import { describeFinding, keyOf, nameOwners } from '../../../../electron/contract/findings.ts';
 
 export interface NormalListProps {
   list: ReturnToNormal;
@@ -34,7 +35,20 @@ function Details({ item, summary, runs }: ItemProps) {
   const { kind, state, detail, job, dns, needs_key: keys = [] } = item;
   const rotation = kind === 'rotation' ? summary.incident?.rotation : undefined;
   if (kind === 'differences')
-    return runs.map((view) => <RunComparison key={view.id} view={view} name={systemName(view.system)} />);
+    return (
+      <>
+        <ul className="bullets stack tight anywhere">
+          {item.findings?.map((finding) => (
+            <li key={keyOf(finding)}>
+              {nameOwners(finding)}: {describeFinding(finding)}
+            </li>
+          ))}
+        </ul>
+        {runs.map((view) => (
+          <RunComparison key={view.id} view={view} name={systemName(view.system)} />
+        ))}
+      </>
+    );
   return (
     <>
       {(job === undefined || state !== 'open') && <p className="anywhere">{detail}</p>}
@@ -91,6 +105,7 @@ function OpenItemDialog(props: ItemProps) {
       label={submit.busy ? NORMAL[action].busy : NORMAL[action].label}
       missing={firstMissing(
         [action !== 'confirm' || reason, FORM.needReason],
+        [action !== 'job' || item.job?.hold === undefined, NORMAL.needDecision],
         [action !== 'images' || registry, NORMAL.needRegistry],
         [by, FORM.needName],
       )}

@@ -8,6 +8,9 @@ import {
   type OfferedRestorePoint,
   recommendRestorePoint,
   warnOfNewerMatch,
+  explainRestorePoint,
+  findingsOfPoint,
+  lacksData,
 } from '../../../../electron/contract/copies.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
@@ -17,6 +20,11 @@ import './start.css';
 
 const FEW = 3;
 const TONES = { proven: 'green', outdated: 'amber', none: 'amber', failed: 'red' } as const;
+
+function toneOf(copy: OfferedRestorePoint) {
+  if (copy.standing === 'failed' || lacksData(copy)) return 'red';
+  return copy.suspect !== undefined || findingsOfPoint(copy).length > 0 ? 'amber' : TONES[copy.standing];
+}
 
 interface RestorePointChoiceProps {
   slot: CopySlot;
@@ -51,10 +59,8 @@ export function RestorePointChoice({ slot, value, since, onChoose, action }: Res
             <span className="tn t2">{describeBackupSize(copy)}</span>
             <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
             <span>
-              <Flag tone={copy.suspect !== undefined && copy.standing !== 'failed' ? 'amber' : TONES[copy.standing]}>
-                {COPIES.standing(copy)}
-              </Flag>{' '}
-              <span className="s13 t2">{copy.note}</span>
+              <Flag tone={toneOf(copy)}>{COPIES.standing(copy)}</Flag>{' '}
+              <span className="s13 t2">{explainRestorePoint(copy)}</span>
               {copy.location !== undefined && <span className="s13 t2 anywhere"> {LOCATE.copyAt(copy.location)}</span>}
             </span>
           </label>

@@ -43,6 +43,8 @@ import { toDisplayName } from '../../contents/count-tables.ts';
 import { describeImageUse } from '../../servers/production-image.ts';
 import { withoutLoad } from '../stage-dump.ts';
 import { NO_TARGET } from './discarding-target.ts';
+import { listWarnings } from '../../judge/list-warnings.ts';
+import { caveatsOf } from '../../../../contract/backup-facts.ts';
 
 interface Choice {
   order: StageRequest;
@@ -109,7 +111,8 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
       staged.kind === 'database' && into !== 'folder'
         ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
         : await finishFiles(staged, order, context);
-    return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
+    const caveats = staging.nodes.flatMap(({ node }) => caveatsOf(listWarnings(node)));
+    return { ...describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now()), caveats };
   } finally {
     await removeRestoredFolder(scratchDir);
   }

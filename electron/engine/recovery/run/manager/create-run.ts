@@ -33,6 +33,7 @@ import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
+import { asEventData } from './live-run.ts';
 
 interface Surroundings {
   sources: StartContext;
@@ -187,7 +188,10 @@ export async function createRun(
     },
   };
   const chosen = offers.flatMap((offer) => asChosen(offer) ?? []);
-  journal.appendAll([created, ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data }))]);
+  journal.appendAll([
+    created,
+    ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data: asEventData(data) })),
+  ]);
   return run;
 }
 

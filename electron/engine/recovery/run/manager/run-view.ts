@@ -33,6 +33,9 @@ import { siteOf } from '../../../runbooks/system-file/site-of.ts';
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { listEffectiveCopies } from '../rules/stale-copies.ts';
 import { listPutBackSteps } from '../rules/put-back.ts';
+import { Finding, mergeFindings } from '../../../../contract/findings.ts';
+import { createFinding } from '../../../findings/create-finding.ts';
+import { findingsOfComparison } from '../../../findings/of-comparison.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -64,10 +67,13 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   });
   const warnings = listOpenWarnings(run.runState);
   const putBack = listPutBackSteps(run.runState);
+  const copies = listEffectiveCopies(run.runState);
+  const findings = view.mode === 'live' ? listFindings(run, { ...view, copies }) : [];
   return {
     ...view,
     ...(putBack.length === 0 ? {} : { put_back: putBack }),
-    copies: listEffectiveCopies(run.runState),
+    copies,
+    ...(findings.length === 0 ? {} : { findings }),
     ...(warnings.length === 0 ? {} : { open_warnings: warnings }),
     ...viewSite(run.runState),
     values: viewRunValues(run.runState),
@@ -80,6 +86,24 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
       ...warnings,
     ],
   };
+}
+
+function listFindings({ runState, journal }: RunViewSource, { system, copies, rebuild }: RunView): Finding[] {
+  const compared = rebuild?.comparison === undefined ? [] : findingsOfComparison(system, rebuild.comparison);
+  const ofBackups = copies.flatMap(({ name, suspect: text, findings = [] }) =>
+    text === undefined
+      ? findings
+      : [
+          createFinding(system, { code: 'suspect-backup', level: 'at-risk', subject: `Backup ${name}`, text }),
+          ...findings,
+        ],
+  );
+  const recorded = [...runState.findings.values()].flatMap(({ sha256 }) =>
+    Finding.array().parse(JSON.parse(readBlobText(journal.blobs, sha256) ?? '[]')),
+  );
+  // The comparison has the later acceptances.
+  const others = [...ofBackups, ...recorded].filter(({ id }) => !compared.some((one) => one.id === id));
+  return mergeFindings([...compared, ...others]);
 }
 
 function viewSite(runState: RunState): Pick<RunView, 'site'> {

@@ -44,7 +44,7 @@ export function listEffectiveCopies(runState: RunState): ChosenRestorePoint[] {
 
 /** Describes other content under the name of a selected restore point. */
 export function withoutTest(
-  { sha256: _sha256, ...chosen }: ChosenRestorePoint,
+  { sha256: _sha256, findings: _findings, ...chosen }: ChosenRestorePoint,
   { size, made_at }: Pick<ChosenRestorePoint, 'size' | 'made_at'>,
 ): ChosenRestorePoint {
   const note = 'This backup differs from the one that the run had selected.';

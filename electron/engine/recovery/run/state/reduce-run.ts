@@ -84,6 +84,7 @@ export function createRunState(
     sentImages: [],
     keptData: [],
     chosenCopies: new Map(),
+    findings: new Map(),
     replacedCopies: [],
     createdRoles: [],
     changedValues: [],
@@ -257,6 +258,9 @@ function applyRun(
       return noteRestored(run, event.data);
     case 'run.sent':
       run.sentImages.push(event.data);
+      return;
+    case 'run.findings':
+      run.findings.set(event.data.of_step, event.data.findings);
       return;
     case 'run.compared':
       run.compared = event.data;

@@ -173,6 +173,7 @@ export interface RunState {
   sentImages: RunEventOf<'run.sent'>['data'][];
   /** The last comparison with production. */
   compared?: RunEventOf<'run.compared'>['data'];
+  findings: Map<string | null, RunEventOf<'run.findings'>['data']['findings']>;
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */
   keptData: { step: string; copy: string; values: Record<string, string> }[];
   /** Keyed by the parameter that selects the restore point. */

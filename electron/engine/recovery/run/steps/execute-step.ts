@@ -26,6 +26,7 @@ import { valuesForCall } from '../rules/passed-values.ts';
 import type { StepLaunch } from '../rules/next-actions.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
+import { recordKnownFindings } from './record-findings.ts';
 
 export async function executeStep(
   context: RunContext,
@@ -39,6 +40,7 @@ export async function executeStep(
       return executeCallStep(context, execution);
     case 'work':
       await requireKeysOfChecks(context, execution);
+      await recordKnownFindings(context, execution.step);
       return executeByKind(context, execution);
     case 'verify':
       return verifyStep(context, execution);

@@ -39,6 +39,7 @@ import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.t
 import type { ResultData } from '../rules/common-events.ts';
 import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
+import { recordCaveats } from './record-findings.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -109,6 +110,7 @@ export async function readBackup(
   if ('outcome' in staged && staged.evidence.reason !== 'mismatch') return staged;
   if ('outcome' in staged || mismatches.length > 0) return fail(mismatches.join(' '));
   observer?.save();
+  await recordCaveats(context, step, staged);
   const facts = { ...staged.facts, ...ofStep };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [

@@ -22,6 +22,7 @@ import { countData } from './count-data.ts';
 import { filterOfOthers, type RestoreScope } from '../../../backups/core/restore-scope.ts';
 import type { ProductionWitness } from '../../../backups/core/production-witness.ts';
 import type { ExcludeRule } from '../../../baselines/occasion.ts';
+import type { ComparedBackup } from '../../../../contract/backup-comparison.ts';
 
 export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile' | 'witnesses'>;
 type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
@@ -30,7 +31,13 @@ export interface ComparedBackups {
   comparison: ProductionComparison;
   /** The ids of the data items about which the comparison has the last word. */
   decided: string[];
+  backups?: ComparedBackup[];
   problems: Statement[];
+}
+
+interface OpenedBackup extends Pick<ProbeResult, 'evidence'> {
+  check: string;
+  items: readonly string[];
 }
 
 interface TestedRestore {
@@ -40,6 +47,8 @@ interface TestedRestore {
   otherDumps: string[];
   notes: ComparisonRow[];
 }
+
+const IDENTITY: ReadonlySet<string> = new Set(['path', 'size', 'revision', 'snapshot', 'label']);
 
 const keyOf = ({ check, into, backup }: Restore): string => JSON.stringify([check, into, backup]);
 
@@ -116,6 +125,7 @@ export class BackupComparer {
   ): ComparedBackups {
     const { restores = [], excluded = [] } = steps;
     const measured: MeasuredRestore[] = [];
+    const opened: OpenedBackup[] = [];
     const problems: Statement[] = [];
     for (const restore of restores) {
       const tested = this.#tested.get(keyOf(restore));
@@ -123,6 +133,8 @@ export class BackupComparer {
       const failure = isVerified(tested.result.outcome) ? undefined : tested.result.summary;
       const result = tested.measurement.result(failure);
       measured.push(result);
+      if (failure === undefined || result.period !== null)
+        opened.push({ check: restore.check, items: result.items, evidence: tested.result.evidence });
       const refusal = tested.measurement.findRefusal();
       if (refusal !== null) problems.push(failed(refusal));
       // An unreadable backup must not clear the differences that an earlier round has found.
@@ -147,7 +159,25 @@ export class BackupComparer {
       ...this.#listUncovered(steps),
       ...this.#listUnrestored(restores, others),
     ]);
-    return { comparison: { ...comparison, rows }, decided: this.#listDecided(measured, rows), problems };
+    return {
+      comparison: { ...comparison, rows },
+      decided: this.#listDecided(measured, rows),
+      backups: this.#assignDifferences(opened, rows),
+      problems,
+    };
+  }
+
+  /** A difference that belongs to no data item counts for every backup. */
+  #assignDifferences(opened: readonly OpenedBackup[], rows: readonly ComparisonRow[]): ComparedBackup[] {
+    const all = rows.flatMap(({ difference }) => difference ?? []);
+    return [...Map.groupBy(opened, ({ check }) => check)].map(([check, steps]) => ({
+      system: this.#selected.baseline.system,
+      check,
+      identity: Object.fromEntries(Object.entries(steps[0]?.evidence ?? {}).filter(([name]) => IDENTITY.has(name))),
+      differences: all
+        .filter(({ data_item: item }) => item === undefined || steps.some(({ items }) => items.includes(item)))
+        .map(({ id }) => id),
+    }));
   }
 
   #listUncovered({ restores = [], excluded = [] }: Steps): ComparisonRow[] {

@@ -6,7 +6,7 @@ import { kindOfEnding } from '../../../backups/names/endings.ts';
 import { leadsInto, pathPattern } from '../../../backups/names/selection.ts';
 import { parentOf } from '../../../backups/streamed/entry-tree.ts';
 import type { Provider } from '../../links/provides.ts';
-import { MAX_FOLDERS, type UnrestoredFolder } from '../../store/unrestored-files.ts';
+import type { UnrestoredFolder } from '../../store/unrestored-files.ts';
 import { selectsEverything } from './select-files.ts';
 
 const ENGINE_STATE =
@@ -14,13 +14,14 @@ const ENGINE_STATE =
 const OWN_FILES = /^var\/lib\/blackstart|(?:^|\/)(?:compose\.blackstart[^/]*|blackstart\.env)$/u;
 const OS_FILES =
   /^(?:[^/]+$|(?:s?bin|boot|dev|lib\w*|proc|run|snap|sys|tmp|usr(?!\/local\/)|var\/(?:cache|log|tmp|lib\/(?:apt|dpkg|rpm|snapd|systemd)))\/)/u;
-/** These mix the administrator's files with those of packages, so each is named as a whole, and last. */
+/** These mix the administrator's files with those of packages, so each is named as a whole. */
 const MIXED = /^etc(?=\/|$)/u;
 const MIXED_IN_ROOT = /^(?:etc|var\/lib(?!\/(?:docker|containers)\/)|var\/spool)(?=\/|$)/u;
 const VOLUMES = /(?:^|\/)(?:docker|containers(?:\/storage)?)(?:\/volumes)?$/u;
 /** The checksum or the rotated copy of a restored file. */
 const COMPANION = /\.(?:\d+|md5|sha\d+)$/u;
 const MIN_DEPTH = 2;
+const MAX_FOLDERS = 8;
 
 /**
  * @param names The files of the backup.
@@ -112,10 +113,9 @@ function summarize(left: readonly string[], totals: ReadonlyMap<string, number>,
   const groupAt = (limit: number) => Map.groupBy(found, ({ parts }) => parts.slice(0, limit).join('/'));
   let depth = found.reduce((deepest, { parts }) => Math.max(deepest, parts.length), 0);
   while (depth > MIN_DEPTH && groupAt(depth).size > MAX_FOLDERS) depth -= 1;
-  const folders = [...groupAt(depth)].map(([path, group]) => ({
+  return [...groupAt(depth)].map(([path, group]) => ({
     path,
     files: group.reduce((sum, { files }) => sum + files, 0),
     total: totals.get(path) ?? 0,
   }));
-  return folders.toSorted((a, b) => Number(mixed.test(a.path)) - Number(mixed.test(b.path)) || b.files - a.files);
 }

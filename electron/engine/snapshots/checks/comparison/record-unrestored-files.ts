@@ -1,4 +1,4 @@
-/** Records what a rebuild would leave in a backup, for the hand-over. It never changes the result of a check. */
+/** Records what a rebuild would leave in a backup. It never changes the result of a check. */
 import type { ProbeOf } from '../../../../contract/check.ts';
 import { storeSettingsOf } from '../../../../contract/prove.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';

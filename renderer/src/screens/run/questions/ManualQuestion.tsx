@@ -7,7 +7,7 @@ import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
 import { splitStatement } from '../../../../../electron/contract/run/confirm-statement.ts';
-import { CutoverChanges } from '../rebuild/CutoverChanges.tsx';
+import { CutoverChanges, CutoverFindings } from '../rebuild/CutoverChanges.tsx';
 import { RunComparison } from '../../comparison/RunComparison.tsx';
 
 /** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
@@ -56,6 +56,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
+      {isCutover && run.view !== null && <CutoverFindings view={run.view} />}
       {isCutover && run.view !== null && <RunComparison view={run.view} />}
       <h2 className="s16">{QUESTION.confirmThat(statement)}</h2>
       {items.length > 0 && (

@@ -6,6 +6,7 @@ export const HANDOVER = {
   dnsToChange: 'DNS records to change',
   copyRecords: 'Copy records',
   copied: 'Copied',
+  findings: 'Findings',
   itemsAtCutover: 'Action items',
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],

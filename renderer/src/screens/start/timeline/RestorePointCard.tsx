@@ -6,6 +6,7 @@ import {
   type RestorePoint,
   type RestoreTimeline,
   snapToRestorePoint,
+  findCompletePoint,
 } from '../../../../../electron/contract/restore-timeline.ts';
 import { SAME_JOB_MS } from '../../../../../electron/contract/suspicion.ts';
 import { parseTypedTime } from '../../../../../electron/contract/typed-time.ts';
@@ -79,6 +80,10 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
   const { timeline, restore, point, proposed, outlook } = plan;
   const listed = useMemo(() => (timeline === null ? [] : listRestorePoints(timeline)), [timeline]);
   useFollowPoint(listed, point, onSelect);
+  const complete = useMemo(
+    () => (timeline === null || point === null ? null : findCompletePoint(timeline, point)),
+    [timeline, point],
+  );
   const [isTyping, setTyping] = useState(false);
   if (timeline === null || restore === null || timeline.systems.every(({ tracks }) => tracks.length === 0)) return null;
   const points = withSelection(listed, restore);
@@ -95,6 +100,7 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
             {TYPED_TIME.open}
           </Button>
         )}
+        {complete !== null && <Button onPress={() => onSelect(complete)}>{TIMELINE.selectComplete}</Button>}
         {point !== proposed && (
           <Button look="quiet" onPress={() => onSelect(null)}>
             {TIMELINE.backToProposed}

@@ -10,6 +10,7 @@ import { formatPoint, formatWeekday } from '../texts.ts';
 export const POINT_LOOKS: Readonly<Record<PointStatus, StatusLabel>> = {
   verified: { word: POINT_STATUS_LABELS.verified, shape: 'sensed', tone: 'green' },
   untested: { word: POINT_STATUS_LABELS.untested, shape: 'pending', tone: 'grey' },
+  incomplete: { word: POINT_STATUS_LABELS.incomplete, shape: 'half', tone: 'red' },
   suspect: { word: POINT_STATUS_LABELS.suspect, shape: 'unknown', tone: 'amber' },
   tampered: { word: POINT_STATUS_LABELS.tampered, shape: 'needs', tone: 'amber' },
   failed: { word: POINT_STATUS_LABELS.failed, shape: 'failed', tone: 'red' },
@@ -34,6 +35,7 @@ export const TIMELINE = {
   selected: 'Selected',
   outage: 'Incident',
   lost: (seconds: number) => `${roundedDuration(seconds)} lost`,
+  selectComplete: 'Select the latest complete point',
   backToProposed: 'Reset to proposed',
 };
 
