@@ -1,15 +1,16 @@
 /** Roots, programs and images are built once. All checkouts and test files on a machine share them. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { runProgram } from './shell.ts';
 
 /** The temporary folder will not do, because it may be a tmpfs or specific to one test run. */
 export const HOSTS_FOLDER = process.env['BLACKSTART_TEST_HOSTS'] ?? '/var/tmp/blackstart-hosts';
 
+/** Prints the seconds that the build took, or nothing if it was done before. */
 const BUILD_ONCE = `[ ! -e "$0.done" ] || exit 0
 rm -rf --one-file-system "$0"; mkdir "$0"; cd "$0"
-unshare --mount "$@"; touch "$0.done"`;
+start=$(date +%s); unshare --mount "$@" >&2; touch "$0.done"; echo $(($(date +%s) - start))`;
 
 export const supportFile = (...names: string[]): string => join(import.meta.dirname, ...names);
 
@@ -31,6 +32,8 @@ function cacheFolder(name: string, inputs: readonly string[]): string {
 export async function buildOnce(name: string, inputs: readonly string[], argv: readonly string[]): Promise<string> {
   const folder = cacheFolder(name, inputs);
   mkdirSync(HOSTS_FOLDER, { recursive: true, mode: 0o700 });
-  await runProgram(['flock', `${folder}.lock`, 'sh', '-ec', BUILD_ONCE, folder, ...argv]);
+  const seconds = await runProgram(['flock', `${folder}.lock`, 'sh', '-ec', BUILD_ONCE, folder, ...argv]);
+  // Tests capture `process.stderr` while a command runs.
+  if (seconds !== '') writeSync(2, `blackstart: built ${basename(folder)} in ${seconds.trim()} s\n`);
   return folder;
 }

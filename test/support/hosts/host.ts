@@ -78,7 +78,7 @@ const HEALTH_TIMER_STAND_IN = `while sleep 4; do
   podman ps --quiet --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done`;
 // While it boots, systemd removes empty control groups.
 const ENTER = `for group in $(cat "$0/cgroups"); do for try in 1 2 3; do
-  mkdir -p "$group/console" && echo $$ >"$group/console/cgroup.procs" && break
+  { [ -d "$group/console" ] || mkdir -p "$group/console"; } && echo $$ >"$group/console/cgroup.procs" && break
 done; done; exec "$@"`;
 
 export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {

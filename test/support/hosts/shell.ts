@@ -34,6 +34,6 @@ export async function runProgram([program = '', ...args]: readonly string[], str
 
 export const quote = (value: string): string => `'${value.replaceAll("'", `'\\''`)}'`;
 
-/** Returns a bash line that repeats `line` until it succeeds, for about two minutes. */
+/** Returns a bash line that repeats `line` until it succeeds, for at least three minutes. It slows down, because a try is costly. */
 export const retried = (line: string): string =>
-  `for tries in {600..0}; do if output=$({ ${line}; } 2>&1); then break; fi; [ $tries != 0 ] || { echo "$output"; exit 1; }; sleep 0.2; done`;
+  `for tries in {185..0}; do if output=$({ ${line}; } 2>&1); then break; fi; [ $tries != 0 ] || { echo "$output"; exit 1; }; if [ $tries -gt 180 ]; then sleep 0.2; else sleep 1; fi; done`;

@@ -35,5 +35,7 @@ export function checksumsOf(host: Host): Promise<string[]> {
 export async function untilStaged(host: Host, bytes: number, restore: Promise<unknown>): Promise<void> {
   const ended = Promise.allSettled([restore]).then(() => true);
   const staged = `du -sbc ${VOLUME}/*.blackstart-* 2>/dev/null | tail -n 1 | cut -f 1 || true`;
-  while (Number(await host.run(staged)) < bytes) if (await Promise.race([ended, delay(100, false)])) return;
+  // The host polls for a while itself, because entering it costs far more than a look.
+  const watch = `for _ in {1..20}; do size=$(${staged}); ((size < ${Math.ceil(bytes)})) || break; sleep 0.15; done; echo "$size"`;
+  while (Number(await host.run(watch)) < bytes) if (await Promise.race([ended, delay(0, false)])) return;
 }

@@ -27,8 +27,8 @@ services:
       - ./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro
     healthcheck:
       test: [CMD, pg_isready, -h, 127.0.0.1, -U, shop]
-      interval: 2s
-      retries: 60
+      interval: 6s
+      retries: 20
   web:
     <<: *app
     volumes:
