@@ -17,6 +17,8 @@ export default defineConfig({
     include: testFiles().flatMap(({ suite, path }) => (suite === 'unit' || suite === 'hosts' ? [path] : [])),
     globalSetup: ['test/support/shared-servers.ts'],
     isolate: false,
+    fsModuleCache: true, // Otherwise every suite and every run transforms the same sources again.
+    fsModuleCachePath: '.cache/vitest',
     sequence: { sequencer: CostliestFirst },
     setupFiles: ['test/support/each-file.ts'],
     // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.

@@ -27,6 +27,9 @@ export function typedPage(number: number, html: string): string {
 /** Changes the first digit. */
 export const withTypo = (groups: string): string => `${groups.startsWith('0') ? '1' : '0'}${groups.slice(1)}`;
 
+/** The default filter and its threads cost several times as much, and the blur hides the difference. */
+const FAST_RESAMPLING = ['-limit', 'thread', '1', '-filter', 'point', '-interpolate', 'bilinear'];
+
 /** Renders the page as a poor 4-megapixel JPEG photo: rotated, in perspective, out of focus, shadowed and noisy. */
 export function photograph(pdf: Uint8Array, page: number, path: string, degrees = 11): string {
   const picture = execFileSync('pdftoppm', ['-r', '170', '-gray', '-f', String(page), '-l', String(page), '-'], {
@@ -36,6 +39,7 @@ export function photograph(pdf: Uint8Array, page: number, path: string, degrees 
   execFileSync(
     '/usr/bin/convert',
     [
+      ...FAST_RESAMPLING,
       'pgm:-',
       '-background',
       'gray40',
