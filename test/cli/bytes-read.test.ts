@@ -11,6 +11,9 @@ import { commandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const ENV = {
   PATH: process.env['PATH'] ?? '',

@@ -13,6 +13,9 @@ import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const FRONT =
   'roles: { operator: { min: 1 }, lead: { approves: true } }\nparams:\n  word: { type: string, default: hello }\n';

@@ -7,6 +7,9 @@ import { blackstart, RunAnswer } from '../integration/command-line.ts';
 import { spawnInTerminal, type TerminalDriver } from '../support/at-terminal.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 function newFolder(): CommandFolder {
   const cli = commandFolder();

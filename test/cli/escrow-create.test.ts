@@ -12,8 +12,9 @@ import { isLongRun } from '../support/property-seed.ts';
 import { ageBackup, linesOfPage, photograph, resticRepository, typedPage, withTypo } from '../support/paper-sheets.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleReading, storeSnapshot } from '../support/snapshots.ts';
-import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 
+useCheapScryptStandIn();
 useCheapCommitmentsStandIn();
 
 const PATH = process.env['PATH'] ?? '';

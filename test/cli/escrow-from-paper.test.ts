@@ -12,8 +12,9 @@ import { ssssShares } from '../support/escrow-material.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { spawn } from '@lydell/node-pty';
 import { ROOT } from '../../scripts/places.mjs';
-import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 
+useCheapScryptStandIn();
 useCheapCommitmentsStandIn();
 
 const LONG = 600_000;

@@ -15,8 +15,9 @@ import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } fro
 import { flippedShare, keyEncodingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
 import { TEXTS } from '../support/texts.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 
+useCheapScryptStandIn();
 useCheapCommitmentsStandIn();
 
 const SECRET = 'the lamp oil is under the third stair';

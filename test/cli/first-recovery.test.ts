@@ -10,6 +10,9 @@ import { callCommand } from '../support/call-command.ts';
 import { errorOf } from '../support/command-folder.ts';
 import { ENROLL, PASSPHRASE } from '../support/hosts/operator.ts';
 import { addTill, openFolder } from '../support/till.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 it('names the command that runs the checks, and runs them on Enter', { timeout: 120_000 }, async () => {
   const cli = await addTill();

@@ -8,6 +8,9 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 import { errorOf } from '../support/command-folder.ts';
 import { NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 it(
   'completes despite a truncated latest backup, a wrong port, a missing role and a killed process',

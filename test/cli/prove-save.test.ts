@@ -9,6 +9,9 @@ import { z } from 'zod';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const DAY_MS = 86_400_000;
 const keptOf = ({ stdout }: { stdout: string }) =>

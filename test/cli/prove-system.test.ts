@@ -9,6 +9,9 @@ import { findRoots } from '../../electron/engine/backups/contents/find-roots.ts'
 import { withEntries } from '../../electron/engine/runbooks/authoring/extend-text.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 it('creates a signed system from the parts of an archive, adds a backup, and restores it live', async () => {
   const cli = commandFolder({ PASS: 'a long passphrase of Kim' });

@@ -15,6 +15,9 @@ import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { openFolder } from '../support/till.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const DEPENDS_ON = { blog: ['shop'], login: [], shop: ['login'], wiki: ['login'] };

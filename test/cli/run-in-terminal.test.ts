@@ -4,6 +4,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { RunAnswer } from '../integration/command-line.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const FRONT =
   'roles: { operator: {}, approver: {} }\nsecrets: { pw: { sources: [prompt], prompt: Password of the wiki } }\n';

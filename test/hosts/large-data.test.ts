@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { BLACKSTART } from '../integration/command-line.ts';
+import { cliCommand } from '../integration/command-line.ts';
 import { callCommand } from '../support/call-command.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { cutLink } from '../support/hosts/cut-connection.ts';
@@ -19,6 +19,9 @@ import { checksumsOf, fillShop, MB, untilStaged } from '../support/hosts/project
 import { installShop } from '../support/hosts/projects/shop.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { mountSmallDisk } from '../support/small-disk.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const SIZES = isLongRun ? { filesMb: 4000, databaseMb: 1000 } : { filesMb: 120, databaseMb: 30 };
 /** Slow enough to interrupt the transfer twice. */
@@ -56,7 +59,8 @@ it('rebuilds large data through a cut link and a kill', { timeout: 2 * FIRST_STA
     const words = ['recover', 'shop', '--to', target.url, '--incident-start', 'now', ...answers, ...common];
     // The laptop could only read a dump of this size, not load it.
     if (isLongRun) words.push('--proceed-not-ready', 'No sandbox has restored the database');
-    const child = spawn(BLACKSTART, words, { ...place, stdio: ['ignore', 'pipe', 'pipe'] });
+    const [program, ...args] = cliCommand(words);
+    const child = spawn(program, args, { ...place, stdio: ['ignore', 'pipe', 'pipe'] });
     onTestFinished(() => void child.kill('SIGKILL'));
     const output = Promise.all([text(child.stdout), text(child.stderr)]);
     const exit = once(child, 'exit');

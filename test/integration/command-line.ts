@@ -3,9 +3,15 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ensureBuilt } from '../../scripts/build.mjs';
+import { standInOption } from '../support/scrypt-modes.mjs';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
 export const BLACKSTART = join(ROOT, 'electron', 'cli', 'blackstart');
+const LAUNCHER_OPTIONS = [
+  '--disable-warning=ExperimentalWarning',
+  '--min-semi-space-size=16',
+  '--max-semi-space-size=32',
+];
 
 export interface CommandResult {
   status: number | null;
@@ -25,6 +31,13 @@ export interface CliEnvironment {
 // The launcher uses the bundle if it is newer than the sources, which makes each call start four times faster.
 await ensureBuilt(['engine']);
 
+/** Returns the launcher's argv. The launcher allows no preload, so with a stand-in for scrypt, Node runs the bundle itself. */
+export function cliCommand(argv: readonly string[]): [string, ...string[]] {
+  const standIn = standInOption();
+  if (standIn === null) return [BLACKSTART, ...argv];
+  return [process.execPath, ...LAUNCHER_OPTIONS, standIn, join(ROOT, 'build', 'engine', 'blackstart.mjs'), ...argv];
+}
+
 /** @param output the command's output, from any kind of runner */
 export function toResult(output: Pick<CommandResult, 'status' | 'stdout' | 'stderr'>): CommandResult {
   return {
@@ -37,7 +50,7 @@ export function toResult(output: Pick<CommandResult, 'status' | 'stdout' | 'stde
 }
 
 export async function blackstart(argv: readonly string[], place: CliEnvironment): Promise<CommandResult> {
-  const whole = [BLACKSTART, ...argv];
+  const whole = cliCommand(argv);
   const [program = '', ...rest] = place.as?.(whole) ?? whole;
   const child = spawn(program, rest, { cwd: place.cwd, env: { ...place.env }, stdio: ['ignore', 'pipe', 'pipe'] });
   const output = { stdout: '', stderr: '' };

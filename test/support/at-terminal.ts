@@ -1,7 +1,7 @@
 /** Runs the CLI in a pseudo-terminal, so that a test can read its output and type input. */
 import { spawn } from '@lydell/node-pty';
 import { onTestFinished } from 'vitest';
-import { BLACKSTART, type CliEnvironment } from '../integration/command-line.ts';
+import { cliCommand, type CliEnvironment } from '../integration/command-line.ts';
 
 export interface TerminalDriver {
   /** Waits for the text to appear after the previous match, then types `answer` and Enter if an answer is given. */
@@ -22,7 +22,7 @@ export function spawnInTerminal(
   argv: readonly string[],
   { env, cwd, as = (whole) => whole, patienceMs = PATIENCE_MS }: CliEnvironment & { patienceMs?: number },
 ): TerminalDriver {
-  const [program = '', ...rest] = as([BLACKSTART, ...argv]);
+  const [program = '', ...rest] = as(cliCommand(argv));
   const terminal = spawn(program, rest, { env: { ...env, NO_COLOR: '1' }, cwd, cols: 200, rows: 50 });
   let shown = '';
   let read = 0;

@@ -13,6 +13,9 @@ import { openConsoleEngine, type ConsoleEngine } from '../../../electron/engine/
 import { BLACKSTART } from '../../integration/command-line.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const WORDS = 'three wet gulls on a post';
 let cli: CommandFolder;

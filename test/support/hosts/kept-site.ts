@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { BLACKSTART } from '../../integration/command-line.ts';
+import { cliCommand } from '../../integration/command-line.ts';
 import { FIRST_START_MS } from './host-lab.ts';
 import { USER } from './projects/project.ts';
 import { runProgram } from './shell.ts';
@@ -16,8 +16,8 @@ export async function keepAndLogIn(
   env: Readonly<Record<string, string>>,
   options: readonly string[],
 ): Promise<{ child: ChildProcess; stdout: string }> {
-  const args = ['rehearse', 'billing', '--keep', '--data-dir', dataDir, ...options];
-  const child = spawn(BLACKSTART, args, { env: { ...env, PATH: process.env['PATH'] } });
+  const [program, ...args] = cliCommand(['rehearse', 'billing', '--keep', '--data-dir', dataDir, ...options]);
+  const child = spawn(program, args, { env: { ...env, PATH: process.env['PATH'] } });
   onTestFinished(() => void child.kill());
   let stdout = '';
   let stderr = '';

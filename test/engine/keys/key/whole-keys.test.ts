@@ -17,6 +17,9 @@ import { proveSamples } from '../../../../electron/engine/keys/verify/prove.ts';
 import { enrollKey, proveKey, describeKmsKey } from '../../../../electron/engine/keys/quorum/ask-quorum.ts';
 import { flipped } from '../../../support/shares.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 let folder = '';
 const at = (name: string): string => join(folder, name);

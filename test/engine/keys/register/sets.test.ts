@@ -12,6 +12,10 @@ import { findInstallation } from '../../../../electron/engine/base/tool/installa
 import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/window-api/page-engine.ts';
 import { callEngine } from '../../../support/call-engine.ts';
 import { blackstart } from '../../../integration/command-line.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const BY = 'Kim Lee';
 const WRONG = 'kind: openssl-enc\nmagic: gzip\ncypher: x\n';

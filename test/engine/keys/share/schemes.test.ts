@@ -20,6 +20,9 @@ import {
   vaultShares,
 } from '../../../support/shares.ts';
 import { diffuse } from '../../../support/ssss-diffusion.ts';
+import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 function read<S extends Share>(scheme: ShareSchemeReader<S>, bytes: Uint8Array | string): S {
   const readings = scheme.parse(Buffer.from(bytes));
