@@ -78,6 +78,7 @@ test('a pack has the plan, the summary, passes and failures, and an index that l
   expect([...files.keys()].map((path) => path.replace(/\d{4}-\d\d-\d\d-/u, '')).sort()).toEqual([
     'MANIFEST',
     'action-items.html',
+    'findings.html',
     'index.html',
     'recoveries/passed-wiki-2.html',
     'recoveries/passed-wiki.html',

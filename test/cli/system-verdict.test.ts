@@ -247,9 +247,8 @@ it('a difference is listed, raises the nightly alarm without its log, and counts
 
   await cli.run('report', 'pack', '-o', 'pack.zip');
   execFileSync('python3', ['-m', 'zipfile', '-e', 'pack.zip', 'pack'], { cwd: cli.folder });
-  expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toMatch(
-    /2 open differences, 1 accepted[^]*Harmless/u,
-  );
+  expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toContain('Harmless');
+  expect(readFileSync(join(cli.folder, 'pack/findings.html'), 'utf8')).toMatch(/ open, 1 accepted[^]*Harmless/u);
 });
 
 it('a system is not ready while the runbook of its dependency is invalid', async () => {

@@ -24,6 +24,7 @@ import {
   titleOf,
 } from './shared-parts.ts';
 import { kitBackupSteps } from '../printed-steps/kit-backups.ts';
+import { viewFindings } from './plan-findings.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
@@ -155,6 +156,11 @@ function renderGaps(gaps: readonly PlanGap[]): Element {
   return renderTable(['No.', 'Gap', 'Fix'], rows, 'gaps');
 }
 
+function renderSettled(facts: PlanFacts): Element[] {
+  const paragraphs = viewFindings(facts).settled.map(({ text }) => h('p', text));
+  return paragraphs.length === 0 ? [] : [h('h3', 'Exclusions, notes and accepted risks'), ...paragraphs];
+}
+
 function renderPreparation({ keys, kit }: PlanFacts): Element[] {
   const threshold = keys.find(({ key }) => key === (kit?.key ?? SNAPSHOT_ESCROW))?.versions[0]?.threshold ?? null;
   return [
@@ -181,7 +187,7 @@ export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Elem
     section('objectives', renderObjectives(facts)),
     section('contacts', renderContacts(facts)),
     section('keys', facts.keys.length === 0 ? [h('p', 'No key is split into shares.')] : facts.keys.flatMap(renderKey)),
-    section('gaps', [renderGaps(gaps)]),
+    section('gaps', [renderGaps(gaps), ...renderSettled(facts)]),
     section('prepare', renderPreparation(facts)),
   ];
 }

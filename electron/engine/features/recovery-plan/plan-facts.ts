@@ -10,6 +10,7 @@ import type { DataFolderReader } from '../../data-folder/open/read-data-folder.t
 import { readOrganisation } from './organisation.ts';
 import { type PlanContent, readPlanContent } from './plan-content.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
+import type { Finding } from '../../../contract/findings.ts';
 
 export interface PlanFacts extends PlanContent {
   kit: PlanKit | null;
@@ -18,6 +19,7 @@ export interface PlanFacts extends PlanContent {
   hostname: string;
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
+  findings: readonly Finding[];
   keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
   /** The number of runbooks that have errors, and are therefore not in the plan. */
@@ -31,7 +33,7 @@ export async function readPlanFacts(
   keyWarnings: readonly PaperWarning[],
 ): Promise<PlanFacts> {
   const entries = folder.library.list().filter((entry) => !isExample(entry));
-  const { systems } = await loadHome(folder, now);
+  const { systems, all_findings: findings } = await loadHome(folder, now);
   return {
     ...readPlanContent(folder, now),
     kit: readPlanKit(folder, now),
@@ -39,6 +41,7 @@ export async function readPlanFacts(
     organisation: readOrganisation(folder),
     hostname: hostname(),
     rows: new Map(systems.map((row) => [row.system, row])),
+    findings,
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,
     invalidRunbooks: entries.filter(({ runbook }) => runbook === null).length,

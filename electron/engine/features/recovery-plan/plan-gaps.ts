@@ -1,36 +1,24 @@
-/** Lists what is known to stand in the way of a recovery, each with its fix. No side effects. */
+/** Adds to the findings what the paper itself lacks, such as a kit, a contact or a command. No side effects. */
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isComplete, isWithinRto } from '../../../contract/recovery-time.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
-import { formatDuration, joinWithAnd, pluralize, systemName } from '../../../contract/wording.ts';
+import { formatDuration, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { isOnLaptop } from './plan-backups.ts';
 import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { withoutLaptopPaths } from './safe-text.ts';
 import { isBackupInKit, listKeysOf, listKitFiles } from './shared-parts.ts';
-import { toSinglePoints } from '../../../contract/single-points.ts';
+import { viewFindings, withTitles } from './plan-findings.ts';
 
-type Finding = Omit<PlanGap, 'systems'>;
+type OwnGap = Omit<PlanGap, 'systems'>;
 
 const SEE_KEY_STATUS = 'For the next step, run: blackstart keys status';
 
-const gapIf = (isThere: boolean, code: PlanGap['code'], text: string, fix: string): Finding[] =>
+const gapIf = (isThere: boolean, code: PlanGap['code'], text: string, fix: string): OwnGap[] =>
   isThere ? [{ code, text, fix }] : [];
 
-/** Other parts of Blackstart name a system after its id, as in "the backups of Shop and Wiki". The plan uses its title. */
-function withTitles(text: string, { systems }: PlanFacts): string {
-  const titles = new Map(
-    systems.flatMap(({ id, title }) => [id, systemName(id)].map((name) => [name, title] as const)),
-  );
-  if (titles.size === 0) return text;
-  const names = [...titles.keys()].toSorted((a, b) => b.length - a.length).join('|');
-  const name = String.raw`\b(?:${names})(?![\w/-]|\.\w)`;
-  const list = new RegExp(String.raw`(?<=\b(?:of|for|with|lacks|has) )${name}(?:(?:, | and )${name})*`, 'gu');
-  return text.replace(list, (found) => found.replace(new RegExp(name, 'gu'), (one) => titles.get(one) ?? one));
-}
-
-function listSharedGaps(facts: PlanFacts): Finding[] {
+function listSharedGaps(facts: PlanFacts): OwnGap[] {
   const { systems, invalidRunbooks } = facts;
   return [
     ...gapIf(
@@ -49,7 +37,7 @@ function listSharedGaps(facts: PlanFacts): Finding[] {
   ];
 }
 
-function listKitGaps(facts: PlanFacts): Finding[] {
+function listKitGaps(facts: PlanFacts): OwnGap[] {
   const { kit } = facts;
   if (kit === null) {
     const text = 'No recovery kit has been packed. The steps in this plan need one.';
@@ -116,7 +104,7 @@ function listKeyGaps(facts: PlanFacts): PlanGap[] {
 
 const nounOf = ({ name }: PlannedSecret): string => (name === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${name}`);
 
-function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts: PlanFacts): Finding[] {
+function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts: PlanFacts): OwnGap[] {
   const isReported = facts.rows.get(id)?.findings.some(({ code }) => code === 'backups-on-laptop') === true;
   const unplaced = backups.filter(
     ({ name, addresses }) =>
@@ -151,25 +139,15 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
   ];
 }
 
-function listResultGaps({ title }: PlannedSystem, row: SystemRow, facts: PlanFacts): Finding[] {
-  const fix = row.fix === null ? `Recover ${title}.` : `${withTitles(row.fix.title, facts)}.`;
-  const { verdict, recovery_time: time, main_runbook: runbook } = row;
+function listObjectiveGaps({ title }: PlannedSystem, row: SystemRow): OwnGap[] {
+  const { recovery_time: time, main_runbook: runbook, findings } = row;
   const unset = [row.rto_s === null ? 'RTO' : [], row.rpo_s === null ? 'RPO' : []].flat();
-  const isUnrehearsed = time === null || !isComplete(time);
   return [
     ...gapIf(
-      verdict !== 'ready' && !(verdict === 'not-rehearsed' && isUnrehearsed),
-      'status',
-      `${title}: ${row.answer}. ${withTitles(row.because, facts)}`,
-      fix,
-    ),
-    ...gapIf(
-      isUnrehearsed,
+      (time === null || !isComplete(time)) && findings.every(({ code }) => code !== 'not-rehearsed'),
       'not-rehearsed',
       `The recovery of ${title} has never been rehearsed${time === null ? '' : ' in full'}, so its recovery time is unknown.`,
-      verdict === 'not-rehearsed' && row.fix?.action !== 'rehearse'
-        ? fix
-        : `To rehearse it, run: blackstart rehearse ${runbook}`,
+      `To rehearse it, run: blackstart rehearse ${runbook}`,
     ),
     ...gapIf(
       time !== null && isWithinRto(time) === false,
@@ -186,7 +164,7 @@ function listResultGaps({ title }: PlannedSystem, row: SystemRow, facts: PlanFac
   ];
 }
 
-function listStepGaps(system: PlannedSystem): Finding[] {
+function listStepGaps(system: PlannedSystem): OwnGap[] {
   const { title, procedures, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles } = system;
   const withoutCommands = procedures
     .flatMap(({ stages }) => stages.flatMap(({ steps }) => steps))
@@ -220,7 +198,7 @@ function listStepGaps(system: PlannedSystem): Finding[] {
   ];
 }
 
-function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
+function listSystemGaps(system: PlannedSystem, facts: PlanFacts): OwnGap[] {
   const { id, title, audiences, dependsOn } = system;
   const row = facts.rows.get(id);
   const unreachable = audiences.filter(({ lacksPeople }) => lacksPeople).map((one) => one.title);
@@ -232,13 +210,13 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
   return [
     ...facts.alteredRunbooks
       .filter((runbook) => runbook.system === id)
-      .map((runbook): Finding => {
+      .map((runbook): OwnGap => {
         const text = `Runbook “${runbook.title}” was changed after it was signed, so its steps may not be trustworthy.`;
         return { code: 'runbook', text, fix: 'Review the change, and sign the runbook again.' };
       }),
     ...listStepGaps(system),
     ...listLocationGaps(system, facts),
-    ...(row === undefined ? [] : listResultGaps(system, row, facts)),
+    ...(row === undefined ? [] : listObjectiveGaps(system, row)),
     ...gapIf(
       outside.length > 0,
       'runbook',
@@ -259,12 +237,7 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
 export function listGaps(facts: PlanFacts): PlanGap[] {
   const gaps: PlanGap[] = [
     ...listSharedGaps(facts).map((gap) => ({ ...gap, systems: [] })),
-    ...toSinglePoints([...facts.rows.values()].flatMap((row) => row.findings))
-      // Unlike this warning, the gaps of each system know which keys are in the kit.
-      .filter(({ code }) => code !== 'key-on-laptop')
-      .map(({ systems, text, fix }) => {
-        return { code: 'single-point', systems, text: withTitles(text, facts), fix } as const;
-      }),
+    ...viewFindings(facts).gaps,
     ...listKeyGaps(facts),
     ...facts.systems.flatMap((system) =>
       listSystemGaps(system, facts).map((gap) => ({ ...gap, systems: [system.id] })),

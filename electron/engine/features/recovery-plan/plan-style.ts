@@ -6,7 +6,7 @@
 const PLAN_CSS = `
 .plan h2{font-size:16px;margin:1.5rem 0 .4rem;overflow-wrap:anywhere} .plan h3{font-size:13.5px;margin:1.1rem 0 .3rem} .plan h4{font-size:12.5px;margin:.9rem 0 .2rem;break-after:avoid}
 .plan :is(p,li,h3,h4){overflow-wrap:anywhere} .plan td{overflow-wrap:anywhere;min-width:4.5rem} .plan td.short{min-width:0} .plan td span{white-space:normal} .plan th{color:var(--t2)}
-.gaps td:last-child{width:38%} .scope td:last-child{width:26%} .plan dl{grid-template-columns:8rem 1fr} .plan dt{color:var(--t2)}
+.gaps td:last-child{width:30%} .scope td:last-child{width:26%} .plan dl{grid-template-columns:8rem 1fr} .plan dt{color:var(--t2)}
 .plan .lead{break-after:avoid} .plan .system>h2{font-size:20px;margin-top:2rem;border-bottom-width:4px} .system>dl{break-inside:avoid;break-after:avoid} .system>table{margin-top:.6rem} .plan>section:last-child{break-before:avoid}
 .first{font-size:13px;margin:.3rem 0;padding-left:1.4rem} .first li{margin:.35rem 0} .first li::marker{font-weight:700}
 .contents{columns:2;column-gap:2rem;list-style:none;margin:0 0 .8rem;padding:0} .contents li{break-inside:avoid;padding:1px 0} .contents a{color:inherit;text-decoration:none}

@@ -111,14 +111,18 @@ export function findNotRehearsed(facts: VerdictFacts): FindingDraft | null {
   return because(whyNotRehearsed(facts), 'rehearse');
 }
 
+function describeEarlier(id: string, { snapshot }: VerdictFacts): string {
+  const change = snapshot?.hasChangedSince?.(id) === false ? '' : '; production has changed since';
+  return ` That was snapshot ${id}${change}.`;
+}
+
 export function describeReady(facts: VerdictFacts): string {
   const { system, snapshot, isFromLocalFile, links, now } = facts;
   const [passed] = listPassed(facts);
   if (passed === undefined) throw new Error(`${system} has neither a finding nor a rehearsal`);
   const { scope, snapshot: id } = passed.coverage;
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
-  const changed =
-    id === null || id === snapshot?.latest ? '' : ` That was snapshot ${id}; production has changed since.`;
+  const changed = id === null || id === snapshot?.latest ? '' : describeEarlier(id, facts);
   const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
   const routes = (links?.outside_routes ?? []).map((route) => ` Not compared: ${describeOutsideRoute(route)}.`);
   return `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${routes.join('')}${changed}${blind}`;

@@ -31,6 +31,7 @@ import { findUnconfinable } from '../../runbooks/system-file/platforms/kubernete
 import type { Finding } from '../../../contract/findings.ts';
 import { type FirstSeen, readFirstSeen } from '../../findings/first-seen.ts';
 import { listStoredFindings } from './stored-findings.ts';
+import { hasProductionChanged } from '../../snapshots/store/changes.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -39,6 +40,8 @@ export interface SnapshotFacts {
   stopped?: RefreshResult['stopped'];
   /** See `SnapshotCatalog.isStopped`. */
   isStopped?: (id: string) => boolean;
+  /** False if the latest snapshot only replaced that one because of an exclusion, or to store more. */
+  hasChangedSince?: (id: string) => boolean;
 }
 
 export interface LaptopFacts {

@@ -11,6 +11,7 @@ import type { KnownWays } from './recovery-needs.ts';
 import { findSinglePoints } from './single-points.ts';
 import { listCarriedFindings } from '../../recovery/incident/carried-findings.ts';
 import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts';
+import { findingsOfExclusions } from './exclusions.ts';
 
 export interface StoredSystem {
   system: string;
@@ -21,9 +22,11 @@ export interface StoredSystem {
 
 export function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
   const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
+  const [exclude] = stored.runbooks.flatMap(({ system }) => system?.definition.snapshot?.exclude ?? []);
   return [
     ...findSinglePoints(filled, known),
     ...listRefreshNotes(stored),
+    ...findingsOfExclusions(stored.system, exclude),
     ...listCarriedFindings(stored.journal, stored.system),
     ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),
   ];

@@ -25,7 +25,8 @@ import { yearCsv } from '../year/year-csv.ts';
 import { summariseYear, yearPaper } from '../year/year-page.ts';
 import { withYearSources, type YearSources } from '../year/year-sources.ts';
 import { buildRecoveryPlan } from './recovery-plan.ts';
-import { buildComparisonsPage } from '../audit-pack/comparisons-page.ts';
+import { comparisonsPage, findingsPage } from '../audit-pack/status-pages.ts';
+import { loadHome } from '../status/collect-home.ts';
 
 const VERIFIER = new URL('../../../../build/engine/verifier.html', import.meta.url);
 const VERIFIER_NAME = 'blackstart-verifier.html';
@@ -60,7 +61,7 @@ async function collect(draft: PackDraft, sources: YearSources, period: ReportPer
   const documents = [
     await addPlan(draft),
     ...addSummaries(draft, sources, summary),
-    ...(await addComparisons(draft, sources)),
+    ...(await addStatus(draft, sources)),
   ];
   const { grouping, selected } = selectEvidence(listEvidence(sources, summary));
   const addReport = createReportAdder(folder, files, sign);
@@ -88,10 +89,12 @@ async function addPlan({ folder, files, sign }: PackDraft): Promise<Document> {
   }
 }
 
-async function addComparisons({ files, sign }: PackDraft, sources: YearSources): Promise<Document[]> {
-  const page = await buildComparisonsPage(sources);
-  if (page === null) return [];
-  return [{ title: page.paper.title, about: page.about, file: files.add('comparisons.html', sign(page.paper)) }];
+async function addStatus({ files, sign }: PackDraft, { folder, clock }: YearSources): Promise<Document[]> {
+  const { systems, all_findings: findings } = await loadHome(folder, clock.now());
+  if (systems.length === 0) return [];
+  return [findingsPage(findings), comparisonsPage(systems)]
+    .filter((page) => page !== null)
+    .map(({ path, paper, about }) => ({ title: paper.title, about, file: files.add(path, sign(paper)) }));
 }
 
 function addSummaries({ files, sign }: PackDraft, sources: YearSources, summary: YearReport): Document[] {

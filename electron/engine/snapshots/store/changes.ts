@@ -251,6 +251,20 @@ export function compareSnapshots(before: ProductionState, later: ProductionState
     : changes;
 }
 
+/**
+ * A service that was excluded in between takes its image, files and secrets along, which cannot be told from a change.
+ * @param before Null if it has been pruned.
+ */
+export function hasProductionChanged(
+  before: ProductionState | null,
+  later: ProductionState | null,
+  excluded: readonly string[],
+): boolean {
+  if (before === null || later === null) return true;
+  const changes = compareSnapshots(before, later);
+  return changes.length > 0 && !changes.some(({ name, after }) => after === null && excluded.includes(name));
+}
+
 const ROUTINE = new Set<SnapshotChange['what']>(['certificate', 'data', 'database']);
 
 /** Renewed certificates and new data items do not change what runs on the host. */
