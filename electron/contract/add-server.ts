@@ -1,7 +1,7 @@
 /** The proposal for everything that one scan has found. Adding one system is the same, with one row selected. */
 import { z } from 'zod';
 import { AddedSystem, AddSettings, FoundBackup, SystemProposal } from './add-system.ts';
-import { UnprotectedItem } from './not-protected.ts';
+import { Finding, findingsFor, isOpen } from './findings.ts';
 import { pluralize } from './wording.ts';
 
 export const NIGHTLY_TIME = '03:30';
@@ -26,20 +26,22 @@ export type ProposedRow = z.infer<typeof ProposedRow>;
 
 /** The key under which a reason in the row's `exclude` settles the decision. */
 const exclusion = z.string().optional();
-const about = { title: z.string(), detail: z.string() };
 
-/** No decision blocks the confirmation. What is left open shows in the status afterwards. */
+/** How a finding is settled before its system is saved. None blocks the confirmation. What is left open shows in the status afterwards. */
 export const Decision = z.discriminatedUnion('kind', [
   /** The data item has no backup, or its backup lacks a part. Select another one, or exclude the item. */
-  z.object({ kind: z.literal('data'), ...about, row: z.string(), item: z.string() }),
+  z.object({ kind: z.literal('data'), row: z.string(), item: z.string() }),
   /** The row needs something that is not being added. `provider` is the row to select, if there is one. */
-  z.object({ kind: z.literal('need'), ...about, row: z.string(), provider: z.string().nullable(), exclusion }),
+  z.object({ kind: z.literal('need'), row: z.string(), provider: z.string().nullable(), exclusion }),
   /** The row could not be read, or a part of it would not come back. Fix the server, then scan again. */
-  z.object({ kind: z.literal('problem'), ...about, row: z.string(), exclusion }),
+  z.object({ kind: z.literal('problem'), row: z.string(), exclusion }),
   /** Ignore the item, or select `row` if it is not null. */
-  z.object({ kind: z.literal('not-protected'), ...about, item: z.string(), row: z.string().nullable() }),
+  z.object({ kind: z.literal('not-protected'), item: z.string(), row: z.string().nullable() }),
 ]);
 export type Decision = z.infer<typeof Decision>;
+
+export const ProposedFinding = Finding.extend({ decision: Decision.optional() });
+export type ProposedFinding = z.infer<typeof ProposedFinding>;
 
 /** Another host that runs a database of these systems. `from` is the likely address for its scan. */
 export const NextServer = z.object({ host: z.string(), from: z.string(), needed_by: z.array(z.string()) });
@@ -48,10 +50,9 @@ export type NextServer = z.infer<typeof NextServer>;
 export const ServerProposal = z.object({
   /** The host or cluster. Null if a local file was read. */
   server: z.string().nullable(),
-  decisions: z.array(Decision),
+  findings: z.array(ProposedFinding),
   /** In recovery order. */
   rows: z.array(ProposedRow),
-  ignored: z.array(UnprotectedItem),
   /** How many services, ports and jobs are part of the operating system. */
   os_items: z.int(),
   backups: z.array(FoundBackup),
@@ -62,8 +63,6 @@ export const ServerProposal = z.object({
   next_servers: z.array(NextServer),
   /** What an empty cluster must provide for the selected rows. Empty for a server. */
   requirements: z.array(z.object({ label: z.string(), value: z.string() })).optional(),
-  /** What could not be listed, and backups that nothing restores. */
-  notes: z.array(z.string()),
   /** If `is_scheduled`, this data folder has a nightly run at that time already, and none is offered. */
   nightly: z.object({ at: z.string(), is_scheduled: z.boolean() }),
   /** The size of the distinct images of the selected rows. Null if one is unknown. */
@@ -96,8 +95,17 @@ export const listChanged = ({ linked, with_new_sandbox: others = [] }: AddedServ
 export const selectedDetails = ({ rows }: Pick<ServerProposal, 'rows'>): NonNullable<ProposedRow['details']>[] =>
   rows.flatMap(({ details }) => details ?? []);
 
+/** Splits the findings into those that need a decision, and all others. */
+export function viewProposal({ findings }: Pick<ServerProposal, 'findings'>) {
+  const shown: ProposedFinding[] = findingsFor('proposal', findings);
+  const isUndecided = (one: ProposedFinding): one is Finding & { decision: Decision } =>
+    one.decision !== undefined && isOpen(one);
+  return { decisions: shown.filter(isUndecided), others: shown.filter((one) => !isUndecided(one)) };
+}
+
 export function describeServer(proposal: ServerProposal): { headline: string; detail: string } {
-  const { server, rows, decisions, backups } = proposal;
+  const { server, rows, backups } = proposal;
+  const { decisions } = viewProposal(proposal);
   const found = `Found ${pluralize(rows.length, 'system', 'systems')}${server === null ? '' : ` on ${server}`}.`;
   const added = rows.filter(({ state }) => state === 'added').length;
   const tested = backups.filter(({ problem }) => problem === null).length;

@@ -154,10 +154,6 @@ export const SystemProposal = z.object({
   tls: TlsSurvey,
   files: z.int(),
   free_bytes: z.number(),
-  /** What could not be read, or would not come back in a rebuild. */
-  gaps: z.array(z.string()),
-  /** What the proposal has guessed, and what a rebuild cannot do. They do not affect the verdict. */
-  notes: z.array(z.string()),
   /** Where the proposed text of the health check was found, or why none is proposed. */
   health_note: z.string(),
   /** The kinds of health check that the system can get, and the ids of the databases that a query can ask. */
@@ -274,22 +270,6 @@ export function uncoveredData(proposal: SystemProposal, settings: AddSettings): 
       providerSnapshotOf(item, settings) === undefined &&
       !Object.hasOwn(settings.exclude, item.id),
   );
-}
-
-/** Names what a person may expect a rebuild to restore from a backup, although it does not. */
-export function describeUnrestored(proposal: SystemProposal, { covers }: AddSettings): string[] {
-  const selected = Object.values(covers);
-  const { config_folders: folders, unmatched_backups: backups } = proposal;
-  return [
-    ...backups
-      .filter(({ choices }) => !choices.some((id) => selected.includes(id)))
-      .map(({ title }) => `Backup ${title} matches no data, so a rebuild does not restore it.`),
-    ...(folders.length === 0
-      ? []
-      : [
-          `Mounted folders stored as config: ${folders.join(', ')}. A rebuild restores them from the snapshot, not from a backup.`,
-        ]),
-  ];
 }
 
 /** Gives the item a backup or a reason, never both. */

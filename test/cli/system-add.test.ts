@@ -365,8 +365,22 @@ it('excludes a managed database and a gap by the keys that their messages name',
   const managed = COMPOSE.replace('APP_URL:', 'DB_HOST: rented.invalid, APP_URL:');
   cli.write('project/compose.yaml', managed.replace("'uploads:", "'/home:/homes', 'uploads:"));
   const keys = ['database:DB_HOST', 'folder:/home'];
-  expect((await cli.add(...FROM)).stdout).toMatch(/rented\.invalid.*can write to \/home/su);
+  expect(JSON.parse((await cli.add(...FROM)).stdout)).toMatchObject({
+    proposal: {
+      gaps: expect.arrayContaining([
+        expect.stringContaining('rented.invalid'),
+        expect.stringContaining('write to /home'),
+      ]),
+      notes: expect.arrayContaining([expect.stringContaining('cannot pause')]),
+    },
+    server: {
+      ignored: [],
+      decisions: expect.arrayContaining([expect.objectContaining({ title: 'Shop: incomplete', exclusion: keys[1] })]),
+    },
+  });
   const added = await cli.add(...FROM, '--yes', ...keys.flatMap((key) => ['--exclude', `${key}=Restored elsewhere`]));
   expect(new SnapshotCatalog(cli.data).latest('shop')?.links?.needs, added.stdout).toEqual([]);
   expect(JSON.stringify(new SnapshotCatalog(cli.data).latest('shop')?.gaps)).not.toContain('/home');
+  await cli.run('plan', '-o', 'plan.html', '--vault-passphrase-env', 'VAULT');
+  expect(cli.read('plan.html')).toContain('Excluded from the recovery: folder:/home (Restored elsewhere).');
 });

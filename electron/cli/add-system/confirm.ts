@@ -1,16 +1,17 @@
 /** The one confirmation of `system add`. Any other answer changes something, and shows the proposal again. */
-import type { Decision, ProposedRow } from '../../contract/add-server.ts';
+import { type Decision, type ProposedRow, viewProposal } from '../../contract/add-server.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { untilAccepted } from '../ask-line.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { askBackups, askCover, askObjectives, changeSetting } from './ask-settings.ts';
 import { Draft, type NightlyOffer, type ServerDraft } from './draft.ts';
-import { printProposal } from './print-proposal.ts';
+import { printProposal, settingLabelsOf } from './print-proposal.ts';
 import { printDraft } from './print-server.ts';
 import { withCover } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
+import { describeFinding, type Finding } from '../../contract/findings.ts';
 
 async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
   if (state === 'unselected') await server.select(id, true);
@@ -49,9 +50,22 @@ async function askExclusion(
   return reason !== '';
 }
 
-async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): Promise<boolean> {
-  const row = server.proposal.rows.find(({ id }) => id === decision.row);
-  dialog.say(`${decision.title}. ${decision.detail}`);
+/** Returns true if the row was added. A command that names one system adds no other. */
+async function offerRow(dialog: Dialog, server: ServerDraft, id: string | null): Promise<boolean> {
+  const row = server.proposal.rows.find((one) => one.id === id);
+  if (row === undefined) return false;
+  if (server.named === undefined) return (await dialog.agrees(`Add ${row.name}?`)) && openRow(dialog, server, row);
+  dialog.say(`To add ${row.name} too, use --all instead of a name.`);
+  return false;
+}
+
+async function decide(
+  dialog: Dialog,
+  server: ServerDraft,
+  finding: Finding & { decision: Decision },
+): Promise<boolean> {
+  const { decision } = finding;
+  dialog.say(describeFinding(finding));
   switch (decision.kind) {
     case 'data': {
       const draft = new Draft(server, decision.row);
@@ -60,14 +74,18 @@ async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): 
       return true;
     }
     case 'need':
-      if (decision.provider === null) return askExclusion(dialog, server, decision);
-      await server.select(decision.provider, true);
-      return true;
-    case 'problem':
+      return (await offerRow(dialog, server, decision.provider)) || askExclusion(dialog, server, decision);
+    case 'problem': {
       if (decision.exclusion !== undefined) return askExclusion(dialog, server, decision);
-      return row !== undefined && openRow(dialog, server, row);
+      if (finding.prerequisite !== 'tls') {
+        dialog.say('Fix this, then run the command again. You can also continue, and fix it later.');
+        return false;
+      }
+      const draft = new Draft(server, decision.row);
+      return changeSetting(dialog, draft, String(settingLabelsOf(draft.proposal).indexOf('TLS') + 1));
+    }
     case 'not-protected':
-      if (row !== undefined && (await dialog.agrees(`Add ${row.name}?`))) return openRow(dialog, server, row);
+      if (await offerRow(dialog, server, decision.row)) return true;
       await untilAccepted(dialog.session, async () => {
         const reason = await dialog.ask('Reason to ignore it (Enter to skip): ');
         if (reason !== '') server.addition.ignore(decision.item, reason);
@@ -79,11 +97,11 @@ async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): 
 /** Returns true if the proposal may have changed. */
 async function change(dialog: Dialog, server: ServerDraft, typed: string): Promise<boolean> {
   const { proposal, named } = server;
+  const finding = viewProposal(proposal).decisions.find((_, index) => typed === `d${index + 1}`);
+  if (finding !== undefined) return decide(dialog, server, finding);
   if (named !== undefined) return changeSetting(dialog, named, typed);
   const row = proposal.rows[Number(typed) - 1];
   if (row !== undefined) return openRow(dialog, server, row);
-  const decision = typed.startsWith('d') ? proposal.decisions[Number(typed.slice(1)) - 1] : undefined;
-  if (decision !== undefined) return decide(dialog, server, decision);
   const [first] = server.selected;
   if (first === undefined || !['b', 'o'].includes(typed)) return false;
   if (typed === 'b') await askBackups(dialog, server);
@@ -92,8 +110,8 @@ async function change(dialog: Dialog, server: ServerDraft, typed: string): Promi
 }
 
 function listKeys({ proposal, named }: ServerDraft): string[] {
-  if (named !== undefined) return ['a number to change a setting'];
-  const decisions = proposal.decisions.length === 0 ? [] : ['d1 for the first decision'];
+  const decisions = viewProposal(proposal).decisions.length === 0 ? [] : ['d1 for the first decision'];
+  if (named !== undefined) return [...decisions, 'a number to change a setting'];
   return [...decisions, 'a number for a system', 'b for more backups', 'o for RTO and RPO'];
 }
 

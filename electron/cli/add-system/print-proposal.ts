@@ -8,7 +8,6 @@ import {
   describeSavedCredentials,
   describeUncovered,
   describeTls,
-  describeUnrestored,
   isTlsSettled,
   neededData,
   type ProposedData,
@@ -153,8 +152,7 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
     );
   }
   const problems = [...describeUnusable(proposal.backups), ...describeLogins(proposal, settings)];
-  for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps, ...proposal.notes])
-    terminal.line('', terminal.paint('amber', problem));
+  for (const problem of problems) terminal.line('', terminal.paint('amber', problem));
   const { amount, what, bytes } = describeCopy(proposal, settings);
   terminal.line(
     '',

@@ -1,6 +1,7 @@
 /** Prints the proposal: the decisions and the table of a server, or the details of one system and what else runs there. */
 import {
-  type Decision,
+  type ProposedFinding,
+  viewProposal,
   describeObjectives,
   describeServer,
   type ProposedRow,
@@ -17,6 +18,8 @@ import { describeUnusable, printProposal, describeLogins } from './print-proposa
 import { describeFreeSpace } from '../../contract/disk-space.ts';
 import { printRequirements } from '../print-requirements.ts';
 import { isCluster } from '../../contract/cluster-address.ts';
+import { describeFinding, labelOf, nameOwners, ownerOf } from '../../contract/findings.ts';
+import { shellWord } from '../../contract/quoting.ts';
 
 const MARKS: Readonly<Record<ProposedRow['state'], string>> = {
   selected: '[x]',
@@ -30,25 +33,42 @@ function paintData(terminal: Terminal, { state, text }: ProposedRow['data']): st
   return state === 'ok' ? `${terminal.paint('green', '✓')} ${text}` : terminal.paint('red', `✕ ${text}`);
 }
 
-/** Returns the options that make the decision without a prompt. */
-function describeOptions(decision: Decision, { addition }: ServerDraft): string[] {
-  if (decision.kind === 'not-protected') return [`To ignore it: --ignore ${decision.item}=REASON`];
-  if (decision.kind !== 'data') return [];
-  const name = `${addition.additionOf(decision.row).system}/${decision.item}`;
-  return [`Use --backup-for ${name}=PATH, or --exclude ${name}=REASON`];
+/**
+ * Returns the options that make the decision without a prompt.
+ * @param prefix With --all, an option starts with the system and a slash.
+ */
+function describeOptions({ decision, prerequisite }: ProposedFinding, prefix: string): string[] {
+  if (decision === undefined) return [];
+  if (decision.kind === 'not-protected') return [`To ignore it: --ignore ${shellWord(decision.item)}=REASON`];
+  if (prerequisite === 'tls') return [`If it needs no certificate: --not-needed ${prefix}tls=REASON`];
+  const key = decision.kind === 'data' ? decision.item : decision.exclusion;
+  if (key === undefined) return [];
+  const name = shellWord(`${prefix}${key}`);
+  return [`Use ${decision.kind === 'data' ? `--backup-for ${name}=PATH, or ` : ''}--exclude ${name}=REASON`];
 }
 
-function printDecisions(terminal: Terminal, draft: ServerDraft, { decisions }: ServerProposal): void {
-  const isAsked = terminal.interactive && draft.options.yes !== true;
+/** The commands that `printFindings` offers need a saved system, so a proposal numbers its decisions instead. */
+export function printProposedFindings(
+  terminal: Pick<Terminal, 'line' | 'paint' | 'interactive'>,
+  proposal: Pick<ServerProposal, 'findings'>,
+  { yes, all }: Pick<ServerDraft['options'], 'yes' | 'all'>,
+): void {
+  const { decisions, others } = viewProposal(proposal);
+  const isAsked = terminal.interactive && yes !== true;
+  const headOf = (finding: ProposedFinding): string => `${nameOwners(finding)}: ${labelOf(finding)}.`;
+  if (others.length > 0) terminal.line('', 'Notes');
+  for (const finding of others) terminal.line(`    ${headOf(finding)} ${describeFinding(finding)}`);
   if (decisions.length > 0) terminal.line('', 'Needs a decision');
-  for (const [index, decision] of decisions.entries())
+  for (const [index, finding] of decisions.entries()) {
     terminal.line(
-      `${`d${index + 1}`.padEnd(4)}${terminal.paint('amber', decision.title)}`,
-      ...[decision.detail, ...(isAsked ? [] : describeOptions(decision, draft))].map((line) => `    ${line}`),
+      `${`d${index + 1}`.padEnd(4)}${terminal.paint('amber', headOf(finding))} ${describeFinding(finding)}`,
     );
+    const options = isAsked ? [] : describeOptions(finding, all === true ? `${ownerOf(finding)}/` : '');
+    for (const line of options) terminal.line(`    ${line}`);
+  }
 }
 
-function printTable(terminal: Terminal, { server, rows, ignored, os_items: osItems }: ServerProposal): void {
+function printTable(terminal: Terminal, { server, rows, os_items: osItems }: ServerProposal): void {
   const cells = rows.map((row, index) => [
     String(index + 1),
     MARKS[row.state],
@@ -61,7 +81,6 @@ function printTable(terminal: Terminal, { server, rows, ignored, os_items: osIte
   terminal.line('', ...formatColumns([['', '', 'System', 'Runs as', 'Address', 'Depends on', 'Data'], ...cells]));
   const whole = isCluster(server) ? 'Kubernetes itself' : 'the operating system';
   if (osItems > 0) terminal.line('', `${pluralize(osItems, 'other item is', 'other items are')} part of ${whole}.`);
-  for (const item of ignored) terminal.line(`Ignored: ${item.title} (${item.ignored ?? ''})`);
 }
 
 function printTotals(terminal: Terminal, proposal: ServerProposal): void {
@@ -73,9 +92,6 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   for (const one of selected)
     for (const line of describeLogins(one.proposal, one.settings, `${systemIdOf(one.settings.name)}/`))
       terminal.line(terminal.paint('amber', line));
-  for (const { settings } of selected)
-    for (const [item, reason] of Object.entries(settings.exclude))
-      terminal.line(`Excluded from ${settings.name}: ${item} (${reason})`);
   terminal.line(
     '',
     `Recovery time and recovery point objectives: ${describeObjectives(proposal)}.`,
@@ -86,15 +102,14 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   );
 }
 
-function printNamed(terminal: Terminal, named: Draft, { server, decisions, notes }: ServerProposal): void {
+function printNamed(terminal: Terminal, named: Draft, proposal: ServerProposal): void {
   printProposal(terminal, named.proposal, named.settings);
-  const others = decisions.filter(({ kind }) => kind === 'not-protected');
-  const advice = isCluster(server)
+  printProposedFindings(terminal, proposal, named.server.options);
+  const advice = isCluster(proposal.server)
     ? 'The cluster runs more. To add all of it, use --all instead of a name, and leave out the namespace.'
     : 'The server runs more. To add all of it, use --all instead of a name.';
-  if (others.length > 0) terminal.line('', advice);
-  for (const { title, detail } of others) terminal.line(`  ${terminal.paint('amber', title)}. ${detail}`);
-  for (const note of notes) terminal.line('', terminal.paint('amber', note));
+  if (viewProposal(proposal).decisions.some(({ code }) => code === 'not-protected')) terminal.line('', advice);
+  terminal.line('');
 }
 
 export function describeNightly(nightly: ServerProposal['nightly'], { wantsNightly }: NightlyOffer): string {
@@ -108,19 +123,11 @@ export function printDraft(terminal: Terminal, draft: ServerDraft): void {
   if (named === undefined) {
     const { headline, detail } = describeServer(proposal);
     terminal.line('', terminal.paint('bold', headline), detail);
-    for (const note of [...describeUnusable(proposal.backups), ...proposal.notes])
-      terminal.line('', terminal.paint('amber', note));
-    printDecisions(terminal, draft, proposal);
+    for (const note of describeUnusable(proposal.backups)) terminal.line('', terminal.paint('amber', note));
+    printProposedFindings(terminal, proposal, draft.options);
     printTable(terminal, proposal);
     printTotals(terminal, proposal);
   } else printNamed(terminal, named, proposal);
   terminal.line(describeNightly(proposal.nightly, draft));
   printRequirements(terminal, 'cluster', proposal.requirements);
-}
-
-/** For a named system, `proposal` keeps its released form, and `server` has the rest. */
-export function toProposalJson({ proposal, named }: ServerDraft) {
-  if (named === undefined) return { proposal };
-  const rows = proposal.rows.map((row) => ({ ...row, details: null }));
-  return { proposal: { ...named.proposal, settings: named.settings }, server: { ...proposal, rows } };
 }

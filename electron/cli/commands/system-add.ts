@@ -17,7 +17,8 @@ import {
   requireValidOptions,
   withAddOptions,
 } from '../add-system/options.ts';
-import { printDraft, toProposalJson } from '../add-system/print-server.ts';
+import { toProposalJson } from '../add-system/proposal-json.ts';
+import { printDraft } from '../add-system/print-server.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
@@ -94,7 +95,7 @@ async function confirmAndAdd(
 ): Promise<AddedServer> {
   const { selected, proposal } = draft;
   const add = (): Promise<AddedServer> => draft.withProgress((search) => draft.addition.add(search));
-  const isSettled = selected.length + proposal.decisions.length === 0 && proposal.ignored.length === 0;
+  const isSettled = selected.length === 0 && proposal.findings.every(({ decision }) => decision === undefined);
   if (options.yes === true || isSettled) {
     printDraft(session.terminal, draft);
     return add().catch((thrown: unknown) => withFlagHint(thrown, draft));

@@ -10,7 +10,7 @@ import { toSentence } from '../../contract/wording.ts';
 import { actionFor, createFinding, type FindingDraft } from './create-finding.ts';
 import { findingsOfComparison } from './of-comparison.ts';
 
-const LEVELS: Readonly<Record<Observation['outcome'], FindingLevel>> = {
+export const LEVELS: Readonly<Record<Observation['outcome'], FindingLevel>> = {
   fail: 'not-ready',
   warn: 'at-risk',
   unknown: 'not-checked',

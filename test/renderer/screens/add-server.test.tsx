@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AddedServer, ProposedRow, ServerProposal } from '../../../electron/contract/add-server.ts';
+import type { AddedServer, Decision, ProposedRow, ServerProposal } from '../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../electron/contract/add-system-methods.ts';
 import { HomeView } from '../../../electron/contract/home.ts';
 import { AddedPage } from '../../../renderer/src/screens/add-system/AddedPage.tsx';
@@ -15,6 +15,7 @@ import {
 import { sampleProposal } from '../../support/sample-proposal.ts';
 import { markupOf, textOf } from '../../support/static-screen.tsx';
 import { answersOf } from '../harness/scenes.ts';
+import { expectView, oneOfEachCode } from '../../support/findings.ts';
 
 const VIEW: AddView = {
   request: null,
@@ -48,15 +49,13 @@ function rowOf(name: string, proposal = sampleProposal()): ProposedRow {
 function form(changed: Partial<ServerProposal>, view = VIEW) {
   const proposal: ServerProposal = {
     server: 'app1',
-    decisions: [],
+    findings: [],
     rows: [rowOf('Shop'), rowOf('Wiki')],
-    ignored: [],
     os_items: 0,
     backups: [],
     known_backups: [],
     needs_backups: false,
     next_servers: [],
-    notes: [],
     nightly: { at: '03:30', is_scheduled: false },
     copy_bytes: 1e9,
     free_bytes: 1e11,
@@ -64,6 +63,14 @@ function form(changed: Partial<ServerProposal>, view = VIEW) {
   };
   return <ProposalForm view={view} proposal={proposal} onStarted={() => {}} />;
 }
+
+const findingsWith = (decision: Decision) =>
+  oneOfEachCode('shop').map((one) => (one.code === 'unmet-need' ? { ...one, decision } : one));
+
+it('shows every finding', () => {
+  const findings = findingsWith({ kind: 'problem', row: 'Shop' });
+  expectView('proposal', findings, textOf(form({ findings })));
+});
 
 it('asks for the backups before it offers to add', () => {
   expect(textOf(form({ needs_backups: true }))).toContain(DATA.find);
@@ -75,7 +82,7 @@ it('opens the details of a single system, and offers the row that it needs', () 
   const shown = textOf(
     form({
       rows: [rowOf('Shop'), { ...rowOf('Proxy'), state: 'unselected', details: null }],
-      decisions: [{ kind: 'need', title: 'Shop: needs a proxy', detail: '', row: 'Shop', provider: 'Proxy' }],
+      findings: findingsWith({ kind: 'need', row: 'Shop', provider: 'Proxy' }),
     }),
   );
   expect(shown).toContain(SETTINGS.title);
@@ -120,7 +127,7 @@ it('counts a system that was not added, and reports a schedule that failed', () 
 });
 
 it('offers to exclude a gap only if it has a key', () => {
-  const decision = { kind: 'problem', title: 'Shop: incomplete', detail: '', row: 'Shop' } as const;
-  expect(textOf(form({ decisions: [{ ...decision, exclusion: 'network:lan' }] }))).toContain(DATA.exclude);
-  expect(textOf(form({ decisions: [decision] }))).not.toContain(DATA.exclude);
+  const decision = { kind: 'problem', row: 'Shop' } as const;
+  expect(textOf(form({ findings: findingsWith({ ...decision, exclusion: 'network:lan' }) }))).toContain(DATA.exclude);
+  expect(textOf(form({ findings: findingsWith(decision) }))).not.toContain(DATA.exclude);
 });

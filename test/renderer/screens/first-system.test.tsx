@@ -82,7 +82,15 @@ it('unlocks all backups with one passphrase, which the nightly job does not get 
   const searched = await finish('add.backups', { source: { at: join(folder, 'nas') } });
   const locked = searched.proposal ?? expect.fail('There is no proposal.');
   const text = textOf(
-    <DecisionsCard proposal={locked} onData={nothing} onSelect={nothing} ignore={() => Promise.resolve()} />,
+    <DecisionsCard
+      title=""
+      findings={locked.findings}
+      onShow={nothing}
+      proposal={locked}
+      onData={nothing}
+      onSelect={nothing}
+      ignore={() => Promise.resolve()}
+    />,
   );
   expect(text).toContain('may be in a backup that is still locked');
   expect(text).not.toContain(DATA.exclude);

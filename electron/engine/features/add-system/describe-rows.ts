@@ -1,11 +1,8 @@
-/** Words the table and the decisions of a server's proposal. No side effects. */
-import type { Decision, ProposedRow } from '../../../contract/add-server.ts';
+/** Words the table of a server's proposal. No side effects. */
+import type { ProposedRow } from '../../../contract/add-server.ts';
 import {
-  describeTls,
   describeUncovered,
-  hasLockedBackup,
   hasSearched,
-  isTlsSettled,
   neededData,
   SOURCE_LABELS,
   uncoveredData,
@@ -13,7 +10,6 @@ import {
   providerSnapshotOf,
 } from '../../../contract/add-system.ts';
 import { describeDifferences } from '../../../contract/backup-comparison.ts';
-import { describeError } from '../../../contract/errors.ts';
 import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sourceKindOf } from '../../../contract/system.ts';
@@ -21,12 +17,12 @@ import { formatBytes, joinWithAnd, pluralize, systemName } from '../../../contra
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
-import { listOpenNeeds, type ServerLinks } from './row-links.ts';
-import { isSelected, mustBeRead, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+import type { ServerLinks } from './row-links.ts';
+import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
 
-type Details = NonNullable<ProposedRow['details']>;
+export type Details = NonNullable<ProposedRow['details']>;
 
 export interface RowContext {
   rows: readonly Row[];
@@ -69,7 +65,7 @@ function countData({ data }: Deployment, items: readonly { id: string }[]): stri
   return joinWithAnd(kinds.map(([kind, all]) => pluralize(all.length, kind, `${kind}s`)));
 }
 
-function listIncomplete({ addition }: SelectedRow, { proposal, settings }: Details) {
+export function listIncomplete({ addition }: SelectedRow, { proposal, settings }: Details) {
   const chosen = addition.chosenOffers();
   return neededData(proposal, settings).flatMap((item) => {
     const rows = chosen.find((one) => one.item === item.id)?.offer.differences ?? [];
@@ -103,42 +99,6 @@ function describeData(row: SelectedRow, details: Details): ProposedRow['data'] {
   return { state: 'none', text: `${proposal.data.length > 0 ? 'Excluded' : none}${certificates}` };
 }
 
-function listDecisions(row: SelectedRow, details: Details, { rows, links }: RowContext): Decision[] {
-  const { proposal, settings } = details;
-  const about = (title: string, detail: string) => ({ row: row.id, title: `${settings.name}: ${title}`, detail });
-  const uncovered = hasSearched(proposal) ? uncoveredData(proposal, settings) : [];
-  const needs = listOpenNeeds(row, rows, links);
-  const tls = settings.no_tls === '' && needs.length === 0 && !isTlsSettled(proposal) ? describeTls(proposal) : null;
-  return [
-    ...uncovered.map(({ id, type, name, size, choices }): Decision => {
-      const label = `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
-      if (hasLockedBackup(proposal))
-        return {
-          kind: 'data',
-          item: id,
-          ...about('backup locked', `${label} may be in a backup that is still locked.`),
-        };
-      const finding = choices.length === 0 ? 'is in none of the backups' : 'clearly matches none of the backups';
-      return { kind: 'data', item: id, ...about('data not backed up', `${label} ${finding}.`) };
-    }),
-    ...listIncomplete(row, details).map(({ id, text }): Decision => ({
-      kind: 'data',
-      item: id,
-      ...about('backup differs from production', text),
-    })),
-    ...needs.map(({ title, text, provider, exclusion }): Decision => ({
-      kind: 'need',
-      exclusion,
-      provider: provider?.id ?? null,
-      ...about(`needs ${title}`, text),
-    })),
-    ...row.addition
-      .openGaps()
-      .map(({ text, exclusion }): Decision => ({ kind: 'problem', exclusion, ...about('incomplete', text) })),
-    ...(tls === null ? [] : [{ kind: 'problem', ...about('TLS', tls) } as const]),
-  ];
-}
-
 function describeLeftOut({ added, failure, candidate }: Row): Pick<ProposedRow, 'state' | 'data'> {
   if (added !== undefined) return { state: 'added', data: { state: 'none', text: 'Added earlier' } };
   if (failure !== undefined) return { state: 'unreadable', data: { state: 'open', text: 'Could not be read' } };
@@ -146,8 +106,8 @@ function describeLeftOut({ added, failure, candidate }: Row): Pick<ProposedRow, 
   return { state: 'unselected', data: { state: 'none', text } };
 }
 
-export function describeRow(row: Row, context: RowContext): { row: ProposedRow; decisions: Decision[] } {
-  const { id, failure, added } = row;
+export function describeRow(row: Row, context: RowContext): ProposedRow {
+  const { id, added } = row;
   const name = nameOfRow(row);
   const system = isSelected(row) ? row.addition.system : added?.file.definition.system;
   const deployment = (row.reading ?? context.stored.find((one) => one.system === system))?.deployment;
@@ -158,23 +118,9 @@ export function describeRow(row: Row, context: RowContext): { row: ProposedRow; 
     address: deployment === undefined ? '' : describeAddress(deployment),
     depends_on: context.links.get(system ?? '')?.depends_on.map(systemName) ?? [],
   };
-  if (isSelected(row)) {
-    const details = { proposal: row.addition.proposal(), settings: row.addition.settings };
-    const data = describeData(row, details);
-    return { row: { ...common, state: 'selected', data, details }, decisions: listDecisions(row, details, context) };
-  }
-  const decisions: Decision[] =
-    failure === undefined
-      ? []
-      : [{ kind: 'problem', row: id, title: `${name}: could not be read`, detail: describeError(failure) }];
-  return { row: { ...common, ...describeLeftOut(row), details: null }, decisions };
-}
-
-/** A new cron job needs no system of its own if the server's jobs are one already. */
-export function adviseRefresh(rows: readonly Row[], decisions: readonly Decision[]): string[] {
-  const hasNewJob = decisions.some((one) => one.kind === 'not-protected' && /^cron:|\.timer$/u.test(one.item));
-  const system = rows.find(mustBeRead)?.added?.file.definition.system;
-  return hasNewJob && system !== undefined ? [`To store the new jobs, run: blackstart system refresh ${system}`] : [];
+  if (!isSelected(row)) return { ...common, ...describeLeftOut(row), details: null };
+  const details = { proposal: row.addition.proposal(), settings: row.addition.settings };
+  return { ...common, state: 'selected', data: describeData(row, details), details };
 }
 
 /** Systems that share an image store it once. */
@@ -185,17 +131,4 @@ export function sumImages(selected: readonly Details[]): number | null {
   const distinct = new Map(images.map(({ id, size }) => [id, size]));
   const sizes = [...distinct.values(), ...selected.flatMap(({ proposal }) => proposal.other_images)];
   return sizes.includes(null) ? null : sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
-}
-
-/** A backup is only left over if no selected system has a use for it, and no earlier one restores it. */
-export function describeUnusedBackups(selected: readonly Details[], inUse: readonly { at: string }[]): string[] {
-  const unused = selected.map(({ proposal, settings }) =>
-    proposal.unmatched_backups
-      .filter(({ choices }) => !Object.values(settings.covers).some((id) => choices.includes(id)))
-      .map(({ title }) => title),
-  );
-  const titles = unused[0]?.filter((title) => unused.every((own) => own.includes(title))) ?? [];
-  return titles
-    .filter((title) => !inUse.some(({ at }) => at.endsWith(`/${title}`)))
-    .map((title) => `Backup ${title} matches no data of the selected systems.`);
 }

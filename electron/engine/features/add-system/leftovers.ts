@@ -1,12 +1,11 @@
 /** Accounts for everything on the scanned server that no row has, and holds the decisions about it until they are saved. */
-import type { Decision, ServerProposal } from '../../../contract/add-server.ts';
-import { NOT_PROTECTED } from '../../../contract/not-protected.ts';
+import type { ProposedFinding, ServerProposal } from '../../../contract/add-server.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { addOtherDatabases } from '../../platforms/server/other-databases.ts';
 import type { ServerInventory } from '../../platforms/server/read-inventory.ts';
 import { findOwners, needsOwner, type ServerItem } from '../../platforms/server/server-item.ts';
-import { requireItem } from '../servers/server-status.ts';
+import { findingsOfServer, requireItem } from '../servers/server-status.ts';
 import { recordInventory } from '../servers/refresh-inventory.ts';
 import { listItemsOfRow, mustBeRead, type Row } from './server-rows.ts';
 import { readAcceptances, recordDecision, requireReason } from '../../findings/acceptances.ts';
@@ -63,7 +62,8 @@ export class Leftovers {
     this.#reasons.set(id, reason === null ? null : requireReason(reason));
   }
 
-  describe(rows: readonly Row[]): Pick<ServerProposal, 'decisions' | 'ignored' | 'os_items' | 'notes'> {
+  /** @param problems What the scan could not search. */
+  describe(rows: readonly Row[], problems: readonly string[]): Pick<ServerProposal, 'findings' | 'os_items'> {
     const all = this.#itemsWith(rows);
     const ownersAmong = (some: readonly Row[]) =>
       findOwners(
@@ -76,19 +76,23 @@ export class Leftovers {
     const about = { server: this.#server, since: iso(this.#folder.options.clock.now()) };
     const items = left
       .filter(needsOwner)
-      .map(({ id, title, detail }) => ({ ...about, id, title, detail, ignored: this.#reasons.get(id) ?? null }));
-    const decisions = items
-      .filter(({ ignored }) => ignored === null)
-      .map(({ id, title, detail }): Decision => {
-        const row = offers.get(id)?.id ?? null;
-        return { kind: 'not-protected', title: `${NOT_PROTECTED}: ${title}`, detail, item: id, row };
-      });
-    return {
-      decisions,
-      ignored: items.filter(({ ignored }) => ignored !== null),
-      os_items: left.filter((item) => item.is_os).length,
-      notes: this.#inventory?.problems ?? [],
-    };
+      .map(({ id, title, detail }) => ({ ...about, id, title, detail, ignored: null }));
+    const status = { server: this.#server, scanned_at: about.since, not_protected: items, ignored: [] };
+    const unread = [...problems, ...(this.#inventory?.problems ?? [])];
+    const found = findingsOfServer(this.#folder.journal, { ...status, problems: unread });
+    const findings = found.map(({ accepted: recorded, can_accept: _, ...finding }): ProposedFinding => {
+      const { id, code } = finding;
+      const reason = this.#reasons.get(id);
+      const accepted = reason == null ? undefined : { by: 'you', at: about.since, ...recorded, reason };
+      if (code !== 'not-protected') return { ...finding, accepted };
+      return {
+        ...finding,
+        accepted,
+        can_accept: true,
+        decision: { kind: code, item: id, row: offers.get(id)?.id ?? null },
+      };
+    });
+    return { findings, os_items: left.filter((item) => item.is_os).length };
   }
 
   /** Call this after the systems are saved. */
@@ -102,4 +106,11 @@ export class Leftovers {
         recordDecision(this.#folder.journal, { server, id: item }, { reason, by });
     recordInventory(this.#folder, { server, place }, this.#inventory);
   }
+}
+
+/** A new cron job needs no system of its own if the server's jobs are one already. */
+export function adviseRefresh(rows: readonly Row[], left: readonly ProposedFinding[]): string[] {
+  const hasNewJob = left.some(({ id, accepted }) => accepted === undefined && /^cron:|\.timer$/u.test(id));
+  const system = rows.find(mustBeRead)?.added?.file.definition.system;
+  return hasNewJob && system !== undefined ? [`To store the new jobs, run: blackstart system refresh ${system}`] : [];
 }

@@ -8,7 +8,6 @@ import { describeExports } from '../system-plan/offer-imports.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import type { OfferedBackup } from '../system-plan/offer-backups.ts';
-import { describeDifferences } from '../../../contract/backup-comparison.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { describeSharedSource } from '../../snapshots/checks/judge-shared-sources.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
@@ -49,9 +48,6 @@ function describeGuessedNames({ deployment, values }: Reading): string[] {
 type Covers = readonly { item: string; offer: OfferedBackup }[];
 
 function describeCovers(covers: Covers): string[] {
-  const differences = covers.flatMap(({ offer: { title, differences: rows = [] } }) =>
-    rows.length === 0 ? [] : `The backup ${title} differs from production. ${describeDifferences({ rows: [...rows] })}`,
-  );
   const shared = [...Map.groupBy(covers, ({ offer }) => offer.id).values()].flatMap((group) => {
     const items = group.map(({ item }) => item);
     return group[1] === undefined ? [] : describeSharedSource(items, group[1].offer.title);
@@ -66,7 +62,7 @@ function describeCovers(covers: Covers): string[] {
         ? []
         : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
   );
-  return [...new Set([...differences, ...shared, ...partial])];
+  return [...new Set([...shared, ...partial])];
 }
 
 function describeVelero(covers: Covers): string[] {

@@ -1,5 +1,5 @@
 /** Finds how the selected rows depend on each other, on existing systems, and on what is not being added. */
-import type { NextServer } from '../../../contract/add-server.ts';
+import type { NextServer, ServerProposal } from '../../../contract/add-server.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import type { Need } from '../../../contract/links.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
@@ -19,11 +19,14 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { clusterNeedsOf, clusterObjectsOf, withVeleroNeed } from '../../snapshots/links/cluster-links.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
+import type { Finding } from '../../../contract/findings.ts';
+import { providersAmong } from '../../snapshots/links/cluster-providers.ts';
+import { listClusterRequirements } from '../status/requirements.ts';
 
 /** Keyed by system. */
 export type ServerLinks = ReadonlyMap<string, SystemLinks>;
 
-export interface OpenNeed {
+export interface OpenNeed extends Partial<Pick<Finding, 'code' | 'level'>> {
   title: string;
   text: string;
   /** The row that would meet it. */
@@ -96,7 +99,8 @@ function listOpenControllers(row: SelectedRow, rows: readonly Row[], links: Serv
 export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: ServerLinks): OpenNeed[] {
   const unmet = links.get(row.addition.system)?.unmet ?? [];
   return [
-    ...unmet.map(({ need, text }) => ({
+    ...unmet.map(({ need, text, outcome }): OpenNeed => ({
+      level: outcome === 'fail' ? 'not-ready' : 'not-checked',
       title: `${need.kind} ${need.name}`,
       text,
       provider: findProvider(need, rows),
@@ -114,12 +118,10 @@ export function linkRows(rows: readonly Row[], stored: readonly LinkedSystem[]):
   const links = linkSystems([...selected.map(toLinked), ...stored.filter(({ system }) => !names.includes(system))]);
   for (const row of selected) {
     const { system } = row.addition;
-    const { depends_on = [], covered = [] } = links.get(system) ?? {};
+    const { depends_on = [] } = links.get(system) ?? {};
     row.addition.useSurroundings({
       depends_on: depends_on.filter((name) => isFound(name, row, links)),
       siblings: names.filter((name) => name !== system),
-      gaps: listOpenNeeds(row, rows, links).map(({ text }) => text),
-      notes: covered.map(({ text }) => text),
     });
   }
   return links;
@@ -147,4 +149,19 @@ export function listNextServers(rows: readonly Row[], links: ServerLinks): NextS
       needed_by: [...new Set(clients.map(({ name }) => name))],
     }))
     .filter(({ from }) => parseHostAddress(from) !== null);
+}
+
+/** Lists what an empty cluster must provide for the selected rows. */
+export function listRowRequirements(
+  rows: readonly Row[],
+  stored: readonly LinkedSystem[],
+): ServerProposal['requirements'] {
+  const selected = rows.filter(isSelected).map(({ addition, reading }) => ({
+    ...withVeleroNeed(reading.deployment, addition.usesVelero),
+    system: addition.system,
+  }));
+  const added = stored
+    .filter(({ system }) => rows.some((row) => row.added?.file.definition.system === system))
+    .map(({ system, deployment }) => ({ ...deployment, system }));
+  return listClusterRequirements(selected, providersAmong([...added, ...selected]));
 }

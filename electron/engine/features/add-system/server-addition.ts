@@ -14,13 +14,14 @@ import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
-import { adviseRefresh, describeRow, describeUnusedBackups, sumImages } from './describe-rows.ts';
+import { describeRow, sumImages } from './describe-rows.ts';
 import { type BackupSearch, FoundBackups } from './found-backups.ts';
-import { Leftovers } from './leftovers.ts';
+import { adviseRefresh, Leftovers } from './leftovers.ts';
 import {
   linkRows,
   listNextServers,
   listOpenNeeds,
+  listRowRequirements,
   listStoredSystems,
   listUnprovided,
   type ServerLinks,
@@ -42,9 +43,11 @@ import {
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
 import { proposeNightly } from './nightly-offer.ts';
 import { describeUnrestoredFiles } from './unrestored-files.ts';
-import { listRowRequirements } from './row-requirements.ts';
 import { planSandboxEdits, saveSandboxEdits, type SharedSandbox } from './shared-sandbox.ts';
 import { clusterObjectsOf } from '../../snapshots/links/cluster-links.ts';
+import type { FindingCode } from '../../../contract/findings.ts';
+import { createFinding } from '../../findings/create-finding.ts';
+import { describeUnusedBackups, listRowFindings } from './row-findings.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>> & SharedSandbox;
 
@@ -212,18 +215,28 @@ export class ServerAddition {
   proposal(): ServerProposal {
     const links = this.#link();
     const providers = this.#listProviders(links);
+    const context = { rows: this.#rows, links, stored: this.#stored };
     const described = this.#ordered(links)
       .filter((row) => (row.addition ?? row.added) !== undefined || providers.has(row) || !this.#isNoSystem(row))
-      .map((row) => describeRow(row, { rows: this.#rows, links, stored: this.#stored }));
-    const rows = described.map(({ row }) => row);
+      .map((row) => ({ row, shown: describeRow(row, context) }));
+    const rows = described.map(({ shown }) => shown);
     const selected = selectedDetails({ rows });
-    const left = this.#leftovers.describe(this.#rows);
+    const left = this.#leftovers.describe(this.#rows, this.#problems);
     const ofAdded = this.#rows.flatMap(({ added }) => Object.values(added?.file.definition.backups ?? {}));
     const known = [...ofAdded, ...this.#additions().flatMap((addition) => addition.known)];
+    const server = this.#server ?? 'Backups';
+    const notes = (code: FindingCode, texts: readonly string[]) =>
+      texts.map((text) => createFinding(server, { code, level: 'note', text, systems: [], server }));
     return {
       ...left,
       server: this.#server,
-      decisions: [...described.flatMap(({ decisions }) => decisions), ...left.decisions],
+      findings: [
+        ...described.flatMap(({ row, shown }) => listRowFindings(row, shown.details, context)),
+        ...left.findings,
+        ...notes('not-protected', adviseRefresh(this.#rows, left.findings)),
+        ...notes('unrestored-files', describeUnusedBackups(selected, ofAdded)),
+        ...notes('unrestored-files', describeUnrestoredFiles(this.#rows, this.#stored)),
+      ],
       rows,
       backups: this.#backups.list(this.#additions().flatMap((addition) => addition.offers())),
       known_backups: [...new Set(known.map(({ at }) => at))],
@@ -231,13 +244,6 @@ export class ServerAddition {
         ({ proposal, settings }) => !hasSearched(proposal) && uncoveredData(proposal, settings).length > 0,
       ),
       next_servers: listNextServers(this.#rows, links),
-      notes: [
-        ...this.#problems,
-        ...left.notes,
-        ...adviseRefresh(this.#rows, left.decisions),
-        ...(selected.length > 1 ? describeUnusedBackups(selected, ofAdded) : []),
-        ...describeUnrestoredFiles(this.#rows, this.#stored),
-      ],
       requirements: listRowRequirements(this.#rows, this.#stored),
       nightly: proposeNightly(this.#folder),
       copy_bytes: sumImages(selected),

@@ -63,8 +63,6 @@ export interface Surroundings {
   depends_on: string[];
   /** The ids of the other systems that are being added. */
   siblings: string[];
-  gaps: string[];
-  notes: string[];
 }
 
 export interface SavedSystem {
@@ -86,7 +84,7 @@ export class SystemAddition {
   #scan: Scan;
   readonly #backups: FoundBackups;
   readonly #row: string;
-  #surroundings: Surroundings = { depends_on: [], siblings: [], gaps: [], notes: [] };
+  #surroundings: Surroundings = { depends_on: [], siblings: [] };
   #offers: Offers = new Map();
   #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedCheck = { settings: NO_CHECK, note: '' };
@@ -112,13 +110,11 @@ export class SystemAddition {
   }
 
   proposal(): SystemProposal {
-    const { siblings, gaps, notes } = this.#surroundings;
+    const { siblings } = this.#surroundings;
     const adoption = this.#adoption();
     const described = describeScan(this.#scan, this.#offers);
     return {
       ...described,
-      gaps: [...gaps, ...this.openGaps().map(({ text }) => text)],
-      notes: [...notes, ...listNotes(this.#scan.reading, this.#backups.verified(this.#row), this.chosenOffers())],
       health_note: this.#health.note,
       tls: this.#survey.tls,
       template: adoption && proposeTemplate(adoption, this.system),
@@ -141,6 +137,10 @@ export class SystemAddition {
   requireValidAnswers(): void {
     const adoption = this.#adoption();
     if (adoption !== undefined) requireValidAnswers(adoption);
+  }
+
+  notes(): string[] {
+    return listNotes(this.#scan.reading, this.#backups.verified(this.#row), this.chosenOffers());
   }
 
   openGaps(): SnapshotGap[] {

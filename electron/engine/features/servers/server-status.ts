@@ -53,7 +53,7 @@ export function readServerStatus(folder: Folder, runbooks: readonly Runbook[]): 
 }
 
 /** An item keeps its id, such as port:9000, because `system ignore` takes that. */
-export function findingsOfServer(journal: Folder['journal'], status: ServerStatus): Finding[] {
+export function findingsOfServer(journal: Folder['journal'], status: Omit<ServerStatus, 'login'>): Finding[] {
   const { server, not_protected, ignored, problems, scanned_at } = status;
   const create = (draft: FindingDraft): Finding => createFinding(server, { systems: [], server, ...draft });
   const items = [...not_protected, ...ignored].map(({ id, title, detail, since }) =>

@@ -110,6 +110,8 @@ export function readLaptopFacts(
       return {
         latest,
         stopped: refresh?.stopped,
+        hasChangedSince: (id) =>
+          hasProductionChanged(catalog.find(system, id), catalog.latest(system), catalog.exclusions(system)),
         isStopped: (id) => catalog.isStopped(system, id),
         whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
       };

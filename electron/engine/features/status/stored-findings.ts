@@ -22,7 +22,7 @@ export interface StoredSystem {
 
 export function listStoredFindings(stored: StoredSystem, known: KnownWays): Finding[] {
   const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
-  const [exclude] = stored.runbooks.flatMap(({ system }) => system?.definition.snapshot?.exclude ?? []);
+  const exclude = stored.runbooks.map(({ system }) => system?.definition.snapshot?.exclude).find(Boolean);
   return [
     ...findSinglePoints(filled, known),
     ...listRefreshNotes(stored),

@@ -27,7 +27,7 @@ export function useBackupSearch(view: AddView, proposal: ServerProposal, onStart
     setSearched(null);
     if (view.error === null && searched.at === at) location.field('at').onChange('');
   }
-  const isOffered = proposal.needs_backups || proposal.decisions.some(({ kind }) => kind === 'data');
+  const isOffered = proposal.needs_backups || proposal.findings.some(({ decision }) => decision?.kind === 'data');
   const isNext = proposal.needs_backups || (isOffered && at.trim() !== '');
   return { location, find, isOffered, isNext };
 }

@@ -1,7 +1,6 @@
 /** Lists production's data with the backup of each item. */
 import {
   choiceOf,
-  describeUnrestored,
   hasLockedBackup,
   hasSearched,
   neededData,
@@ -75,12 +74,6 @@ export function DataCard({ onData, ...form }: FormProps & { onData(action: DataA
         </Table>
       )}
       {uncovered.length > 0 && isSearched && <p className="body below s13 t2">{DATA.willFail}</p>}
-      {describeUnrestored(proposal, settings).map((text) => (
-        <div key={text} className="body row below s13">
-          <Glyph tone="amber" />
-          <p className="grow anywhere">{text}</p>
-        </div>
-      ))}
     </Card>
   );
 }

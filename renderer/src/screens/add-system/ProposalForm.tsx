@@ -1,16 +1,19 @@
 /** Shows what the scan found and proposes, and adds the selected systems once the user confirms. */
 import { useState } from 'react';
-import { describeServer, selectedDetails, type ServerProposal } from '../../../../electron/contract/add-server.ts';
+import {
+  describeServer,
+  selectedDetails,
+  type ServerProposal,
+  viewProposal,
+} from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { describeSavedCredentials } from '../../../../electron/contract/add-system.ts';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { firstMissing, FormDialog, type Submission } from '../../components/FormDialog.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { IgnoredItems } from '../home/NotProtected.tsx';
 import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
 import { DecisionsCard } from './DecisionsCard.tsx';
@@ -18,7 +21,7 @@ import type { DataQuestion } from './form-props.ts';
 import { NightlyCard, SharedSettings } from './NightlyCard.tsx';
 import { RowDetails } from './RowDetails.tsx';
 import { RowsCard } from './RowsCard.tsx';
-import { ADD_SYSTEM, DATA, SETTINGS } from './texts.ts';
+import { ADD_SYSTEM, DATA, DECISIONS, SETTINGS } from './texts.ts';
 import { useRowForms } from './use-row-forms.ts';
 import { Confirmation } from './Confirmation.tsx';
 import { RequirementsCard } from '../system/RequirementsCard.tsx';
@@ -76,6 +79,8 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
   };
 
   const { headline, detail } = describeServer(proposal);
+  const { decisions, others } = viewProposal(proposal);
+  const deciding = { proposal, ignore, onData: setQuestion, onSelect: select, onShow: forms.show.run };
   const isBusy = work !== null;
   const doubt = view.error?.reason === 'unverified-text' && !isDoubtDismissed ? view.error : null;
   const shownForm = forms.formOf(shown);
@@ -90,7 +95,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
       </PageHead>
       <fieldset className="stack" disabled={isBusy}>
         <BackupsCard proposal={proposal} search={search} onStarted={started} />
-        <DecisionsCard proposal={proposal} onData={setQuestion} onSelect={select} ignore={ignore} />
+        <DecisionsCard title={DECISIONS.title} findings={decisions} {...deciding} />
       </fieldset>
       <RowsCard proposal={proposal} shown={shown} isBusy={isBusy} onSelect={select} onShow={forms.show.run} />
       <fieldset className="stack" disabled={isBusy}>
@@ -99,14 +104,9 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
             <SharedSettings proposal={proposal} kubeconfig={request?.kubeconfig ?? ''} onChanged={started} />
           </NightlyCard>
         )}
-        {proposal.notes.map((note) => (
-          <Notice key={note} tone="amber">
-            {note}
-          </Notice>
-        ))}
+        <DecisionsCard title={DECISIONS.others} findings={others} {...deciding} />
         {shownForm === null && <p className="s12 t3">{SETTINGS.objectives}</p>}
         <RequirementsCard site="cluster" rows={proposal.requirements} />
-        <IgnoredItems items={proposal.ignored} undo={({ id }) => ignore(id, null)} />
         {shown !== null && shownForm !== null && (
           <RowDetails
             key={shown}

@@ -4,7 +4,6 @@ import { describeCopy, NOT_PART_OF_SYSTEM } from '../../../../electron/contract/
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Card } from '../../components/Card.tsx';
 import { memberOf } from '../../components/Fields.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { DataCard } from './DataCard.tsx';
 import type { DataAction, FormProps } from './form-props.ts';
@@ -37,11 +36,6 @@ export function RowDetails({ kubeconfig, token, heading, onData, ...form }: Prop
         <DataCard {...form} onData={onData} />
         <SecretsCard proposal={proposal} />
         <TemplateCard {...form} />
-        {[...proposal.gaps, ...proposal.notes].map((note) => (
-          <Notice key={note} tone="amber">
-            {note}
-          </Notice>
-        ))}
       </div>
       <SettingsCard {...form} kubeconfig={kubeconfig} token={token} />
     </section>

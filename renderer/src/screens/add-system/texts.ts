@@ -99,6 +99,7 @@ export const ANSWERS = {
 
 export const DECISIONS = {
   title: 'Needs a decision',
+  others: 'Notes',
   select: (name: string) => `Select ${name}`,
 };
 
