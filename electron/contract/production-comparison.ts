@@ -86,7 +86,7 @@ export const ComparisonSummary = z.object({
   /** A difference with the effect `not-ready` had not been accepted. */
   has_failed: z.boolean(),
   /** A service needs the internet, so it never started in this rehearsal. */
-  has_unstarted: z.boolean().optional(),
+  has_unstarted: z.boolean().exactOptional(),
 });
 export type ComparisonSummary = z.infer<typeof ComparisonSummary>;
 
