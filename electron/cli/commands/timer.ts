@@ -110,7 +110,7 @@ function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: 
   terminal.progress('Nothing was changed.');
 }
 
-async function showStatus({ terminal, folderOptions: host }: Session): Promise<ExitStatus> {
+async function showStatus({ terminal, command, folderOptions: host }: Session): Promise<ExitStatus> {
   const timer = readTimer(host);
   const isActive = timer !== null && hasLauncher(timer) && (await isTimerActive(host, timer));
   const last = readLastResult(host.dataDir);
@@ -133,6 +133,6 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   terminal.line(
     `Last result, ${formatUtcDateTime(last.ended_at)}${isOverdue ? ' (overdue: more than two days ago)' : ''}:`,
   );
-  printNightlyResult(session, last);
+  printNightlyResult({ terminal, command }, last);
   return isActive && !isOverdue && isNightlyRunSuccessful(last) ? EXIT.good : EXIT.bad;
 }
