@@ -33,12 +33,21 @@ interface ListProps extends DecisionProps {
   showsOwners?: boolean;
   /** The evidence of a shared finding grows with each system, so an overview leaves it to their pages and the dialog. */
   isOverview?: boolean;
+  /** Follows the text of a finding that is not accepted. */
+  adviceOf?(finding: Finding): string | null;
   /** Replaces the button that leads to the finding's action. */
   actionOf?(finding: Finding): ReactNode;
 }
 
 /** The list has no frame or title, so place it in a `Card`. */
-export function FindingList({ findings, showsOwners = true, isOverview = false, actionOf, ...decision }: ListProps) {
+export function FindingList({
+  findings,
+  showsOwners = true,
+  isOverview = false,
+  adviceOf,
+  actionOf,
+  ...decision
+}: ListProps) {
   if (findings.length === 0) return null;
   return (
     <ul className="finding-list">
@@ -57,7 +66,8 @@ export function FindingList({ findings, showsOwners = true, isOverview = false, 
               ) : null}
             </StatusWord>
             <p>
-              {text} {finding.since !== null && <Since at={finding.since} />}
+              {text} {finding.accepted === undefined && <span className="t2">{adviceOf?.(finding)}</span>}{' '}
+              {finding.since !== null && <Since at={finding.since} />}
             </p>
             <div className="row">
               {finding.accepted === undefined && (actionOf ? actionOf(finding) : <FixButton finding={finding} />)}

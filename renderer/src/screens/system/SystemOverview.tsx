@@ -21,6 +21,7 @@ import { Card } from '../../components/Card.tsx';
 import { FindingList, FixButton } from '../../components/FindingList.tsx';
 import { FINDINGS } from '../../components/texts.ts';
 import { RequirementsCard } from './RequirementsCard.tsx';
+import { toSentence } from '../../../../electron/contract/wording.ts';
 
 function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
   if (refresh.busy)
@@ -72,18 +73,18 @@ interface FindingsProps extends Pick<PrerequisiteActions, 'fixes'> {
 
 export function FindingsCard({ findings, fixes, onChanged }: FindingsProps) {
   if (findings.length === 0) return null;
+  // The action `open` leads to this page, so only its advice remains.
+  const adviceOf = ({ action: fix }: Finding) => (fix?.action === 'open' ? toSentence(fix.title) : null);
   const actionOf = (finding: Finding) => {
-    if (finding.action === null) return null;
-    const { action, title } = finding.action;
-    // That action leads to this page, so only its advice remains.
-    if (action === 'open') return <span className="advice">{title}</span>;
-    return <FixButton finding={finding} onPress={fixes[action]} />;
+    const action = finding.action?.action ?? 'open';
+    return action === 'open' ? null : <FixButton finding={finding} onPress={fixes[action]} />;
   };
   return (
     <Card title={FINDINGS.title}>
       <FindingList
         findings={findingsFor('status', findings)}
         showsOwners={false}
+        adviceOf={adviceOf}
         actionOf={actionOf}
         onChanged={onChanged}
       />
