@@ -106,15 +106,6 @@ export const EXAMPLES = {
   systems: 'Example systems',
 };
 
-export const UNPROTECTED = {
-  ignore: 'Ignore…',
-  confirm: 'Ignore',
-  undo: 'Stop ignoring',
-  actionOn: (action: string, title: string) => `${action.replace('…', '')} (${title})`,
-  ignored: (count: number, server: string) => `Ignored on ${server} (${count})`,
-  reason: { label: 'Reason', hint: 'A rebuild will not bring it back. Say why that is acceptable.' },
-};
-
 export const SYSTEMS = {
   label: 'Systems',
   columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', { numeric: 'Data loss' }],
