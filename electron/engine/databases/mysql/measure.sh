@@ -81,12 +81,16 @@ histories="select concat('select json_object(''kind'', ''row history'', ''name''
       and table_name in (select table_name from information_schema.tables where $is_table and table_type = 'SYSTEM VERSIONED')
     group by hex(table_name) limit 5000) listed;"
 
+# An event that ends soon is left out, because the server then drops it. This fails if the system tables need an upgrade.
+events="select json_object('kind', 'event', 'name', event_name, 'in', database(), 'created', unix_timestamp(created))
+  from information_schema.events where event_schema = database() and coalesce(execute_at, ends, '9999-01-01') > now() + interval 1 day;"
+
 # InnoDB has no update time for a table that is unchanged since the server started, or that has left a full cache.
 uptime=$(run -e "show global status like 'Uptime'" | cut -f 2)
 started=null
 [ -z "$uptime" ] || started=$(($(date +%s) - uptime))
 
-# The last line says that the lists before it are complete. An event that ends soon is left out, because the server then drops it.
+# The last line says that the lists before it are complete.
 catalogue="select if(count(*) < @@table_definition_cache / 2, $started, null) into @started from information_schema.tables
     where table_schema not in ('information_schema', 'performance_schema', 'sys');
   select json_object('table', table_name, 'in', database(), 'estimate', table_rows, 'next', auto_increment, 'engine', engine,
@@ -95,8 +99,6 @@ catalogue="select if(count(*) < @@table_definition_cache / 2, $started, null) in
   select json_object('kind', 'view', 'name', table_name, 'in', database()) from information_schema.views where table_schema = database();
   select json_object('kind', 'routine', 'name', routine_name, 'in', database(), 'created', unix_timestamp(created))
     from information_schema.routines where routine_schema = database();
-  select json_object('kind', 'event', 'name', event_name, 'in', database(), 'created', unix_timestamp(created))
-    from information_schema.events where event_schema = database() and coalesce(execute_at, ends, '9999-01-01') > now() + interval 1 day;
   select json_object('kind', 'trigger', 'name', trigger_name, 'in', database(), 'of', event_object_table, 'created', floor(unix_timestamp(created)))
     from information_schema.triggers where event_object_schema = database();
   select json_object('kind', 'index', 'name', concat(table_name, '.', index_name), 'in', database(), 'of', table_name)
@@ -107,6 +109,7 @@ run --raw -e "$server" || exit
 [ "$user" != root ] || echo "$privileged" | ask
 for name; do
   printf '%s\n' "$counts" "$dates" "$histories" | ask --database="$name" | ask --database="$name"
+  echo "$events" | ask --database="$name"
   # The times are read after the counts, so that they include every row that was counted.
   echo "$catalogue" | ask --database="$name" --skip-force
 done
