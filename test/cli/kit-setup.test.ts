@@ -16,6 +16,9 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { mayMountImage, mountFailingDisk } from '../support/small-disk.ts';
 import { openFolder } from '../support/till.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASS = 'four unrelated words here';
 const first = commandFolder({ PASS });

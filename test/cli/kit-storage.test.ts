@@ -13,6 +13,9 @@ import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { freshLaptop, pack } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const S3_SECRET = "made-up'secret/key+71c0de55";
 const DAV_PASSWORD = 'made-up-password-of-the-share';

@@ -7,6 +7,9 @@ import { z } from 'zod';
 import { LATE_BACKUP } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
 const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });

@@ -8,6 +8,9 @@ import { z } from 'zod';
 import { PaperAlone } from '../../electron/contract/paper-alone.ts';
 import { type CommandFolder, commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { flippedShare, vaultShares } from '../support/escrow-material.ts';
+import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 let here: CommandFolder;
 beforeEach(() => {

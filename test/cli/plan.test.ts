@@ -18,6 +18,10 @@ import { addCompany, linkSystem, PLANTED, runWell, SHOP_TITLE } from '../support
 import { tarOf } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { openFolder } from '../support/till.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
+useCheapScryptStandIn();
 
 const cli = commandFolder();
 const Saved = z.object({ path: z.string(), id: z.string(), systems: z.array(z.string()), gaps: z.array(PlanGap) });

@@ -21,6 +21,9 @@ import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
 import { ALLOW_SANDBOX } from '../support/hosts/allow-sandbox.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const VAULT = { BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' };
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];

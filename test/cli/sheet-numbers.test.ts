@@ -6,6 +6,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, linesOfPage, typedPage } from '../support/paper-sheets.ts';
+import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 const cli = commandFolder();
 const keys = (command: string, ...args: string[]) => cli.run('keys', command, '--key', 'mill', '--json', ...args);

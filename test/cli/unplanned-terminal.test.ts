@@ -13,6 +13,9 @@ import { filesWith } from '../support/secret-traces.ts';
 import { CAN_RUN_SSHD, SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { pidsWithEnv } from '../support/tool-request.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSPHRASE = 'kim opens a terminal';
 const LIVE = ['--mode', 'live', '--outage-at', '5 min ago'];

@@ -108,7 +108,8 @@ describe('vault', () => {
     ['5 without a passphrase for the new credential file', ['set', 'blackstart/one', '--value-file', 'value'], 5],
     ['5 without any value, with nobody to ask', ['set', 'blackstart/one'], 5],
   ])('exits with %s, and never echoes the value', async (_, argv, status) => {
-    const result = await here.start('vault', ...argv);
+    const readsStdin = argv.includes('--value-stdin');
+    const result = await (readsStdin ? here.start('vault', ...argv) : run('vault', ...argv));
     expect(result.status, result.stderr).toBe(status);
     expect(result.stdout + result.stderr).not.toContain(MARKER);
     expect(readdirSync(here.folder)).not.toContain('vault.age');

@@ -11,6 +11,8 @@ export default defineConfig({
     include: ['test/e2e/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
     isolate: false,
+    fsModuleCache: true, // Otherwise every suite and every run transforms the same sources again.
+    fsModuleCachePath: '.cache/vitest',
     sequence: { sequencer: CostliestFirst },
     // These limits only end a test that hangs. A busy machine must not reach them.
     expect: { poll: { timeout: 60_000 } },

@@ -15,6 +15,9 @@ import { openBrowser, UNTIL_UP } from '../support/hosts/projects/project.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const SLOW = { timeout: FIRST_START_MS };
 const NEW_CUSTOMER = 'Lantern Works';

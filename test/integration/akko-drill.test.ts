@@ -16,6 +16,9 @@ import { asLabAccount, giveToLab } from '../lab/lab-account.ts';
 import { PG_BIN } from '../lab/postgres-server.ts';
 import { blackstart, RunAnswer, stepOf } from './command-line.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const hasServer = existsSync(`${PG_BIN}/initdb`);
 if (!hasServer) process.stderr.write(`AKKO's drill is left out, this machine lacks ${PG_BIN}/initdb\n`);

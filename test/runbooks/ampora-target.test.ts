@@ -15,6 +15,9 @@ import { aimKubectlAt } from '../lab/kubernetes/no-cluster.ts';
 import { loadRunbook } from '../support/load-runbook.ts';
 import { finish, openLab } from '../support/run-lab.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PRODUCTION = 'ampora.acme.test';
 const SANDBOX = `sandbox.${PRODUCTION}`;

@@ -9,6 +9,9 @@ import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 /** Values for parameters that have no default, keyed by name and shared by all runbooks. */
 const VALUES: Readonly<Record<string, string>> = {

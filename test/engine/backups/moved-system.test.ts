@@ -16,6 +16,9 @@ import { FolderReceiver } from '../../support/folder-receiver.ts';
 import { resticInitStandIn } from '../../support/restic.ts';
 import { sampleReading } from '../../support/snapshots.ts';
 import { isLongRun } from '../../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSWORD = 'password of the moved backups';
 const JOBS = {

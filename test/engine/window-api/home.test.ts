@@ -9,6 +9,9 @@ import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../../electron/engine/base/tool/installation.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let here: CommandFolder;
 let engine: ConsoleEngine;

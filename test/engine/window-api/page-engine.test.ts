@@ -10,6 +10,9 @@ import { findInstallation } from '../../../electron/engine/base/tool/installatio
 import { openConsoleEngine, type ConsoleEngine } from '../../../electron/engine/window-api/page-engine.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { filesWith, sealedSample } from '../../support/secret-traces.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let dataDir: string;
 let engine: ConsoleEngine;

@@ -18,6 +18,8 @@ interface Spoiler {
   undo: string;
   /** A difference starts with this, and names the victim. */
   row: RegExp;
+  /** No service has to recover from it, so a later comparison can confirm that it was undone. */
+  isUndoneAtOnce?: true;
 }
 
 const PRELUDE = `cd ${GITEA.folder}
@@ -36,24 +38,28 @@ const SPOILERS: Record<string, Spoiler> = {
     spoil: 'mv "gitea/$V" aside',
     undo: 'mv aside "gitea/$V"',
     row: /^Folder .*Missing/u,
+    isUndoneAtOnce: true,
   },
   owner: {
     list: `${USER_DATA} | while read -r one; do echo "$one"; dirname "$one"; done`,
     spoil: 'chown 4321 "gitea/$V"',
     undo: 'chown --reference="$(dirname "gitea/$V")" "gitea/$V"',
     row: /^Owners .*4321/u,
+    isUndoneAtOnce: true,
   },
   table: {
     list: `sql -c "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"`,
     spoil: String.raw`sql -c "ALTER TABLE \"$V\" SET SCHEMA information_schema"`,
     undo: String.raw`sql -c "ALTER TABLE information_schema.\"$V\" SET SCHEMA public"`,
     row: /^Table .*Missing/u,
+    isUndoneAtOnce: true,
   },
   setting: {
     list: `sql -c "SELECT name FROM pg_settings WHERE sourcefile ~ 'auto.conf' AND name ~ 'timeout'"`,
     spoil: `sql -c "ALTER SYSTEM RESET $V" -c 'SELECT pg_reload_conf()'`,
     undo: `sql -c "ALTER SYSTEM SET $V = '9min'" -c 'SELECT pg_reload_conf()'`,
     row: /^Setting /u,
+    isUndoneAtOnce: true,
   },
   database: {
     list: 'echo gitea',
@@ -94,7 +100,7 @@ export async function expectEachLossNamed(rebuilt: Host, compare: CompareAgain):
   const random = seededRandom(isLongRun ? undefined : 1);
   const run = (script: string, victim = ''): Promise<string> => rebuilt.run(`${PRELUDE}\nV='${victim}'\n${script}`);
   const rounds = Array.from({ length: isLongRun ? 6 : 1 }, () => Object.entries(SPOILERS)).flat();
-  for (const [kind, { list, spoil, undo, row }] of rounds) {
+  for (const [kind, { list, spoil, undo, row, isUndoneAtOnce }] of rounds) {
     const victims = (await run(list)).split('\n').filter(Boolean).toSorted();
     const victim = victims[random.below(victims.length)] ?? expect.fail(`no ${kind} to spoil`);
     const label = `${kind} ${victim} (seed ${random.seed})`;
@@ -107,6 +113,7 @@ export async function expectEachLossNamed(rebuilt: Host, compare: CompareAgain):
     const findings = rows.filter(({ result }) => result !== 'matches');
     expect.soft(named.join('\n'), `${label}: ${JSON.stringify(findings)}`).toContain(victim);
     await run(undo, victim);
+    if (isUndoneAtOnce && !isLongRun) continue;
     const intact = await compare(systemClock());
     expect.soft([...intact.rows.filter(isOpenDifference), ...intact.uncompared], `after ${label}`).toEqual([]);
   }

@@ -11,6 +11,9 @@ import { commandFolder } from '../../../support/command-folder.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../../../support/snapshots.ts';
 import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSPHRASE = 'a passphrase of the backup';
 const ARCHIVE = 'tar -cz -C source .';

@@ -28,6 +28,9 @@ import {
 } from '../../../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import type { ConfigFile } from '../../../../electron/engine/snapshots/store/source.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let cli: CommandFolder;
 const at = (...names: string[]): string => join(cli.folder, ...names);

@@ -20,6 +20,9 @@ import { estimateSizes } from '../../../../electron/engine/rebuild/restored-size
 import { findRehearsedMs } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const { deployment } = await sampleShop();
 const FILE = 'shop-rebuild.runbook.md';

@@ -18,6 +18,9 @@ import { combineToFile, enrollShares, obtainKey } from '../../../../electron/eng
 import type { ShareSet } from '../../../../electron/engine/keys/quorum/quorum.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { corruptVaultShare, ssssShares, vaultShares } from '../../../support/shares.ts';
+import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 const SECRET = randomBytes(32);
 

@@ -14,6 +14,10 @@ import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engi
 import { callEngine } from '../../../support/call-engine.ts';
 import { blackstart } from '../../../integration/command-line.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
+useCheapScryptStandIn();
 
 const LONG = 600_000;
 const LOCK = 'seven grey herons';

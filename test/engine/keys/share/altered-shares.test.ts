@@ -12,6 +12,9 @@ import type { ShareScheme } from '../../../../electron/contract/escrow.ts';
 import { isShareFault } from '../../../../electron/engine/keys/share/share.ts';
 import { flipped, horcruxParts, slip39Shares, ssssShares, vaultShares } from '../../../support/shares.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
+import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 interface Set5 {
   name: string;

@@ -21,6 +21,9 @@ import type { MeasuredDatabases } from '../../../../electron/engine/baselines/da
 import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
 import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
 import { exactly } from '../../../../electron/engine/databases/core/measured-content.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const PASSWORD = 'made-up$password';
 const EXTENSIONS = 'usr/share/postgresql/extension';

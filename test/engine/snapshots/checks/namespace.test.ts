@@ -7,6 +7,9 @@ import { judgeToolImage } from '../../../../electron/engine/snapshots/checks/jud
 import { compareSnapshots } from '../../../../electron/engine/snapshots/store/changes.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';
 import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let shop: CheckedSystem;
 
