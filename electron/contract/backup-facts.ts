@@ -65,6 +65,8 @@ const VERDICT = {
   databases_not_restored: Count,
   /** The number of unaccepted changes since the previous backup. */
   changes: Count,
+  /** Describes them with names and counts only, if they are a warning. */
+  changes_text: Text,
   /** The id used to accept these changes. `if_accepted` is the result that applies once they are accepted. */
   comparison: Text,
   if_accepted: z.object({ outcome: Text, rungs: z.array(LevelRecord), fault: BackupFault.exactOptional() }),

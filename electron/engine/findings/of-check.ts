@@ -85,6 +85,8 @@ function identifyChange({ outcome, evidence }: CheckResult): Pick<Observed, 'id'
 }
 
 function describeWithoutData(check: CheckResult): string {
+  const { changes_text: changes } = check.evidence;
+  if (check.outcome === 'warn' && typeof changes === 'string') return aboutCheck(check, changes);
   const fault = BackupFault.safeParse(check.evidence['fault']).data?.replaceAll('-', ' ');
   if (check.outcome === 'fail') return aboutCheck(check, fault === undefined ? 'Failed' : `Failed (${fault})`);
   return aboutCheck(check, check.outcome === 'warn' ? 'Passed with a warning' : 'Not verified');

@@ -6,7 +6,7 @@ import {
   describeDifference,
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
-import { toSentence } from '../../contract/wording.ts';
+import { capitalize, toSentence } from '../../contract/wording.ts';
 import { actionFor, createFinding, type FindingDraft } from './create-finding.ts';
 
 export function findingsOfComparison(system: string, comparison: ProductionComparison): Finding[] {
@@ -28,7 +28,7 @@ export function findingsOfComparison(system: string, comparison: ProductionCompa
 
 function draftOf(system: string, row: ComparisonRow, comparison: ProductionComparison): FindingDraft | null {
   const { difference, raises, reason } = row;
-  const text = `${describeDifference(row)} ${reason === undefined ? '' : toSentence(reason)}`.trim();
+  const text = `${describeDifference(row)} ${reason === undefined ? '' : toSentence(capitalize(reason))}`.trim();
   if (difference === undefined) return raises === undefined ? null : { ...raises, text };
   const { id, effect: level, accepted, is_shared } = difference;
   const decided = { id, level, ...(accepted && { accepted }), ...(is_shared && { is_shared }) };

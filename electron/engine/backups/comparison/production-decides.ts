@@ -115,9 +115,6 @@ function isWipeOf(loss: Loss, table = ''): boolean {
   return isSameTable && !loss.isLacking && !loss.undoesImport && shareOf(loss) >= ALARM_SHARE;
 }
 
-const describeLoss = ({ item, before, now }: Loss): string =>
-  `${countOf(now, ...item.unit)} (previously ${formatCount(before.count)})`;
-
 function toChange(loss: Loss): LocatedChange {
   const { item, before, now, isLacking } = loss;
   const title = item.titleOf(before.name);
@@ -126,7 +123,7 @@ function toChange(loss: Loss): LocatedChange {
   return {
     kind: 'fewer',
     path: [],
-    text: `${title} has ${describeLoss(loss)}. ${cause}`,
+    text: `${title} has ${countOf(now, ...item.unit)} (previously ${formatCount(before.count)}). ${cause}`,
     count: { title, before: before.count, now, is_bytes: false },
   };
 }
@@ -140,7 +137,7 @@ function toNote(loss: Loss): ComparisonRow {
     part: item.kind === 'database' ? 'databases' : 'files',
     item: shorten(item.titleOf(before.name)),
     production: production === undefined ? 'Not measured' : countOf(production.get(before.name) ?? 0, ...item.unit),
-    found: describeLoss(loss),
+    found: `${countOf(loss.now, ...item.unit)}, down from ${formatCount(before.count)}`,
     result: production === undefined ? 'not-compared' : 'expected',
     reason:
       production === undefined

@@ -44,7 +44,7 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
       ...verdict,
       outcome: 'warn',
       summary: `${summary} ${lead}${describeChanges(changes)}${note}`,
-      evidence,
+      evidence: { ...evidence, changes_text: `${lead}${describeChanges(changes)}` },
       parts,
     };
   }

@@ -21,6 +21,7 @@ export function afterAccepting(
     comparison,
     if_accepted: verdict,
     changes: _changes,
+    changes_text: _text,
     fault: _fault,
     last_clean_at: _clean,
     ...rest

@@ -22,6 +22,7 @@ import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import { openFolder } from '../../../support/till.ts';
+import { findingsOfCheck } from '../../../../electron/engine/findings/of-check.ts';
 
 useCheapScryptStandIn();
 
@@ -132,6 +133,7 @@ it('notes a clean-up once, blames the job for rows that production has, and alar
   });
   expect(folder.suspicions().size).toBe(0);
   expect(await night('rm -r archive/a archive/post/??.txt')).toEqual({ ...QUIET, archive: ['warn'] });
+  expect(findingsOfCheck('archive', testOf('archive'))[0]?.brief).toContain('/archive has 9 files (previously 40)');
   const cleanAt = testOf('clinic').evidence['made_at'];
 
   expect(await night(sql('DELETE FROM patients'))).toEqual({ clinic: ['ransomware'], archive: ['warn'] });
