@@ -13,6 +13,9 @@ import { FindingsCard } from '../../../../renderer/src/screens/system/SystemOver
 import { recordedDoor } from '../../../renderer/harness/recorded-door.ts';
 import { answersOf } from '../../../renderer/harness/scenes.ts';
 import { expectView, oneOfEachCode } from '../../../support/findings.ts';
+import { HomeScreen } from '../../../../renderer/src/screens/home/HomeScreen.tsx';
+import { OPEN_WORK } from '../../../../renderer/src/screens/home/texts.ts';
+import { ShortcutProvider } from '../../../../renderer/src/shortcuts/use-shortcuts.tsx';
 
 const ignore = (): void => {};
 const cancel = () => Promise.resolve(null);
@@ -37,7 +40,9 @@ function render(node: ReactNode): string {
   return renderToStaticMarkup(
     <EngineContext value={ENGINE}>
       <NavigationContext value={NAVIGATION}>
-        <HomeContext value={HOME}>{node}</HomeContext>
+        <HomeContext value={HOME}>
+          <ShortcutProvider>{node}</ShortcutProvider>
+        </HomeContext>
       </NavigationContext>
     </EngineContext>,
   );
@@ -63,4 +68,13 @@ it('an accepted finding leaves the To do list, and can be withdrawn on the start
 it('the page of a system has every finding, whether open or accepted', () => {
   expectEach(OPEN, <FindingsCard findings={OPEN} fixes={{}} onChanged={ignore} />, FINDINGS.accept.button);
   expectEach(ACCEPTED, <FindingsCard findings={ACCEPTED} fixes={{}} onChanged={ignore} />, FINDINGS.withdraw.button);
+});
+
+it('a joint rehearsal is one line on the start page, without the banner of an incident', () => {
+  const { incidents = [] } = HomeView.parse(answersOf('end-cutover').get('home.view'));
+  const page = (open: typeof incidents) => render(<HomeScreen route={{}} home={{ ...HOME, incidents: open }} />);
+  expect(page(incidents)).toContain('outage-banner');
+  const rehearsing = page(incidents.map((one) => ({ ...one, mode: 'rehearsal', is_joint_rehearsal: true })));
+  expect(rehearsing).not.toContain('outage-banner');
+  expect(rehearsing).toContain(OPEN_WORK.viewRehearsal);
 });
