@@ -37,19 +37,3 @@ export const ServerStatus = z.object({
   ignored: z.array(UnprotectedItem),
 });
 export type ServerStatus = z.infer<typeof ServerStatus>;
-
-const MAX_NAMED = 8;
-
-/** Returns one sentence for each server that has such items. */
-export function describeUnprotected(servers: readonly ServerStatus[]): string[] {
-  return servers.flatMap(({ server, not_protected: items }) => {
-    const titles = items.slice(0, MAX_NAMED).map(({ title }) => title);
-    const more = items.length > MAX_NAMED ? ` and ${items.length - MAX_NAMED} more` : '';
-    return items.length === 0 ? [] : `${NOT_PROTECTED} on ${server}: ${titles.join(', ')}${more}.`;
-  });
-}
-
-export const describeIncomplete = (servers: readonly ServerStatus[]): string[] =>
-  servers.flatMap(({ server, problems }) =>
-    problems.map((text) => `The inventory of ${server} may be incomplete. ${text}`),
-  );

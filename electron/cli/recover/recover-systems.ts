@@ -4,8 +4,7 @@ import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { blocksStart } from '../../contract/incident-check.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
-import { describeUnprotected } from '../../contract/not-protected.ts';
-import { readServerStatus } from '../../engine/features/servers/server-status.ts';
+import { readServerStatus, findingsOfServer } from '../../engine/features/servers/server-status.ts';
 import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
 import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
@@ -36,6 +35,7 @@ import { askImageSources } from './ask-image-source.ts';
 import { describeSearch } from '../../contract/copies.ts';
 import { locateBackups } from '../../engine/features/tasks/locate-backups.ts';
 import { findDefaultPoint } from './find-default-point.ts';
+import { findingsFor, nameOwners } from '../../contract/findings.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -61,7 +61,9 @@ export async function recoverSystems(
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   if (wrong !== null) draft.questions.say(warnOfClock(wrong));
   const servers = options.all === true ? readServerStatus(folder, ownRunbooksIn(folder.library.list())) : [];
-  for (const line of describeUnprotected(servers)) draft.questions.say(`${line} This recovery leaves that out.`);
+  const leftOut = servers.flatMap((server) => findingsOfServer(folder.journal, server));
+  for (const finding of findingsFor('return-to-normal', leftOut))
+    draft.questions.say(`${nameOwners(finding)}: ${finding.text}`);
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
   if (isInteractiveSession(session))
     await failIfCancelled(() => askBeforeRecovery(session, draft, options, { isAttended }));

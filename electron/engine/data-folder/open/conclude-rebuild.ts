@@ -94,7 +94,13 @@ async function listKnownFindings(folder: RebuildFolder, run: string): Promise<Fi
       view.site?.old === view.site?.new &&
       !listCarriedFindings(journal, system).some(isOpen);
     const dataAt = Date.parse(values['restore_point_at'] ?? '') || Infinity;
-    const known = selectKnownFindings(all, { system, lostServer: findLostServer(folder, view), isOccupied });
+    const isOfLatest = view.copies.every(({ newer }) => newer === 0);
+    const known = selectKnownFindings(all, {
+      system,
+      lostServer: findLostServer(folder, view),
+      isOccupied,
+      isOfLatest,
+    });
     return [...listCarriedFindings(journal, system, dataAt), ...known];
   } catch (thrown) {
     const text = `What this rebuild leaves out could not be determined. ${describeError(thrown)}`;

@@ -27,15 +27,21 @@ interface Rebuild {
   lostServer: string | null;
   /** The target still holds the system, and so presumably everything else. */
   isOccupied: boolean;
+  /** It restores the backups that the checks have examined. */
+  isOfLatest: boolean;
 }
 
 /** Leaves out what was found in the latest backups and rehearsals, because a run has its own restore points and comparison. */
-export function selectKnownFindings(all: readonly Finding[], { system, lostServer, isOccupied }: Rebuild): Finding[] {
+export function selectKnownFindings(
+  all: readonly Finding[],
+  { system, lostServer, isOccupied, isOfLatest }: Rebuild,
+): Finding[] {
   return all
     .filter(({ systems, server }) => systems.includes(system) || server === lostServer)
     .flatMap(({ server, cause: _cause, ...finding }): Finding[] => {
       const { id, code, level, subject } = finding;
       const own = { ...finding, systems: [system] };
+      if (code === 'prerequisite' && !isOfLatest && finding.action?.action !== 'add-backup') return [];
       if (!LEFT_BEHIND.has(code)) {
         const isFound = level === 'not-ready' || level === 'at-risk' || level === 'note';
         return isFound && (REMEASURED.has(code) || code === 'excluded') ? [own] : [];

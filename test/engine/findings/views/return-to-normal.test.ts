@@ -41,10 +41,21 @@ it('keeps what was left behind in the status, and holds a job that prunes until 
   const folders = [{ path: 'var/mail', files: 90, total: 90 }];
   const lost = { code: 'not-protected', level: 'at-risk', subject: 'exim4', text: '', id: 'service:exim4' } as const;
   const before = [
+    createFinding('shop', {
+      code: 'prerequisite',
+      prerequisite: 'backups',
+      level: 'not-ready',
+      text: 'The latest is bad.',
+    }),
     ...findingsOfUnrestored('shop', { check: 'nas', location: ['/nas'], made_at: 0, folders }),
     ...['old', 'other'].map((server) => createFinding(server, { ...lost, systems: [], server })),
   ];
-  const known = selectKnownFindings(before, { system: 'shop', lostServer: 'old', isOccupied: false });
+  const known = selectKnownFindings(before, {
+    system: 'shop',
+    lostServer: 'old',
+    isOccupied: false,
+    isOfLatest: false,
+  });
   const { folder, incident } = await handOver(known);
   const listOpen = async () =>
     findingsFor('return-to-normal', await readFindings(folder.options)).map(({ subject }) => subject);
