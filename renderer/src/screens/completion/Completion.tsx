@@ -14,9 +14,11 @@ import { ServicesLeftRunning } from '../run/ServicesLeftRunning.tsx';
 import { Figures } from './Figures.tsx';
 import { NormalList } from './NormalList.tsx';
 import { OpenActionItems } from './OpenActionItems.tsx';
-import { END, FIGURES } from './texts.ts';
+import { END, FIGURES, NORMAL } from './texts.ts';
 import { KEPT_TEXTS } from '../../../../electron/contract/rebuild.ts';
 import { findingsFor } from '../../../../electron/contract/findings.ts';
+import { Card } from '../../components/Card.tsx';
+import { FindingList } from '../../components/FindingList.tsx';
 import './completion.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
@@ -69,6 +71,11 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
   return (
     <div className="end-body">
       <Lines tone="amber" label={END.warnings} lines={warnings} />
+      {listed.length > 0 && (
+        <Card title={NORMAL.findings}>
+          <FindingList findings={listed} />
+        </Card>
+      )}
       {normal !== null && <NormalList list={normal} summary={summary} runs={runs} />}
       {summary.systems.length > 0 && <Figures summary={summary} runs={runs} />}
       {compared.map((view) => (

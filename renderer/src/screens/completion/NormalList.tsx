@@ -9,13 +9,10 @@ import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { useCall } from '../../engine-context.ts';
 import { NormalItemDialog, type NormalListProps } from './NormalItemDialog.tsx';
 import { ITEM_LABELS, NORMAL } from './texts.ts';
-import { findingsFor } from '../../../../electron/contract/findings.ts';
-import { FindingList } from '../../components/FindingList.tsx';
 
 export function NormalList(props: NormalListProps) {
   const { list } = props;
   const [opened, setOpened] = useState<NormalItem | null>(null);
-  const findings = list.items.flatMap((item) => item.findings ?? []);
   const test = useCall('normal.verify', { incident: list.incident }, () => undefined);
   return (
     <Card title={describeProgress(list)} label={NORMAL.title}>
@@ -40,7 +37,6 @@ export function NormalList(props: NormalListProps) {
           );
         })}
       </ul>
-      <FindingList findings={findingsFor('return-to-normal', findings)} />
       <ErrorMessage error={test.error} />
       {opened !== null && <NormalItemDialog {...props} item={opened} onClose={() => setOpened(null)} />}
     </Card>

@@ -99,6 +99,7 @@ export const NORMAL = {
     placeholder: 'registry.example.com',
     hint: 'If it needs a login, run skopeo login first.',
   },
+  findings: 'Open findings',
   needDecision: 'Decide the open findings first.',
   needRegistry: 'Enter the registry.',
   refresh: { label: 'Refresh', busy: 'Refreshing…' },
