@@ -159,6 +159,8 @@ export const SystemProposal = z.object({
   /** The kinds of health check that the system can get, and the ids of the databases that a query can ask. */
   check_kinds: z.array(CheckKind),
   sql_databases: z.array(z.string()),
+  /** The outside buckets whose copy can be named like the backup of a data item. */
+  buckets: z.array(ProposedData.pick({ id: true, name: true })).optional(),
   template: ProposedTemplate.optional(),
   settings: AddSettings,
 });

@@ -113,6 +113,10 @@ export const OtherSource = z.strictObject({
   wal: z.string().optional(),
 });
 
+/** Without `copy`, the bucket's objects are looked for in the system's own backups. */
+export const BucketCopy = z.strictObject({ bucket: OtherSource, copy: OtherSource.optional() });
+export type BucketCopy = z.infer<typeof BucketCopy>;
+
 /** What a `restore` step takes from a backup. */
 export const PartRestore = z.strictObject({
   into: RestoreKind,
@@ -185,6 +189,9 @@ const snapshotKind = defineKind('snapshot', {
   excluded: z.array(z.string()).optional(),
   /** The database servers that a person restores from their provider's snapshots. */
   provider_snapshots: z.array(z.string()).optional(),
+  /** The outside buckets to compare with their copies, which may lag by `rpo`. */
+  copies: z.record(z.string(), BucketCopy).optional(),
+  rpo: Duration.optional(),
   /** The host names that a certificate must be valid for. */
   names: z.array(z.string()).optional(),
   /** No certificate is needed while production shows no sign of TLS. */

@@ -12,13 +12,15 @@ const Port = z.int().min(0).max(65_535);
 /** The project and the service are empty for a container that Compose did not create. */
 const InContainer = z.object({ container: Text, project: Text, service: Text });
 
+/** Another host, with the IP addresses that production resolved its name to. */
+const OnHost = z.object({ host: Text, port: Port.nullable(), addresses: many(Text) });
+
 export const Location = z.union([
   InContainer,
   z.object({ unit: Text }),
   /** A process that no unit has started. The name is empty if the login could not see it. */
   z.object({ program: Text }),
-  /** Another host, with the IP addresses that production resolved its name to. */
-  z.object({ host: Text, port: Port.nullable(), addresses: many(Text) }),
+  OnHost,
   z.object({ image: Text }),
   /** A Compose file under each of its paths, and the service that a job creates from it, if any. */
   z.object({ compose_file: many(Text), runs: Text }),
@@ -39,8 +41,9 @@ export const ProxiedUrl = z.object({
 export type ProxiedUrl = z.infer<typeof ProxiedUrl>;
 
 export const Need = z.object({
-  kind: z.enum(['database', 'proxy', 'service', 'image', 'compose']),
-  /** The container, unit, program, host, SERVICE.NAMESPACE or cluster-wide object. */
+  /** A `store` is any data store on another host, apart from the system's own `database`. */
+  kind: z.enum(['database', 'proxy', 'service', 'image', 'compose', 'store', 'bucket', 'share']),
+  /** The container, unit, program, host, bucket, SERVICE.NAMESPACE or cluster-wide object. */
   name: Text,
   at: Location,
   /** Strongest first. A `network` only orders the recovery. A `port` is a possible proxy whose routes are unknown. */
@@ -56,8 +59,11 @@ export const Need = z.object({
   databases: many(Text),
   /** An earlier snapshot had this proxy, and it was not running for this one. */
   is_stopped: z.literal(true).optional(),
+  /** Set for a bucket that has the S3 API. */
+  s3: z.object({ endpoint: Text, region: Text.optional() }).optional(),
 });
 export type Need = z.infer<typeof Need>;
+export type HostNeed = Need & { at: z.infer<typeof OnHost> };
 
 /** A proxy of the system that forwards to something outside it. */
 export const SharedProxy = z.object({
@@ -92,6 +98,10 @@ export const Links = z.object({
   job_needs: many(Need).optional(),
   /** The databases with data that its servers hold for others, as SERVER/NAME. */
   other_databases: many(Text).optional(),
+  /** The outside addresses that hold none of its data, such as mail servers and APIs. */
+  addresses: many(Need).optional(),
+  /** The workloads that need a GPU of the host. */
+  gpu_users: many(Text).optional(),
 });
 export type Links = z.infer<typeof Links>;
 
@@ -100,6 +110,18 @@ export const NO_LINKS: Links = { needs: [], proxies: [], unread_proxies: [], con
 export const needsOf = ({ links }: { links?: Links | undefined }): Need[] => links?.needs ?? [];
 
 export const isOfJob = ({ kind }: Need): boolean => kind === 'image' || kind === 'compose';
+
+const STORE_KINDS: readonly Need['kind'][] = ['store', 'bucket', 'share'];
+
+export const isStore = ({ kind }: Need): boolean => STORE_KINDS.includes(kind);
+
+/** @param id A key of `snapshot.exclude`. */
+export const isStoreId = (id: string): boolean => STORE_KINDS.some((kind) => id.startsWith(`${kind}:`));
+
+export function formatHostPort({ host, port }: { host: string; port: number | null }): string {
+  const name = host.includes(':') ? `[${host}]` : host;
+  return port === null ? name : `${name}:${port}`;
+}
 
 export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): ProxiedUrl[] =>
   needsOf(deployment).flatMap(({ routes }) => routes);

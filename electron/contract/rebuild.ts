@@ -119,6 +119,7 @@ export const RebuildFinding = z.object({
       'ports',
       'address',
       'content',
+      'provision',
     ] as const),
     ...(['permissions', 'admission', 'version', 'apis', 'classes', 'registry', 'database'] as const),
   ]),

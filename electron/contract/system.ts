@@ -1,7 +1,7 @@
 /** The system file (`system.yaml`), which contains the settings that all runbooks of a system share. */
 import { z } from 'zod';
 import { Application, HealthCheck } from './application.ts';
-import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
+import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
 import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
@@ -120,6 +120,8 @@ const snapshotOptions = {
   identity: Text.optional(),
   /** Services that do not belong to the system, and data that needs no backup, each with the reason. */
   exclude: z.record(Text, Reason).optional(),
+  /** The copies of outside buckets, keyed by bucket:NAME. */
+  copies: z.record(Text, BucketCopy).optional(),
   /** Services and timers that stay stopped after a rebuild until the operator releases them. */
   paused: z.array(Text).max(100).optional(),
   /** Jobs that a rebuild starts. Any other job is paused, even if it is not listed in `paused`. */

@@ -21,6 +21,7 @@ import { readServices } from './options.ts';
 import { labelOfData, settingLabelsOf, type SettingLabel } from './print-proposal.ts';
 import { askHealthCheck } from './ask-health-check.ts';
 import { askTemplateValues } from './ask-template.ts';
+import { isStoreId } from '../../contract/links.ts';
 
 const anything = (): null => null;
 
@@ -103,6 +104,7 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
       const login = await dialog.askValue('Database user, or ssh://USER@HOST', proposed, loginProblem);
       draft.settings = withLogin(draft.settings, item, login);
     }
+    for (const id of draft.proposal.exclusions?.filter(isStoreId) ?? []) await askAboutStore(dialog, draft, id);
   },
   async 'Master key'(dialog, draft) {
     const names = draft.proposal.secrets.map(({ name }) => name);
@@ -156,6 +158,14 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
     draft.settings = { ...draft.settings, sandbox_registry: registry };
   },
 };
+
+export async function askAboutStore(dialog: Dialog, draft: Draft, id: string): Promise<void> {
+  const canCompare = draft.proposal.buckets?.some((bucket) => bucket.id === id) === true;
+  const path = canCompare ? await dialog.ask(`Location of the copy of ${id} (Enter if there is none): `) : '';
+  if (path !== '') return draft.cover(id, path.includes('://') ? path : dialog.session.typedPath(path));
+  const reason = await dialog.ask(`Why ${id} survives the loss of this server (Enter to skip): `);
+  if (reason !== '') draft.settings = withCover(draft.settings, id, { reason });
+}
 
 /** Returns false if the text is not the number of a setting. */
 export async function changeSetting(dialog: Dialog, draft: Draft, typed: string): Promise<boolean> {

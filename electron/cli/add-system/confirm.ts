@@ -4,7 +4,7 @@ import { pluralize } from '../../contract/wording.ts';
 import { untilAccepted } from '../ask-line.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
-import { askBackups, askCover, askObjectives, changeSetting } from './ask-settings.ts';
+import { askBackups, askCover, askObjectives, changeSetting, askAboutStore } from './ask-settings.ts';
 import { Draft, type NightlyOffer, type ServerDraft } from './draft.ts';
 import { printProposal, settingLabelsOf } from './print-proposal.ts';
 import { printDraft } from './print-server.ts';
@@ -12,6 +12,7 @@ import { withCover } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { describeFinding, type Finding } from '../../contract/findings.ts';
+import { isStoreId } from '../../contract/links.ts';
 
 async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
   if (state === 'unselected') await server.select(id, true);
@@ -44,6 +45,10 @@ async function askExclusion(
   { row, exclusion }: Extract<Decision, { kind: 'need' | 'problem' }>,
 ): Promise<boolean> {
   if (exclusion === undefined) return false;
+  if (isStoreId(exclusion)) {
+    await untilAccepted(dialog.session, () => askAboutStore(dialog, new Draft(server, row), exclusion));
+    return true;
+  }
   const reason = await dialog.ask(`Reason to exclude ${exclusion} (Enter to skip): `);
   const draft = new Draft(server, row);
   if (reason !== '') draft.settings = withCover(draft.settings, exclusion, { reason });

@@ -30,10 +30,11 @@ interface PreparedRow {
 /** The options are checked before the slow restore tests, and applied again over what those propose. */
 async function prepareRow(session: Session, draft: Draft, options: AddOptions): Promise<PreparedRow> {
   draft.settings = withOptions(draft.proposal, draft.settings, options);
+  const { data: items, buckets = [] } = draft.proposal;
   const pairs = options.backupFor
     .map((pair) => splitPair('--backup-for', pair))
     .filter(([, path]) => !namesSnapshot(path))
-    .map(([data, path]) => [findData(draft.proposal, data), path] as const);
+    .map(([data, path]) => [findData({ data: [...items, ...buckets] }, data), path] as const);
   const token = await readNamedSecret(
     { env: options.checkTokenEnv, file: options.checkTokenFile },
     'The token of the health check',

@@ -14,6 +14,7 @@ import { freeBytes } from '../base/files/file-access.ts';
 import { listSome } from '../backups/contents/list-some.ts';
 import { ownAddresses } from '../rebuild/addresses.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { judgeProvisions, listProvisions } from '../rebuild/provisions.ts';
 
 export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
   const request =
@@ -67,6 +68,9 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
       ...checkSnapshotAge(store, snapshot, request.restorePoint),
       ...(await checkCertificates(snapshot, request.now)),
       ...ofTarget,
+      ...(request.isLive && modelOf(snapshot).site === 'cluster'
+        ? judgeProvisions(listProvisions(snapshot, request.settings))
+        : []),
       ...(content === null ? [] : orPassed(occupied, 'content', empty)),
     ],
     // What was not inspected must not be overwritten without a confirmation.

@@ -151,6 +151,10 @@ export const checkTarget: Runner<'check-target'> = async (context) => {
     target_in_use: check.in_use?.slice(0, NOTICE_CHARACTERS) ?? '',
     old_site_probe: check.old_site?.text.slice(0, NOTICE_CHARACTERS) ?? '',
   };
+  const lacking = check.findings.filter(({ about, outcome }) => about === 'provision' && outcome === 'warn');
+  problems.push(
+    ...lacking.map((one) => `${describeFinding(one)} To start without it, override this step with a reason.`),
+  );
   if (problems.length === 0) return { captures };
   const count = pluralize(problems.length, 'problem', 'problems');
   const changes = findValue(values, INSTALL_PACKAGES)

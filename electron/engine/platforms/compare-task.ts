@@ -18,6 +18,7 @@ import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
 import { platformOf } from './registry.ts';
 import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';
+import { compareProvisions } from '../rebuild/provisions.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
@@ -25,6 +26,8 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
   const selected = comparing.baseline();
   const { rows, uncompared, backup_at } = await findRows(context, comparing, selected);
   const closed = await checkProxyPorts(context, comparing, rows);
+  const snapshot = attempt(context.snapshot);
+  const provisions = snapshot === null ? [] : await compareProvisions(snapshot, context);
   if (context.signal.aborted) return {};
   const changes = selected && attempt(() => platformOf(context.settings).measuring.listChanges?.(context));
   const found: ProductionComparison = {
@@ -32,8 +35,8 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
     at: iso(context.clock.now()),
     measured_at: selected?.baseline.measured_at ?? null,
     backup_at,
-    rows: arrangeRows([...closed, ...rows, ...(changes ?? []), ...listOutsideRoutes(context)]).map((row) =>
-      maskRow(row, mask),
+    rows: arrangeRows([...closed, ...provisions, ...rows, ...(changes ?? []), ...listOutsideRoutes(context)]).map(
+      (row) => maskRow(row, mask),
     ),
   };
   const comparison = withAcceptances(found, comparing.acceptances());

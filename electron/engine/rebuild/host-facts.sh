@@ -16,6 +16,32 @@ is_mounted() {
   findmnt --mountpoint "$1" >/dev/null || grep -qF " $1 " /proc/mounts
 }
 
+has_gpu() {
+  [ -e /dev/nvidiactl ] || [ -e /dev/kfd ] || [ -e /dev/dri/renderD128 ]
+}
+
+# Opens a TCP connection, and sends nothing. Arguments: HOST PORT
+reaches() {
+  if command -v bash; then
+    # shellcheck disable=SC2016 # The inner shell expands them.
+    timeout 5 bash -c ': <>"/dev/tcp/$0/$1"' "$1" "$2"
+  else
+    nc -z -w 5 "$1" "$2"
+  fi
+}
+
+# Prints nothing if the test needs a program that the target lacks. Arguments: INDEX TEST...
+provision() {
+  index=$1
+  shift
+  "$@" >/dev/null
+  case $? in
+    0) echo "provision-$index yes" ;;
+    127) ;;
+    *) echo "provision-$index no" ;;
+  esac
+}
+
 require() {
   for program; do
     command -v "$program" >/dev/null || echo "missing $program"

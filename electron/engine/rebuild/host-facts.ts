@@ -19,10 +19,7 @@ export function inspectionScript(snapshot: Snapshot, ofPlatform: readonly string
     `disk folder-${index} ${shellWord(name)}`,
     ifFilled(name, `filled ${index}`),
   ]);
-  const mounts = (snapshot.links?.mounts ?? []).map(
-    ({ path }, index) => `is_mounted ${shellWord(path)} || echo lacks-mount ${index}`,
-  );
-  return ['{', COMMON, ...folders, ...mounts, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
+  return ['{', COMMON, ...folders, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
 }
 
 export interface Listener {

@@ -6,12 +6,13 @@ import type { RebuildFinding } from '../../contract/rebuild.ts';
 import { planAddresses } from './addresses.ts';
 import { failed, passed } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
-import { judgeDisks, judgeMounts, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
+import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 import { judgeTargetClock } from './judge-target-clock.ts';
 import { offerPackages } from './offer-packages.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import { waitAtMost } from '../base/platform/answer-timeout.ts';
+import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
 
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
 
@@ -21,7 +22,9 @@ export async function inspectHost(
   files: SnapshotFiles,
 ): Promise<TargetReport> {
   const { store, snapshot, settings, system, wasEmpty } = request;
-  const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, platform.inspection(snapshot))) });
+  const provisions = request.isLive ? listProvisions(snapshot, settings, request.args.addresses) : [];
+  const tests = [...platform.inspection(snapshot), ...testProvisions(provisions)];
+  const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
   const facts = new HostFacts(answer.stdout);
   if (!answer.ok || !facts.isComplete) {
     const fix = answer.isStarted
@@ -51,7 +54,7 @@ export async function inspectHost(
       ...judgeProcessor(inspected),
       ...offer.findings,
       ...judgeDisks(disks, wasEmpty),
-      ...judgeMounts(inspected),
+      ...judgeProvisions(provisions, facts),
       ...judgePorts(inspected, report, map),
       ...findings,
     ],

@@ -72,19 +72,6 @@ export function judgeDisks(disks: readonly DiskUse[], isResumed: boolean): Rebui
   });
 }
 
-/** The storage may be lost too, so a missing mount does not stop the rebuild. */
-export function judgeMounts({ snapshot, facts, isLive }: Inspected): RebuildFinding[] {
-  if (isLive !== true) return [];
-  const missing = facts.all('lacks-mount').flatMap(([index]) => snapshot.links?.mounts?.[Number(index)] ?? []);
-  return missing.map(({ path, source, type }) =>
-    warning(
-      'disk',
-      `Nothing is mounted at ${path}, so the system would use the local disk.`,
-      `Mount ${source} (${type}) there first.`,
-    ),
-  );
-}
-
 export const isWildcard = (address: string): boolean => ['', '0.0.0.0', '::', '[::]', '*'].includes(address);
 
 /** @param addresses Replacements for the old host's IP addresses. */

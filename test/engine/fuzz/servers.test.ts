@@ -12,7 +12,7 @@ import { parseCrontab, withPauses } from '../../../electron/engine/platforms/job
 import { readBackupCommand } from '../../../electron/engine/platforms/jobs/read/backup-commands.ts';
 import { expandWord } from '../../../electron/engine/platforms/jobs/read/expand-word.ts';
 import { describeCronTimes } from '../../../electron/engine/platforms/jobs/read/describe-schedule.ts';
-import { settingsInFile } from '../../../electron/engine/platforms/kubernetes/read/file-settings.ts';
+import { settingsInFile } from '../../../electron/engine/platforms/links/file-settings.ts';
 import { POD_SIZES, withResources } from '../../../electron/engine/platforms/kubernetes/rebuild/pod-resources.ts';
 import { parseNeighbours } from '../../../electron/engine/platforms/links/neighbours.ts';
 import { readCaddy } from '../../../electron/engine/platforms/links/routes/caddy.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { planAddresses, withNewAddresses } from '../../../electron/engine/rebuild/addresses.ts';
 import { checkRebuild } from '../../../electron/engine/platforms/check-rebuild.ts';
 import { serviceImages } from '../../../electron/engine/platforms/compose/rebuild/images.ts';
@@ -24,6 +24,12 @@ import { NO_LINKS } from '../../../electron/contract/links.ts';
 import { MEDIA_TYPES } from '../../../electron/engine/snapshots/store/oci.ts';
 import { readUnpackedSize } from '../../../electron/engine/snapshots/store/unpacked-size.ts';
 import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { createServer } from 'node:net';
+import { once } from 'node:events';
+import { z } from 'zod';
+import { volumeItem } from '../../support/measure-folder.ts';
+import { compareProvisions, listProvisions, testProvisions } from '../../../electron/engine/rebuild/provisions.ts';
+import { needOfHost } from '../../../electron/engine/platforms/links/named-addresses.ts';
 
 useCheapScryptStandIn();
 
@@ -70,13 +76,38 @@ describe('the target check', () => {
     expect([is_occupied, addresses]).toEqual([false, { '192.0.2.10': target_address }]);
   });
 
-  it('warns of network storage that is not mounted', async () => {
-    const mounts = ['/', dataDir].map((path) => ({ path, type: 'nfs', source: 'nas:/media' }));
-    const onNas = { ...snapshot, links: { ...NO_LINKS, mounts } };
-    const stdout = execFileSync('sh', { input: inspectionScript(onNas, []), encoding: 'utf8' });
-    const { findings } = await check(stdout, { snapshot: onNas });
-    const unmounted = findings.filter(({ text }) => text.startsWith('Nothing is mounted'));
-    expect(unmounted).toMatchObject([{ outcome: 'warn', text: expect.stringContaining(dataDir) }]);
+  it('tests mounts, stores and devices, and keeps the missing ones as differences', async () => {
+    const listen = async () => {
+      const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const { port } = z.object({ port: z.number() }).parse(server.address());
+      return { server, need: needOfHost('store', { host: '127.0.0.1', port }, []) };
+    };
+    const open = await listen();
+    const closed = await listen();
+    onTestFinished(() => void open.server.close());
+    closed.server.close();
+    const mounts = ['/proc', '/mnt/films', '/mnt/scans'].map((path) => ({ path, type: 'nfs', source: 'nas:/all' }));
+    const needy: typeof snapshot = {
+      ...snapshot,
+      data: mounts.slice(1).map(({ path }) => ({ ...volumeItem(path, path), id: `folder:${path}`, kind: 'folder' })),
+      workloads: snapshot.workloads.map((one) => ({ ...one, privileges: ['device: /dev/ttyACM77'] })),
+      links: { ...NO_LINKS, mounts, needs: [open.need, closed.need] },
+    };
+    const settings = { ...SHOP_SETTINGS, exclude: { 'folder:/mnt/films': 'The NAS has snapshots' } };
+    const input = inspectionScript(needy, testProvisions(listProvisions(needy, settings)));
+    const stdout = execFileSync('sh', { input, encoding: 'utf8' });
+    const { findings } = await check(stdout, { snapshot: needy, settings });
+    const lacking = ['/mnt/films', closed.need.name, '/dev/ttyACM77'].map((name): unknown =>
+      expect.stringContaining(name),
+    );
+    const warnings = (wanted: string) =>
+      findings.filter(({ about, outcome }) => about === wanted && outcome === 'warn').map(({ text }) => text);
+    expect(warnings('provision')).toEqual(lacking);
+    expect(warnings('disk')).toContainEqual(expect.stringContaining('/mnt/scans'));
+    const run = async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
+    const rows = await compareProvisions(needy, { settings, values: {}, isLive: true, run });
+    expect(rows.filter(({ result }) => result === 'different').map(({ item }) => item)).toEqual(lacking);
   });
 
   it('only warns if the clocks differ', async () => {

@@ -18,6 +18,7 @@ import { findOutsideHost, lacksInternet, lastMessage } from './log-evidence.ts';
 import { isMeasuredService, type MeasuredServices } from './measured.ts';
 import { compareJob } from './compare-job.ts';
 import { ROOT_HINT } from '../root-hint.ts';
+import { devicesOf } from '../../../contract/devices.ts';
 
 export function compareServices(compared: Compared<MeasuredServices>, occasion: Occasion): ComparisonRow[] {
   if (occasion.subject === 'backup') return [];
@@ -67,6 +68,11 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
     if (failsOnBothSides(pair))
       return notCompared(failed, 'It was not stable in production either. Fix it there, then refresh the system.');
     if (isCutOff(pair, occasion)) return reportCutOff(failed, pair);
+    const devices = occasion.subject === 'rehearsal' ? devicesOf(occasion.deployment, production.name) : [];
+    if (devices.length > 0) {
+      const row = notCompared(failed, `It uses ${devices.join(', ')}, which a rehearsal cannot provide.`);
+      return { ...row, raises: { code: 'not-started', level: 'at-risk' } };
+    }
     const identity = [production.name, fault.code, ...subjectsOf(fault)];
     // An initialiser may only have failed because its work is already in the restored data.
     const effect = hasCompleted(production) ? 'at-risk' : 'not-ready';

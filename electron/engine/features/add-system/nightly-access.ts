@@ -9,6 +9,7 @@ import { entryOfBucket } from '../../backups/sources/s3/stored-credentials.ts';
 import { isEncrypted, type PlannedBackup } from '../system-plan/plan-backup.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { authOf } from '../../runbooks/system-file/health-check-token.ts';
+import type { BucketCopy } from '../../../contract/check.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
@@ -31,9 +32,9 @@ export function withShellSettings(source: BackupSource, env: Env): BackupSource 
 }
 
 /** Keys with a session token expire within hours, so they are not worth saving. */
-function storeKeysOf({ proof: { backup } }: Opened, env: Env): string | undefined {
+function storeKeysOf(at: string, { credentials = 'env' }: BackupSource, env: Env): string | undefined {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = env;
-  const isUsed = isS3Address(backup.pattern) && (backup.source.credentials ?? 'env') === 'env';
+  const isUsed = isS3Address(at) && credentials === 'env';
   return isUsed && id && secret && !token ? `${id}:${secret}` : undefined;
 }
 
@@ -46,7 +47,9 @@ function passphraseOf(opened: Opened, env: Env): Uint8Array | string | undefined
 export function listSessionCredentials(backup: Opened, env: Env): FoundBackup['credentials'] {
   return [
     ...(passphraseOf(backup, env) === undefined ? [] : (['passphrase'] as const)),
-    ...(storeKeysOf(backup, env) === undefined ? [] : (['store-keys'] as const)),
+    ...(storeKeysOf(backup.proof.backup.pattern, backup.proof.backup.source, env) === undefined
+      ? []
+      : (['store-keys'] as const)),
   ];
 }
 
@@ -59,7 +62,7 @@ export function findSessionCredentials(
   const wanted = new Map<string, Uint8Array | string>();
   for (const backup of backups) {
     const passphrase = passphraseOf(backup, env);
-    const keys = storeKeysOf(backup, env);
+    const keys = storeKeysOf(backup.proof.backup.pattern, backup.proof.backup.source, env);
     const sources = secrets[backup.passphraseFor ?? '']?.sources ?? [];
     const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
     if (entry !== undefined && passphrase !== undefined) wanted.set(entry, passphrase);
@@ -77,9 +80,15 @@ export async function saveSessionCredentials(
   definition: Pick<SystemFile, 'secrets'>,
   backups: readonly PlannedBackup[],
   by: string,
+  copies: readonly BucketCopy[] = [],
 ): Promise<string[]> {
   const unsaved: string[] = [];
-  for (const [name, value] of findSessionCredentials(definition, backups, env)) {
+  const wanted = findSessionCredentials(definition, backups, env);
+  for (const location of copies.flatMap(({ bucket, copy = bucket }) => [bucket, copy])) {
+    const keys = storeKeysOf(location.at, location, env);
+    if (keys !== undefined) wanted.set(entryOfBucket(readS3Address(location.at).bucket), keys);
+  }
+  for (const [name, value] of wanted) {
     const [service = '', ...account] = name.split('/');
     const bytes = Buffer.from(value);
     try {

@@ -17,6 +17,7 @@ import { systemIdOf } from '../system-plan/own-systems.ts';
 import { type Details, listIncomplete, type RowContext } from './describe-rows.ts';
 import { listOpenNeeds } from './row-links.ts';
 import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+import { describeAddresses } from '../../snapshots/links/describe-need.ts';
 
 type Undecided = FindingDraft & { title: string; decision: Decision };
 
@@ -69,6 +70,7 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
   const ofFolders = `Mounted folders stored as config: ${folders}. A rebuild restores them from the snapshot, not from a backup.`;
   return [
     ...notes('dependency', links.get(system)?.covered.map(({ text }) => text) ?? []),
+    ...notes('outside-address', describeAddresses(links.get(system)?.outside_addresses)),
     ...notes('prerequisite', addition.notes()),
     ...notes('prerequisite', folders === '' ? [] : [ofFolders]),
     ...findingsOfExclusions(system, settings.exclude),

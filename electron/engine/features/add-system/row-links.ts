@@ -18,10 +18,10 @@ import {
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { clusterNeedsOf, clusterObjectsOf, withVeleroNeed } from '../../snapshots/links/cluster-links.ts';
-import { listNames } from '../../snapshots/links/describe-need.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import { providersAmong } from '../../snapshots/links/cluster-providers.ts';
 import { listClusterRequirements } from '../status/requirements.ts';
+import { describeStore, listNames } from '../../snapshots/links/describe-need.ts';
 
 /** Keyed by system. */
 export type ServerLinks = ReadonlyMap<string, SystemLinks>;
@@ -51,6 +51,7 @@ export function toLinked({ addition }: SelectedRow): LinkedSystem {
     deployment: { ...withVeleroNeed(reading.deployment, addition.usesVelero), files: reading.files },
     depends_on: addition.statedDependencies(),
     excluded: Object.keys(exclude),
+    copied: Object.keys(addition.copies),
     healthUrl: check === 'page' ? url : undefined,
   };
 }
@@ -97,8 +98,15 @@ function listOpenControllers(row: SelectedRow, rows: readonly Row[], links: Serv
 }
 
 export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: ServerLinks): OpenNeed[] {
-  const unmet = links.get(row.addition.system)?.unmet ?? [];
+  const { unmet = [], stores = [] } = links.get(row.addition.system) ?? {};
   return [
+    ...stores.map((need): OpenNeed => ({
+      code: 'outside-store',
+      title: `${need.kind} ${need.name}`,
+      text: describeStore(need),
+      provider: undefined,
+      exclusion: exclusionsOf(need)[0],
+    })),
     ...unmet.map(({ need, text, outcome }): OpenNeed => ({
       level: outcome === 'fail' ? 'not-ready' : 'not-checked',
       title: `${need.kind} ${need.name}`,

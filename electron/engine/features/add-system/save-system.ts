@@ -116,7 +116,8 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     }
   });
   const definition = findExisting(folder, system)?.definition ?? {};
-  const unsaved = await folder.exclusively(() => saveSessionCredentials(folder, definition, backups, by));
+  const copies = Object.values(scan.source.settings.copies ?? {});
+  const unsaved = await folder.exclusively(() => saveSessionCredentials(folder, definition, backups, by, copies));
   if (token !== undefined) unsaved.push(...(await folder.exclusively(() => saveToken(folder, definition, token, by))));
   const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
   return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };

@@ -57,6 +57,8 @@ import { type LinkedSystem, listExclusions } from '../../snapshots/links/link-sy
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { type FitRequest, requireFit, requireValidAnswers } from '../system-plan/adopt/fit-template.ts';
 import { proposeTemplate } from './propose-template.ts';
+import { listBuckets, planCopy } from './bucket-copy.ts';
+import type { BucketCopy } from '../../../contract/check.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -103,6 +105,7 @@ export class SystemAddition {
     this.#scan = scan;
     this.#backups = shared.backups;
     this.#row = shared.row;
+    this.#useCopies(earlier?.copies ?? {});
     this.#backups.useScan(this.#row, scan);
     this.known = listLikelyBackups(folder, scan);
     this.#proposed = earlier === undefined ? this.#propose() : earlier.#proposed;
@@ -124,6 +127,7 @@ export class SystemAddition {
       known_backups: this.known.map(({ at }) => at),
       other_systems: [...new Set([...listOtherSystems(this.#folder.library, this.system), ...siblings])],
       exclusions: listExclusions(this.#scan.reading.deployment),
+      buckets: listBuckets(this.reading.deployment).map(({ id, name }) => ({ id, name: `s3://${name}` })),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
   }
@@ -232,6 +236,9 @@ export class SystemAddition {
   async cover(id: string, source: BackupSource, search: BackupSearch): Promise<void> {
     const { existing, reading } = this.#scan;
     const { deployment } = reading;
+    const bucket = listBuckets(deployment).find((one) => one.id === id);
+    if (bucket !== undefined)
+      return this.#useCopies({ ...this.copies, [id]: planCopy(bucket, source, this.copies[id]) });
     const item = deployment.data.find((one) => one.id === id);
     const covering = item && restoredFrom(listSettledRestores(this.#scan, deployment), deployment, item);
     if (covering !== undefined)
@@ -250,6 +257,16 @@ export class SystemAddition {
     throw new EngineError('refused', `No verified backup at ${source.at} contains the data of ${id}.`, {
       hint: failed?.problem ?? aboutExport ?? 'Check the path, and what the backup job includes.',
     });
+  }
+
+  get copies(): Record<string, BucketCopy> {
+    return this.#scan.source.settings.copies ?? {};
+  }
+
+  #useCopies(copies: Record<string, BucketCopy>): void {
+    if (Object.keys(copies).length === 0) return;
+    const { source } = this.#scan;
+    this.#scan = { ...this.#scan, source: { ...source, settings: { ...source.settings, copies } } };
   }
 
   #openItems() {

@@ -6,6 +6,7 @@ import { exclusionOf } from '../../snapshots/links/describe-need.ts';
 import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import type { FindingLevel } from '../../../contract/findings.ts';
 import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
+import { isStore } from '../../../contract/links.ts';
 
 export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' | 'because'> {
   /** Set if its runbooks, or some of them, could not be loaded. */
@@ -84,10 +85,11 @@ export function findDoubtfulDependency(
   rpoSeconds?: number | null,
 ): FindingDraft | null {
   for (const dependency of dependencies) {
-    const kinds = covered.flatMap(({ system, need }) => (system === dependency.system ? need.kind : []));
+    const needs = covered.flatMap(({ system, need }) => (system === dependency.system ? need : []));
+    const hasData = needs.some((need) => need.kind === 'database' || isStore(need));
     const { verdict, isUnloaded } = dependency;
     if (isUnloaded) return findingOf(dependency, 'not-checked', 'cannot be checked');
-    const isTooOld = kinds.includes('database') && (dependency.lost_s ?? 0) > (rpoSeconds ?? Infinity);
+    const isTooOld = hasData && (dependency.lost_s ?? 0) > (rpoSeconds ?? Infinity);
     if (verdict === 'ready' && isTooOld) {
       const because = 'Back up the database more often, or change the RPO.';
       return findingOf(
@@ -96,7 +98,7 @@ export function findDoubtfulDependency(
         "has no verified backup within this system's RPO",
       );
     }
-    if (kinds.length === 0 || verdict === 'ready' || verdict === 'down') continue;
+    if (needs.length === 0 || verdict === 'ready' || verdict === 'down') continue;
     // Most controllers cannot run in a sandbox cluster, so their clients are rehearsed without them.
     const isController = covered.every(
       ({ system, need }) => system !== dependency.system || 'cluster_object' in need.at,
@@ -105,7 +107,7 @@ export function findDoubtfulDependency(
     if (verdict === 'not-rehearsed') return findingOf(dependency, verdict, 'is not rehearsed');
     if (verdict !== 'at-risk') return findingOf(dependency, 'not-checked', 'is not fully checked');
     // A risk to the database is a risk to this system's data. A proxy's may concern another site.
-    if (kinds.includes('database')) return findingOf(dependency, verdict, 'is at risk');
+    if (hasData) return findingOf(dependency, verdict, 'is at risk');
   }
   return null;
 }

@@ -19,6 +19,7 @@ import { findingsOfCheck } from '../../findings/of-check.ts';
 import { findUnloaded, findUntested } from './find-untested.ts';
 import { describeReady, findNotRehearsed, listRehearsalFindings } from './judge-rehearsals.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
+import { listOutsideFindings } from '../../snapshots/links/outside-findings.ts';
 
 export type Judgement = Pick<SystemRow, 'findings' | 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix'>;
 
@@ -89,6 +90,7 @@ function listKnown(facts: VerdictFacts): Finding[] {
     ...listRehearsalFindings(facts),
     // Without snapshots, a system's own tests come first.
     ...toFindings(facts, findShortage(facts), snapshot === undefined ? null : findFailedDependency(dependencies)),
+    ...listOutsideFindings(facts.system, facts.links),
     ...stored,
   ];
   return mergeFindings(applyAcceptances(all, comparisons.acceptances));

@@ -12,6 +12,9 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { describeMount } from '../../../contract/host-jobs.ts';
 import type { DiskSpace } from '../../../contract/disk-space.ts';
 import { findProviders, type Providers, providersAmong } from '../../snapshots/links/cluster-providers.ts';
+import { devicesOf } from '../../../contract/devices.ts';
+import { isStore, needsOf } from '../../../contract/links.ts';
+import { nameStore } from '../../snapshots/links/describe-need.ts';
 
 /** Returns null if the system of these runbooks has no snapshot. */
 export function findRequirements(
@@ -54,6 +57,8 @@ export function listRequirements(
       disk === undefined ? [] : [`${disk.is_lower_bound ? 'At least' : 'About'} ${formatBytes(disk.target_bytes)}`],
     ...ofPlatform,
     'Network storage': [...(ofPlatform['Network storage'] ?? []), ...mounts.map(describeMount)],
+    'Access to': needsOf(snapshot).filter(isStore).map(nameStore),
+    Devices: devicesOf(snapshot),
     'Free ports': ports.map(({ port, protocol }) => (protocol === 'tcp' ? String(port) : `${port}/udp`)),
   };
   const unreached = (rebuild?.rows ?? []).flatMap(({ needs }) => needs ?? []);

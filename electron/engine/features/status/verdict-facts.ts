@@ -33,7 +33,7 @@ export interface VerdictFacts extends PrerequisiteFacts {
   comparisons: ComparisonReader;
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
-  links?: Pick<SystemLinks, 'covered' | 'unmet' | 'outside_routes'> | undefined;
+  links?: Partial<SystemLinks> | undefined;
   rpoSeconds?: number | null;
   dependencies?: readonly JudgedDependency[];
   down: Downtime | null;

@@ -28,10 +28,14 @@ import { findTextDoubt, setHealthCheck } from './health-check.ts';
 import { readStoredSystem, requireScan, type StoredScan, type StoredSystem } from './stored-system.ts';
 import { viewSettings } from './view-settings.ts';
 import { canBeData } from '../../platforms/systemd/read/classify-path.ts';
+import { listBuckets, planCopy } from '../add-system/bucket-copy.ts';
+import type { BucketCopy } from '../../../contract/check.ts';
 
 /** What the restore tests have found. */
 interface Tested {
   cover: Cover | undefined;
+  /** The copy of a bucket is only compared by the next check. */
+  copies: Record<string, BucketCopy>;
   doubt: string | null | undefined;
 }
 
@@ -55,11 +59,15 @@ export async function changeSystem(
     const stored = requireStored(folder, system);
     requireValid(stored, edit);
     if (stored.scan !== null) backups.useScan(system, stored.scan, imagesOfSystem(folder.dataDir, system));
-    const cover = assign && (await findCover(requireScan(stored), assign, backups, search));
+    const bucket = assign && listBuckets(requireScan(stored).reading.deployment).find(({ id }) => id === assign.item);
+    const earlier = bucket && stored.definition.snapshot?.copies?.[bucket.id];
+    const copies = bucket === undefined ? {} : { [bucket.id]: planCopy(bucket, assign?.source ?? null, earlier) };
+    const cover =
+      bucket !== undefined ? undefined : assign && (await findCover(requireScan(stored), assign, backups, search));
     const doubt = check && (await findTextDoubt(folder, stored, check, backups, search));
     search.signal.throwIfAborted();
     search.onPrompt?.();
-    return await folder.exclusively(() => save(folder, system, { ...edit, cover, doubt }, search.by));
+    return await folder.exclusively(() => save(folder, system, { ...edit, cover, copies, doubt }, search.by));
   } finally {
     backups.forget();
     assign?.passphrase?.fill(0);
@@ -88,7 +96,12 @@ function requireValid(stored: StoredSystem, edit: SystemEdit): void {
   // Checks also name keys that the snapshot does not list, such as file:PATH or PLURAL.GROUP.
   const listed = Object.keys(exclude).filter((id) => stored.definition.snapshot === undefined || !/[:.]/u.test(id));
   requireKnown('service or data', listed, idsOf(settings.exclusions));
-  if (assign !== undefined) requireKnown('data', [assign.item], idsOf(requireScan(stored).reading.deployment.data));
+  if (assign !== undefined)
+    requireKnown(
+      'data',
+      [assign.item],
+      [...new Set(idsOf([...requireScan(stored).reading.deployment.data, ...settings.data]))],
+    );
   if (key != null && 'secret' in key) requireKnown('secret', [key.secret], settings.secrets);
   if (edit.check_token !== undefined) requireMaskable(edit.check_token);
   if (edit.data_folders !== undefined) requireDataFolders(settings, edit.data_folders);
@@ -133,6 +146,7 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
   const added = cover === undefined ? [] : setCover(folder, files, requireScan(stored), cover, by);
   applyEdit(folder, files, edit);
   const warnings = locations.flatMap((location) => setLocation(files, location));
+  setCopies(files, edit);
   if (paused !== undefined) setPaused(files, requireScan(stored), paused);
   if (edit.data_folders !== undefined) setDataFolders(files, edit.data_folders);
   if (sandbox !== undefined) setSandboxCluster(folder, files, cluster, sandbox);
@@ -142,7 +156,7 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
   }
   const signed = await files.save(by);
   const saved = requireStored(folder, system);
-  const unsaved = await saveSessionCredentials(folder, saved.definition, added, by);
+  const unsaved = await saveSessionCredentials(folder, saved.definition, added, by, Object.values(edit.copies));
   if (token !== undefined) unsaved.push(...(await saveToken(folder, saved.definition, token, by)));
   for (const name of unsaved) warnings.push(`Credential ${name} was not saved. The nightly run needs it.`);
   return { signed, warnings: [...warnings, ...listDoubts(saved, edit)] };
@@ -150,7 +164,7 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
 
 function listDoubts(
   { runbooks, scan }: StoredSystem,
-  { cover, doubt, check, exclude = {}, data_folders: folders }: SystemEdit & Tested,
+  { cover, copies, doubt, check, exclude = {}, data_folders: folders }: SystemEdit & Tested,
 ): string[] {
   const isRun = runbooks.some(({ steps }) => steps.some((step) => step.health_check !== undefined));
   // Services and files are left out while production is read, unlike the data that the snapshot lists.
@@ -158,6 +172,7 @@ function listDoubts(
   return [
     Object.keys(exclude).some((id) => !data.includes(id)) &&
       'Refresh the snapshot. Until then, it reflects the previous exclusions.',
+    Object.keys(copies).length > 0 && 'Run the checks to compare the bucket with its copy.',
     folders !== undefined && 'Refresh the snapshot, then select a backup for each new data folder.',
     cover?.offer.is_match === false &&
       `The backup could not be matched with ${cover.item}. It ${cover.offer.evidence}.`,
@@ -167,6 +182,15 @@ function listDoubts(
       !isRun &&
       'No step runs the health check. Add one with "kind: check" and "check: works" to the runbook.',
   ].filter((line) => line !== false);
+}
+
+/** Excluding a bucket ends the comparison with its copy. */
+function setCopies(files: RunbookFileEditor, { copies: named, exclude = {} }: SystemEdit & Tested): void {
+  const earlier = readEditedSystem(files).snapshot?.copies ?? {};
+  const kept = Object.entries({ ...earlier, ...named }).filter(([id]) => !exclude[id]);
+  if (Object.keys(named).length === 0 && kept.length === Object.keys(earlier).length) return;
+  const copies = kept.length === 0 ? undefined : Object.fromEntries(kept);
+  editSystemFile(files, (text) => withMap(text, 'snapshot', (old) => ({ ...old, copies })));
 }
 
 function setDataFolders(files: RunbookFileEditor, paths: string[]): void {

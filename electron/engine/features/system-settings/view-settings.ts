@@ -17,6 +17,7 @@ import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.t
 import { listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { StoredScan, StoredSystem } from './stored-system.ts';
+import { listBuckets } from '../add-system/bucket-copy.ts';
 
 export function viewSettings(stored: StoredSystem): SystemSettings {
   const { definition, runbooks, scan } = stored;
@@ -57,15 +58,29 @@ function viewScan(scan: StoredScan) {
   const { settings } = scan.source;
   const restores = listSettledRestores(scan, deployment);
   const managed = { ...providerSnapshotsOf(settings) };
+  const buckets = listBuckets(deployment).map(({ id, name }) => {
+    const named = settings.copies?.[id];
+    return {
+      id,
+      name: `s3://${name}`,
+      type: 'Bucket',
+      restored_from: named === undefined ? null : (named.copy?.at ?? 'of this system'),
+      is_excluded: settings.exclude?.[id] !== undefined,
+    };
+  });
   const { alwaysPaused = [] } = runtimeFacts(deployment);
   return {
-    data: listData(deployment).map((item) => ({
-      id: item.id,
-      name: item.name,
-      type: typeOf(deployment, item),
-      restored_from: restoredFrom(restores, deployment, item) ?? managed[serverOf(deployment, item)?.id ?? ''] ?? null,
-      is_excluded: isExcluded(deployment, Object.keys(settings.exclude ?? {}), item),
-    })),
+    data: [
+      ...listData(deployment).map((item) => ({
+        id: item.id,
+        name: item.name,
+        type: typeOf(deployment, item),
+        restored_from:
+          restoredFrom(restores, deployment, item) ?? managed[serverOf(deployment, item)?.id ?? ''] ?? null,
+        is_excluded: isExcluded(deployment, Object.keys(settings.exclude ?? {}), item),
+      })),
+      ...buckets,
+    ],
     services: deployment.workloads.map(({ name }) => name).filter((name) => !alwaysPaused.includes(name)),
     paused: pausedServices(deployment, settings),
     secrets: scan.snapshot.secrets.map(({ name }) => name),

@@ -9,6 +9,7 @@ import { databaseNamedBy } from '../../snapshots/inventory/recognise.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import type { Address } from './server-map.ts';
+import { withoutComments } from './file-settings.ts';
 
 /** Its host may be any text, even part of a password, until it has been matched with a container or a listener. */
 export interface Connection extends Address {
@@ -79,8 +80,21 @@ export function outsideDatabase(variables: Variables, name: string): Need {
 }
 
 /** @param isContainer It only sees the files that it mounts. */
-export function listConnections({ files, values }: Reading, workload: Workload, isContainer: boolean): Connection[] {
-  const { command = [], environment = {} } = values.workloads[workload.name] ?? {};
+export function listSeenFiles({ files }: Reading, workload: Workload, isContainer: boolean) {
+  // A Compose file is not a service's config, even if the service mounts the project's folder.
+  const isSeen = (path: string): boolean =>
+    isContainer
+      ? workload.mounts.some(({ kind, source }) => kind === 'bind' && source !== '/' && isInside(path, source)) &&
+        !/compose[^/]*\.ya?ml$/u.test(path)
+      : !OF_SERVER.test(path);
+  return files
+    .filter(({ kind, path, content }) => kind === 'file' && content.length <= LARGEST_FILE && isSeen(path))
+    .filter(({ path }) => !/[.-](?:example|sample|dist|md)\b[^/]*$/u.test(path))
+    .map(({ path, content }) => ({ path, text: withoutComments(Buffer.from(content).toString()) }));
+}
+
+export function listConnections(reading: Reading, workload: Workload, isContainer: boolean): Connection[] {
+  const { command = [], environment = {} } = reading.values.workloads[workload.name] ?? {};
   const variables = new Map(Object.entries(environment));
   const inVariables = [...variables].flatMap(([name, value]) => {
     const database = databaseOf(variables, name);
@@ -88,22 +102,6 @@ export function listConnections({ files, values }: Reading, workload: Workload, 
     const port = toPort(findSibling(variables, name, /^port$/iu));
     return addressesIn(`${name}=${value}`, name).map((found) => ({ ...found, port: found.port ?? port }));
   });
-  // A Compose file is not a service's config, even if the service mounts the project's folder.
-  const isSeen = (path: string): boolean =>
-    isContainer
-      ? workload.mounts.some(({ kind, source }) => kind === 'bind' && source !== '/' && isInside(path, source)) &&
-        !/compose[^/]*\.ya?ml$/u.test(path)
-      : !OF_SERVER.test(path);
-  const inFiles = files
-    .filter(({ kind, path, content }) => kind === 'file' && content.length <= LARGEST_FILE && isSeen(path))
-    .filter(({ path }) => !/[.-](?:example|sample|dist|md)\b[^/]*$/u.test(path))
-    .flatMap(({ path, content }) =>
-      addressesIn(
-        Buffer.from(content)
-          .toString()
-          .replace(/^[ \t]*(?:[#;]|\/\/).*$/gmu, ''),
-        path,
-      ),
-    );
+  const inFiles = listSeenFiles(reading, workload, isContainer).flatMap(({ path, text }) => addressesIn(text, path));
   return [...inVariables, ...addressesIn(command.join(' '), `the command of ${workload.name}`), ...inFiles];
 }

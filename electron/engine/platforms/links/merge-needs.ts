@@ -10,7 +10,9 @@ const weaknessOf = ({ found_by: foundBy }: Need): number => Need.shape.found_by.
 
 export function mergeNeeds(needs: readonly Need[]): Need[] {
   const strongestFirst = needs.toSorted((a, b) => weaknessOf(a) - weaknessOf(b));
-  const groups = Map.groupBy(strongestFirst, ({ kind, at }) => JSON.stringify([at, kind === 'proxy']));
+  const groups = Map.groupBy(strongestFirst, ({ kind, name, at }) =>
+    JSON.stringify([at, kind === 'proxy', kind === 'bucket' && name]),
+  );
   const merged = [...groups.values()].flatMap((same) =>
     same.slice(0, 1).map((first): Need => ({
       ...first,

@@ -21,6 +21,8 @@ import { readRouting } from './routes/read-routing.ts';
 import { canReach, isLocal, projectAt, ServerMap } from './server-map.ts';
 import { findOutsideRoutes } from './outside-routes.ts';
 import { mountsUsedBy, readNetworkMounts } from '../../snapshots/sources/network-mounts.ts';
+import { type Surroundings, withOutsideAddresses } from './outside-addresses.ts';
+import { isDefaultHost } from './named-addresses.ts';
 
 type OpenProxy = (proxy: Neighbour) => Promise<RoutedProxy>;
 
@@ -46,12 +48,13 @@ export async function withLinks(
   excluded: readonly string[],
 ): Promise<Reading> {
   const { deployment } = reading;
-  if (deployment.host === null || !host.knows('neighbours')) return reading;
+  if (deployment.host === null || !host.knows('neighbours')) return withOutsideAddresses(reading);
   const [listing, instances] = await Promise.all([host.ask('neighbours'), listInstances(host, deployment)]);
   const unlisted = withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
-  if (listing.status !== 0 || 'unmeasured' in instances) return unlisted;
+  if (listing.status !== 0 || 'unmeasured' in instances) return withOutsideAddresses(unlisted);
   const server = new ServerMap(parseNeighbours(listing.stdout.toString(), instances), deployment.host, excluded);
-  if (modelOf(deployment).hasContainers && server.own.some(({ at }) => !('container' in at))) return unlisted;
+  if (modelOf(deployment).hasContainers && server.own.some(({ at }) => !('container' in at)))
+    return withOutsideAddresses(unlisted);
   const hints = [...findSiteHints(reading).names, ...instances.flatMap(({ hostNames }) => hostNames)];
   const open: OpenProxy = async (proxy) =>
     new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);
@@ -75,7 +78,22 @@ export async function withLinks(
   if (mounts.length > 0) own.mounts = mounts;
   const containers = server.own.flatMap(({ at }) => ('container' in at && projectAt(at) === '' ? at.container : []));
   const runningProxies = possible.filter(isRunning).map(({ name }) => name);
-  return { ...withDeployment(reading, { links: { ...own, containers, needs } }), runningProxies };
+  const linked = withDeployment(reading, { links: { ...deployment.links, ...own, containers, needs } });
+  return { ...withOutsideAddresses(linked, surroundingsOf(server, opened)), runningProxies };
+}
+
+function surroundingsOf(server: ServerMap, proxies: readonly RoutedProxy[]): Surroundings {
+  const aliases = server.all.flatMap(({ networks }) => networks ?? []).flatMap((one) => [one.address, ...one.aliases]);
+  const services = server.all.flatMap(({ at }) => ('container' in at ? at.service : []));
+  const sites = proxies.flatMap(({ routing }) => routing.routes.flatMap((route) => route.names));
+  const names = new Set([...aliases, ...services, ...sites]);
+  return {
+    isInside: ({ host }) => server.isOnServer(host) || names.has(host) || isDefaultHost(host),
+    peersOf: ({ name }) =>
+      server.own
+        .flatMap(({ instance }) => (instance?.status.name === name ? instance.peers : []))
+        .map(({ address, port }) => ({ host: address, port })),
+  };
 }
 
 async function describeOwnProxies(server: ServerMap, { workloads }: Deployment, open: OpenProxy): Promise<Links> {

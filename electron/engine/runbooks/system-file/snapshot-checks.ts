@@ -33,8 +33,10 @@ export function deriveSnapshotChecks(
   const excluded = Object.keys(system.snapshot.exclude ?? {});
   const hosts = Object.keys(providerSnapshotsOf(system.snapshot));
   const provider_snapshots = hosts.length === 0 ? undefined : hosts;
+  const { copies } = system.snapshot;
+  const rpo = copies && (system.targets?.rpo ?? front.targets?.rpo);
   const fields = {
-    backups: { restores, excluded, provider_snapshots },
+    backups: { restores, excluded, provider_snapshots, copies, rpo },
     keys: { restores, provider_snapshots },
     tls: { restores, names: hostNamesOf(system, front), without_tls: system.snapshot.without_tls },
     images: { restores },

@@ -55,6 +55,7 @@ import { judgeUnknownData } from './judge-unknown-data.ts';
 import { howToExclude } from '../../../contract/setup-commands.ts';
 import { readExcludeRules } from './comparison/exclude-rules.ts';
 import type { KnownData } from './comparison/unrestored-dumps.ts';
+import { judgeBucketCopies } from './judge-bucket-copies.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -210,11 +211,14 @@ export class SnapshotChecks implements SnapshotProber {
     switch (probe.prerequisite) {
       case 'backups': {
         const unknown = judgeUnknownData(snapshot, probe);
-        if (unknown.length > 0) return unknown;
-        if (shared.length > 0 && snapshot.data.length + targets.length === 0) return shared.map(notNeeded);
+        const copies = await judgeBucketCopies({ probe, list, context: host.context });
+        if (unknown.length > 0) return [...unknown, ...copies];
+        if (shared.length > 0 && snapshot.data.length + targets.length + copies.length === 0)
+          return shared.map(notNeeded);
         return [
           judgeWithProviderSnapshots(snapshot, probe),
           ...shared.map((text) => passed(text)),
+          ...copies,
           ...judgeUnread(snapshot, targets),
           ...judgeSharedSources(probe.restores ?? []),
           ...(host.compared?.problems ?? []),

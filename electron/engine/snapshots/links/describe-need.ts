@@ -1,6 +1,6 @@
 /** The messages about what a system needs from others. */
 
-import { isOfJob, type Need, type OutsideRoute } from '../../../contract/links.ts';
+import { isOfJob, type Need, type OutsideRoute, formatHostPort, isStore } from '../../../contract/links.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { ROOT_HINT } from '../../baselines/root-hint.ts';
 
@@ -14,7 +14,29 @@ export function listNames(names: readonly string[], max = MAX_NAMES): string {
 /** The key in `snapshot.exclude` that says that the system works without it. */
 export const exclusionOf = ({ kind, name }: Need): string => `${kind}:${name}`;
 
-function titleOf({ at, name }: Need): string {
+/** Returns a phrase such as "bucket uploads at s3.example.com:443". */
+export function nameStore({ kind, name, at }: Need): string {
+  const address = 'host' in at && at.host !== '' ? ` at ${formatHostPort(at)}` : '';
+  return `${kind === 'bucket' ? `bucket ${name}` : kind === 'store' ? 'data store' : kind}${address}`;
+}
+
+const sourceOf = ({ settings }: Need): string => listNames(settings) || 'an open connection';
+
+export function describeStore(need: Need): string {
+  const copy = need.s3 === undefined ? '' : ` select a backup for ${exclusionOf(need)},`;
+  return `This system uses the ${nameStore(need)} (${sourceOf(need)}), which no backup covers. Add its server,${copy} or state that it survives.`;
+}
+
+export function describeAddresses(addresses: readonly Need[] = []): string[] {
+  const names = addresses.map((need) => `${need.name} (${sourceOf(need)})`);
+  return names.length === 0
+    ? []
+    : [`This system refers to outside addresses that are not tested: ${joinWithAnd(names)}.`];
+}
+
+function titleOf(need: Need): string {
+  const { at, name } = need;
+  if (isStore(need)) return `the ${nameStore(need)}`;
   if ('cluster_object' in at) return `the controller of ${name}`;
   if ('namespace' in at) return `the Service ${at.service} of the namespace ${at.namespace}`;
   if ('image' in at) return `the image ${name}`;

@@ -1,6 +1,6 @@
 /** Matches what each system needs with the other systems. No side effects. */
 
-import { Need, needsOf, proxiedUrlsOf, type OutsideRoute, isOfJob } from '../../../contract/links.ts';
+import { Need, needsOf, proxiedUrlsOf, type OutsideRoute, isOfJob, isStore } from '../../../contract/links.ts';
 import { dependsOnAll, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { SnapshotCertificate } from '../../../contract/snapshot.ts';
 import {
@@ -22,6 +22,8 @@ export interface LinkedSystem {
   depends_on?: readonly string[] | undefined;
   /** The keys of `snapshot.exclude`. */
   excluded?: readonly string[] | undefined;
+  /** The keys of `snapshot.copies`. */
+  copied?: readonly string[] | undefined;
   /** The URL of its health check. */
   healthUrl?: string | undefined;
 }
@@ -45,6 +47,9 @@ export interface SystemLinks {
   certificates: SnapshotCertificate[];
   covered: { need: Need; system: string; text: string }[];
   unmet: UnmetNeed[];
+  /** The outside stores that no system protects, and that have neither a copy nor an exclusion. */
+  stores: Need[];
+  outside_addresses?: Need[] | undefined;
   outside_routes?: OutsideRoute[] | undefined;
 }
 
@@ -61,7 +66,9 @@ const providesNow: Provides = (need, client, provider) => isProvidedBy(need, cli
 /** Returns the keys that exclude it. Without a proxy that is known to serve the system, its users would find a closed port. */
 export function exclusionsOf(need: Need): string[] {
   if (need.kind === 'proxy' && need.found_by !== 'port' && !('cluster_object' in need.at)) return [];
-  const variables = need.kind === 'database' ? need.settings : [];
+  // An excluded database is found again as a store, which the new server must reach.
+  const ofStore = need.kind === 'store' && 'host' in need.at ? [need.at.host, ...need.settings] : [];
+  const variables = need.kind === 'database' ? need.settings : ofStore;
   return [exclusionOf(need), ...variables.map((name) => `database:${name}`)];
 }
 
@@ -76,7 +83,7 @@ const allNeedsOf = (deployment: Provider): Need[] => [
 
 /** Returns the keys of `snapshot.exclude` that settle a need or a gap. */
 export const listExclusions = (deployment: Provider): string[] => [
-  ...allNeedsOf(deployment).flatMap(exclusionsOf),
+  ...allNeedsOf(deployment).flatMap((need) => (isStore(need) ? exclusionOf(need) : exclusionsOf(need))),
   ...deployment.gaps.flatMap(({ exclusion }) => exclusion ?? []),
 ];
 
@@ -97,7 +104,7 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
   );
   const graph = orderSystems(systems, matches);
   return new Map(
-    systems.map(({ system, deployment }) => {
+    systems.map(({ system, deployment, copied = [] }) => {
       const own = matches.filter(({ client }) => client.system === system);
       const proxies = own.flatMap(({ need, provider }) => (need.kind === 'proxy' ? (provider ?? []) : []));
       const links: SystemLinks = {
@@ -105,8 +112,12 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
         certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
         outside_routes: deployment.links?.outside_routes,
+        outside_addresses: deployment.links?.addresses,
         covered: own.flatMap(toCovered),
         unmet: own.flatMap((match) => findUnmet(match) ?? []),
+        stores: own.flatMap(({ need, provider }) =>
+          isStore(need) && provider === undefined && !copied.includes(exclusionOf(need)) ? need : [],
+        ),
       };
       return [system, links];
     }),
@@ -137,7 +148,7 @@ function toCovered(match: Match): SystemLinks['covered'] {
 
 function findUnmet({ client, need, provider }: Match): UnmetNeed | null {
   const about = { need, prerequisite: need.kind === 'database' ? 'backups' : 'config' } as const;
-  if (need.found_by === 'network' || 'cluster_object' in need.at) return null;
+  if (need.found_by === 'network' || 'cluster_object' in need.at || isStore(need)) return null;
   if (need.found_by === 'port') {
     const url = URL.parse(client.healthUrl ?? '');
     // A tunnel has no port on the server that a health check could use.

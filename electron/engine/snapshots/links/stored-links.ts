@@ -29,7 +29,7 @@ export function linkStoredSystems(catalog: SnapshotCatalog, runbooks: readonly O
   const definitions = runbooks.flatMap(({ system }) => system?.definition ?? []);
   const snapshots = new Map<string, Snapshot>();
   const systems: LinkedSystem[] = [];
-  for (const { system, snapshot: settings, depends_on, works, backups } of definitions) {
+  for (const { system, snapshot: settings, depends_on, works, backups, not_needed } of definitions) {
     const deployment = settings === undefined || snapshots.has(system) ? null : catalog.latest(system);
     if (deployment === null) continue;
     const healthUrl = works !== undefined && 'http' in works ? works.http : undefined;
@@ -40,6 +40,8 @@ export function linkStoredSystems(catalog: SnapshotCatalog, runbooks: readonly O
       depends_on,
       healthUrl,
       excluded: Object.keys(settings?.exclude ?? {}),
+      // Without the Backups check, nothing compares a copy.
+      copied: not_needed?.backups === undefined ? Object.keys(settings?.copies ?? {}) : [],
     });
   }
   return linkSystems(systems, (need, client, provider) => {

@@ -36,7 +36,7 @@ function comparablePart(server: DatabaseServer, other: ProductionState): Databas
 const countEmpty = ({ database_servers: servers }: ProductionState): number =>
   servers.flatMap(({ databases }) => databases).filter((database) => database.is_empty === true).length;
 
-/** Connections open and close, so one that is missing from the reading is no news. */
+/** Connections open and close, so one that is missing from the reading is no news. Neither is an address without data. */
 function hasOtherLinks(
   { links: now = NO_LINKS }: ProductionState,
   { links: old = NO_LINKS }: ProductionState,
@@ -44,7 +44,8 @@ function hasOtherLinks(
   const connected = old.needs.flatMap(({ name, found_by: foundBy }) => (foundBy === 'connection' ? name : []));
   const isSteady = ({ name, found_by: foundBy }: Need): boolean =>
     !connected.includes(name) || !['connection', 'network'].includes(foundBy);
-  const stateOf = (links: Links): string => JSON.stringify({ ...links, needs: links.needs.filter(isSteady) });
+  const stateOf = (links: Links): string =>
+    JSON.stringify({ ...links, addresses: undefined, needs: links.needs.filter(isSteady) });
   return stateOf(now) !== stateOf(old);
 }
 

@@ -40,6 +40,8 @@ export interface Reading {
   runningProxies?: string[];
   /** The fixed host names under which the server's scheduled jobs write backups. */
   backupNames?: string[];
+  /** The well-known config files in its data, each with the id of its item. They are not stored. */
+  textsInData?: { path: string; text: string; inData: string | null }[];
 }
 
 /** The decrypted parts of a snapshot. */

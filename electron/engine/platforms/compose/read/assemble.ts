@@ -22,6 +22,8 @@ import { volumeKeys } from './services.ts';
 import { findOutsideDatabases } from './outside-databases.ts';
 import type { ExternalNetwork } from './external-networks.ts';
 import { unmappedOwnerGaps } from './rootless.ts';
+import { withOutsideAddresses } from '../../links/outside-addresses.ts';
+import { usesGpu } from '../devices.ts';
 
 export type ComposeSettings = Extract<SnapshotSettings, { compose: string }>;
 
@@ -117,6 +119,9 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   gaps.push(...unmappedOwnerGaps(state.namespace_ids, collected));
   const uses = services.flatMap(({ image, imageName, otherImages }) => [{ image, name: imageName }, ...otherImages]);
   const byImage = Map.groupBy(uses, ({ image }) => image?.Id);
+  const gpuUsers = services
+    .map(({ name }) => name)
+    .filter((name) => files.model.services.get(name)?.some(({ value }) => usesGpu(value)));
   const reading = withDataDirectories({
     deployment: {
       runtime: runtimeOf(state),
@@ -136,10 +141,14 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
         compareCodeUnits(a.id, b.id),
       ),
       database_servers: databases.map(({ server }) => server),
-      links: findOutsideDatabases(files, services, isExcluded),
+      links: {
+        ...findOutsideDatabases(files, services, isExcluded),
+        ...(gpuUsers.length > 0 && { gpu_users: gpuUsers }),
+      },
       gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
     },
     files: collected,
+    textsInData: data.flatMap((one) => one.texts),
     values: {
       secrets,
       workloads: Object.fromEntries(
@@ -148,7 +157,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
       database_accounts: Object.fromEntries(databases.map(({ server, accounts }) => [server.id, accounts])),
     },
   });
-  return isCopy ? withNamedDatabaseFiles(reading) : reading;
+  return isCopy ? withOutsideAddresses(withNamedDatabaseFiles(reading)) : reading;
 }
 
 function runtimeOf({

@@ -157,7 +157,7 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
   return [
     ...devices,
     ...dataDirectories(context),
-    ...withPinnedPaths(snapshot, files).filter(({ path }) => !isGenerated(path)),
+    ...withPinnedPaths(snapshot, files, context.isLive).filter(({ path }) => !isGenerated(path)),
     generate(
       IMAGES_FILE,
       'It names loaded images and anonymous volumes. Your own commands do not need it.',

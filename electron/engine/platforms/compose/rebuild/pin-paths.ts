@@ -9,6 +9,8 @@ import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { type AccountVariables, findAccountVariables } from '../read/account-variables.ts';
 import { projectOf } from './project.ts';
+import { devicesOf } from '../../../../contract/devices.ts';
+import { withStandInDevices } from '../devices.ts';
 
 /** The fields that hold a path on the host. A list counts as each of its items. */
 const PATH_FIELDS = [
@@ -30,7 +32,8 @@ const PATH_FIELDS = [
 
 const MAX_LINKS = 8;
 
-export function withPinnedPaths(snapshot: Snapshot, files: readonly ConfigFile[]): ConfigFile[] {
+/** In a rehearsal, the paths of devices are replaced too. */
+export function withPinnedPaths(snapshot: Snapshot, files: readonly ConfigFile[], isLive = true): ConfigFile[] {
   const project = projectOf(snapshot);
   const { values, composeFiles, resolve } = findAccountVariables({
     ...project,
@@ -39,8 +42,13 @@ export function withPinnedPaths(snapshot: Snapshot, files: readonly ConfigFile[]
     services: snapshot.workloads,
     devices: snapshot.data.map(deviceOf),
   });
-  const pinned = values.size === 0 ? [] : [...composeFiles].map((path) => findFile(files, path));
-  return files.map((file) => (pinned.includes(file) ? pinPaths(file, resolve) : file));
+  const edited = [...composeFiles].map((path) => findFile(files, path));
+  const needsStandIns = !isLive && devicesOf(snapshot).length > 0;
+  return files.map((file) => {
+    if (!edited.includes(file)) return file;
+    const pinned = values.size === 0 ? file : pinPaths(file, resolve);
+    return needsStandIns ? withStandInDevices(pinned) : pinned;
+  });
 }
 
 function findFile(files: readonly ConfigFile[], path: string, links = 0): ConfigFile | null {

@@ -30,6 +30,7 @@ import { readTimeZone } from '../../compose/time-zone.ts';
 import { NO_LINKS } from '../../../../contract/links.ts';
 import { mergeNeeds } from '../../links/merge-needs.ts';
 import { findGlobalModules, moduleAt } from './global-modules.ts';
+import { withOutsideAddresses } from '../../links/outside-addresses.ts';
 
 type Walked = ListedJob & { walk: ScriptWalk; recorded?: Pick<HostJob, 'programs' | 'mounts'> | undefined };
 
@@ -104,7 +105,7 @@ export async function readJobs(
     values: describeValues(walked),
     backupNames: backups.flatMap(({ hostName }) => hostName ?? []),
   };
-  return { reading, programs };
+  return { reading: withOutsideAddresses(reading), programs };
 }
 
 const outermost = (paths: readonly string[]): string[] =>

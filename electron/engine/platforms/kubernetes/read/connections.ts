@@ -2,7 +2,7 @@
 import { type DatabaseAddress, parseDatabaseAddress } from '../../../snapshots/checks/data/database-address.ts';
 import { databaseNamedBy, familyOf } from '../../../snapshots/inventory/recognise.ts';
 import type { Container } from './pod-settings.ts';
-import { hasPlaceholder, settingsInFile, withoutComments } from './file-settings.ts';
+import { hasPlaceholder, settingsInFile, withoutComments } from '../../links/file-settings.ts';
 
 export interface Connection extends DatabaseAddress {
   /** The variable or file that names it. */

@@ -15,7 +15,7 @@ import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
 import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { withDeclaredDatabases } from '../../../snapshots/store/declared-databases.ts';
 import { withoutClusterParts } from './cluster-parts.ts';
-import { findLinks } from './other-namespaces.ts';
+import { findLinks, surroundingsOf } from './other-namespaces.ts';
 import { findDatabases } from './databases.ts';
 import { readReleases } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
@@ -34,6 +34,7 @@ import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.t
 import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.ts';
 import { withControllerRole } from './controller-roles.ts';
 import { describeClusterWide } from './describe-cluster-wide.ts';
+import { withOutsideAddresses } from '../../links/outside-addresses.ts';
 
 export type ResolveImages = (
   wanted: readonly WantedImage[],
@@ -165,7 +166,8 @@ export async function describeNamespace(
     },
     started: readStartTimes(workloads, live),
   };
-  const complete: Reading = withNamedDatabaseFiles(withDataDirectories(reading));
+  const surroundings = surroundingsOf({ ...scope, objects, excluded: Object.keys(exclude) });
+  const complete = withOutsideAddresses(withNamedDatabaseFiles(withDataDirectories(reading)), surroundings);
   return { ...complete, deployment: withDeclaredDatabases(complete.deployment, settings.databases) };
 }
 

@@ -1,13 +1,16 @@
-/** Finds the Services of other namespaces that a namespace uses. */
+/** Finds the Services of other namespaces that a namespace uses, and tells them from outside hosts. */
 import { createNeed, type Links, type Need } from '../../../../contract/links.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { isExcludedNeed } from '../../../snapshots/links/link-systems.ts';
 import { linksWith, mergeNeeds } from '../../links/merge-needs.ts';
 import { isSystemNamespace, withoutClusterParts } from './cluster-parts.ts';
-import { withoutComments } from './file-settings.ts';
+import { withoutComments } from '../../links/file-settings.ts';
 import type { LiveObject, ProductionCluster } from './kubectl.ts';
 import { dataOf, idOf, isCustom, isKind, namespaceOf } from './live-objects.ts';
 import type { LiveWorkload } from './workloads.ts';
+import { hasDomain, type Surroundings } from '../../links/outside-addresses.ts';
+import type { Address } from '../../links/server-map.ts';
+import { connectionsOf } from './connections.ts';
 
 export interface Neighbourhood {
   namespace: string;
@@ -88,4 +91,35 @@ export function findLinks(scope: LinkScope): Links {
     ({ name }) => !databases.some((database) => database.name === name),
   );
   return linksWith([...databases, ...others].filter((need) => !isExcludedNeed(need, excluded)));
+}
+
+export function surroundingsOf(scope: Omit<LinkScope, 'databases'>): Surroundings {
+  const { namespace, objects, workloads, excluded } = scope;
+  const services = objects.filter((one) => isKind(one, 'Service'));
+  const serviceAt = (host: string): LiveObject | undefined => {
+    const [name, space = namespace, suffix = 'svc'] = host.split('.');
+    return services.find(({ metadata }) => metadata.name === name && space === namespace && suffix === 'svc');
+  };
+  const aliasOf = (host: string): string | undefined => textAt(serviceAt(host), 'spec', 'externalName') ?? undefined;
+  // These servers are already data of the namespace, or gaps.
+  const databases = workloads
+    .flatMap(({ containers }) => containers.flatMap(connectionsOf))
+    .filter(({ setting }) => !excluded.includes(`database:${setting}`));
+  const isDatabase = ({ host, port }: Address): boolean =>
+    databases.some(
+      (one) =>
+        (aliasOf(one.host ?? '') ?? one.host)?.toLowerCase() === host &&
+        (port === null || port === one.port || DATABASE_PORTS.includes(String(port))),
+    );
+  const isInCluster = (host: string): boolean =>
+    !hasDomain(host) ||
+    /\.svc(?:\.cluster)?(?:\.local)?\.?$/u.test(host) ||
+    [host, host.replace(/^[^.]+\./u, '')].some((name) => serviceAt(name) !== undefined) ||
+    services.some((one) => textAt(one, 'spec', 'clusterIP') === host) ||
+    serviceElsewhere(host, scope) !== null;
+  return {
+    aliasOf,
+    isInside: (address) => isInCluster(address.host) || isDatabase(address),
+    filesOf: ({ name }) => workloads.find(({ id }) => id === name)?.containers.flatMap(({ files }) => [...files]) ?? [],
+  };
 }

@@ -156,6 +156,7 @@ async function readServices(
       links: findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
     },
     files,
+    textsInData: inData.flatMap((one) => one.texts),
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
     started: await readStartTimes(host, services),
   };

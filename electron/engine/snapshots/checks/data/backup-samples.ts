@@ -4,7 +4,7 @@ import { describeError } from '../../../../contract/errors.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
-import { commonFolder } from '../../../backups/core/restored-files.ts';
+import { commonFolder, type RestoredFile } from '../../../backups/core/restored-files.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
 import { matchesPath } from '../../../backups/names/selection.ts';
 import { recogniseNamed } from '../../../backups/recognise/recognise-named.ts';
@@ -36,7 +36,7 @@ export interface BackupListing {
   /** The config files that name an SQL server. They are only looked for if the system seems to have none. */
   settings?: string[];
   /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
-  trees: { top: string; paths: string[]; part?: string }[];
+  trees: { top: string; paths: string[]; part?: string; files?: readonly RestoredFile[] }[];
   /** One for each dump without SQL. Here and in `trees`, `part` is the path in the backup, or empty for the backup itself. */
   dumps?: { part: string; databases: string[] }[];
 }
@@ -166,7 +166,7 @@ async function restoreAndSample(
       if (databases.length > 1) sampled.listing.servers?.push(await listWithTables(content));
       if (files !== undefined && velero === undefined) {
         const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
-        sampled.listing.trees.push({ top: commonFolder(files.list), paths, part });
+        sampled.listing.trees.push({ top: commonFolder(files.list), paths, part, files: files.list });
         if (readsSettings) sampled.listing.settings?.push(...(await findInstallerSettings(files, part)));
       }
       sampled.samples.push(...(await sampleBackup(content, masterKey)));
