@@ -6,6 +6,9 @@ const DECIMAL = /^-?\d+(?:\.\d+(?:e[+-]?\d+)?|e[+-]\d+)$/iu;
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(?:Z|\+00(?::?00)?)?$/u;
 const ENCODED = /^(?:\\x|[\w-]+[:$])?(?=.*[a-z])(?=.*[\d=+])[\w+/=\n-]{16,}$/isu;
 const RAW_BYTES = /[\u0000-\u0008\u000e-\u001a\ufffd]|^-----BEGIN PGP/u;
+const WORD = /^(?:\p{Lu}?\p{Ll}{2,20}|\p{Lo}+)$/u;
+const THREAT = /ransom|bitcoin|monero|(?:en|de)crypt|\.onion\b|\b(?:btc|xmr|locked|hacked|pwned)\b/iu;
+const ANONYMISED = /^\W?(?:anonym|redacted|deleted[ _-]user)[^]{0,30}$/iu;
 
 /** Returns an empty text for NULL, zero and false, which are the usual defaults of a column that is filled later. */
 export function toCanonical(value: string | null, type: string): string {
@@ -34,4 +37,20 @@ export function lookOf(values: readonly string[]): DigestedColumn['look'] {
   if (filled.filter((value) => ENCODED.test(value) || RAW_BYTES.test(value)).length * 2 > filled.length)
     return 'opaque';
   return new Set(values).size > 1 ? 'varied' : 'uniform';
+}
+
+function isMostlyWords(value: string): boolean {
+  const tokens = value.match(/[\p{L}\d]+/gu) ?? [];
+  const words = tokens.filter((token) => WORD.test(token));
+  return words.join('').length * 2 > tokens.join('').length;
+}
+
+/** True for what a search and replace, or an anonymisation, leaves in a column. */
+export function isOrdinaryText(values: readonly string[]): boolean {
+  const filled = values.filter((value) => value !== '');
+  const equals = [...Map.groupBy(filled, (value) => value).values()];
+  const isOverwritten = equals.some((same) => same.length * 2 > filled.length);
+  const isOrdinary = (value: string): boolean => (isOverwritten ? ANONYMISED.test(value) : isMostlyWords(value));
+  const ordinary = filled.filter((value) => isOrdinary(value) && !THREAT.test(value));
+  return ordinary.length * 3 > filled.length * 2;
 }

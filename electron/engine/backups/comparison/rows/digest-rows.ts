@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { listColumns, type RestoredQuery } from '../../contents/count-tables.ts';
 import { HASH_BITS } from '../../contents/row-sql/row-sql.ts';
 import type { SqlDialect } from '../../contents/sql-dialects.ts';
-import { lookOf, toCanonical } from './canonical-value.ts';
+import { isOrdinaryText, lookOf, toCanonical } from './canonical-value.ts';
 import { findAgeColumn } from './column-roles.ts';
 import { BLANK, DIGEST_LENGTH, encodeRow, type TableDigests } from './digests.ts';
 import { type PlannedTable, planSamples, samplingQuery } from './plan-samples.ts';
@@ -119,12 +119,10 @@ function digestTable(table: PlannedTable, rows: readonly SampledRow[], secret: s
   const seen = complete.flatMap(({ sampled }) => sampled);
   return {
     name,
-    columns: columns.map(({ name: column, type, isKey }, index) => ({
-      name: column,
-      type,
-      isKey,
-      look: lookOf(seen.map(({ values }) => values[index] ?? '')),
-    })),
+    columns: columns.map(({ name: column, type, isKey }, index) => {
+      const cells = seen.map(({ values }) => values[index] ?? '');
+      return { name: column, type, isKey, look: lookOf(cells), isOrdinaryText: isOrdinaryText(cells) };
+    }),
     samples,
   };
 }

@@ -12,6 +12,8 @@ const DigestedColumn = z.object({
   isKey: z.boolean(),
   /** `uniform`: all sampled values are equal. `opaque`: most look like ciphertext or hashes. */
   look: z.enum(['varied', 'uniform', 'opaque']),
+  /** Absent in the samples of earlier releases. */
+  isOrdinaryText: z.boolean().optional(),
 });
 export type DigestedColumn = z.infer<typeof DigestedColumn>;
 

@@ -97,7 +97,8 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
   if (usual === null || (count < MIN_FOR_ALARM && !isBlatant)) return null;
   const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= MIN_FOR_ALARM || turnedOpaque);
   const isRewritten = share >= ALARM_SHARE && !mayBeMaintenance(column);
-  const mayBeEncrypted = turnedOpaque || (isRewritten && (isBlatant || isText(now.type) || isBinary(now.type)));
+  const mayHideData = now.isOrdinaryText !== true && (isBlatant || isText(now.type) || isBinary(now.type));
+  const mayBeEncrypted = turnedOpaque || (isRewritten && mayHideData);
   return { isAlarm: isRewritten && isCertain, mayBeEncrypted, count, of, usual };
 }
 
