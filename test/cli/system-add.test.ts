@@ -379,7 +379,9 @@ it('excludes a managed database and a gap by the keys that their messages name',
     },
   });
   const added = await cli.add(...FROM, '--yes', ...keys.flatMap((key) => ['--exclude', `${key}=Restored elsewhere`]));
-  expect(new SnapshotCatalog(cli.data).latest('shop')?.links?.needs, added.stdout).toEqual([]);
+  // The new server must still reach the excluded database.
+  expect(new SnapshotCatalog(cli.data).latest('shop')?.links?.needs, added.stdout).toMatchObject([{ kind: 'store' }]);
+  expect((await cli.run('status', 'shop', '--json')).stdout).not.toContain('"outside-store"');
   expect(JSON.stringify(new SnapshotCatalog(cli.data).latest('shop')?.gaps)).not.toContain('/home');
   await cli.run('plan', '-o', 'plan.html', '--vault-passphrase-env', 'VAULT');
   expect(cli.read('plan.html')).toContain('Excluded from the recovery: folder:/home (Restored elsewhere).');

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { needsOf } from '../../../electron/contract/links.ts';
 import { outsideDatabase } from '../../../electron/engine/platforms/links/connection-settings.ts';
 import { linksWith } from '../../../electron/engine/platforms/links/merge-needs.ts';
+import { listNamedAddresses } from '../../../electron/engine/platforms/links/named-addresses.ts';
 import { withOutsideAddresses } from '../../../electron/engine/platforms/links/outside-addresses.ts';
 import { nameStore } from '../../../electron/engine/snapshots/links/describe-need.ts';
 import { linkSystems } from '../../../electron/engine/snapshots/links/link-systems.ts';
@@ -99,3 +100,11 @@ it('keeps a store open until it is excluded, or its server is added', async () =
     depends_on: ['kv'],
   });
 });
+
+it.each(["getenv_docker('SITE_HOST', 'mysql')", 'os.environ["SITE_HOST"]', 'process.env.SITE_HOST'])(
+  'takes no host or bucket from the expression %s',
+  (code) => {
+    const settings = new Map(Object.entries({ DB_HOST: code, S3_BUCKET: code }));
+    expect(listNamedAddresses(settings)).toEqual([]);
+  },
+);

@@ -59,6 +59,8 @@ const BUCKET_KEY =
 const BUCKET_NAME = /^[a-z\d][\w.-]{1,62}(?=\/|$)/iu;
 const STORAGE_CHOICE =
   /(?:storage|filesystem|uploads?|media)(?:_(?:type|disk|driver|provider|backend|service|mode))?$/u;
+/** A call or a lookup, such as env('DB_HOST'), names a variable. Only a URL in its arguments is an address. */
+const EXPRESSION = /^(?![^]*:\/\/)(?:[$\w.:\\]+ ?[([]|process\.env\.)/u;
 const MAX_VALUE = 4_096;
 const MAX_FOUND = 200;
 
@@ -216,6 +218,7 @@ function describeHost(all: readonly Setting[], setting: Setting, { scheme, host,
 export function listNamedAddresses(settings: Settings, ofBackupJobs: Settings = new Map()): HostNeed[] {
   const all = [...settings]
     .filter(([name, value]) => name.length <= 200 && value !== '' && value.length <= MAX_VALUE)
+    .filter(([, value]) => !EXPRESSION.test(value))
     .map(([name, value]) => ({ name, key: toKey(name), value: value.trim() }));
   const disabled = listDisabled(all).filter(Boolean);
   const isChosen = usesBuckets(all);
