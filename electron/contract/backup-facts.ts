@@ -65,7 +65,7 @@ const VERDICT = {
   databases_not_restored: Count,
   /** The number of unaccepted changes since the previous backup. */
   changes: Count,
-  /** Describes them with names and counts only, if they are a warning. */
+  /** Describes them with names and counts only. */
   changes_text: Text,
   /** The id used to accept these changes. `if_accepted` is the result that applies once they are accepted. */
   comparison: Text,

@@ -15,6 +15,7 @@ import { prepareIncident } from '../../electron/engine/features/start-incident/p
 import { recordStart } from '../../electron/engine/features/start-incident/record-start.ts';
 import { findIncident } from '../../electron/engine/recovery/incident/incidents.ts';
 import { START } from '../engine/features/start-incident/company.ts';
+import { formatMessage } from '../../electron/engine/features/nightly/format-result.ts';
 import { readRestoreTimeline } from '../../electron/engine/features/start-incident/restore-timeline.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { KIM } from '../support/dated-copies.ts';
@@ -82,6 +83,7 @@ async function prepareAttack() {
 it('marks the later backups of both systems everywhere, and proposes the last clean job', async () => {
   const { cli, status, lastNight } = await prepareAttack();
   expect(lastNight.summary).toMatch(/^Signs of ransomware.* 2 backups restore, but are suspect\. 0 of 3 backups/u);
+  expect(formatMessage(lastNight)).toMatch(/Shop: Not ready.* encrypted.* isolate the server.*\[[\da-f]{8}\]$/mu);
 
   const [shop, wiki] = await status();
   const suspicion = { system: 'shop', backup: 'uploads', last_clean_at: at('02:00'), first_sign_at: at('04:00') };
@@ -89,7 +91,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   expect(wiki).toMatchObject({ verdict: 'at-risk', suspicion, prerequisites: { backups: { state: 'warning' } } });
   expect(Math.abs((Date.now() - Date.parse(at('02:03'))) / 1000 - (wiki.lost_s ?? 0))).toBeLessThan(150);
   expect((await cli.run('status')).stdout).toMatch(/02:00.*first signs.*04:00.*Later backups of Wiki/u);
-  expect((await cli.run('status', 'wiki')).stdout).toContain('shares a host with Shop');
+  expect((await cli.run('status', 'wiki')).stdout).toContain('the same host as Shop');
 
   expect((await cli.run('prove', 'nas/pages', '--json')).json()).toMatchObject({
     outcome: 'warn',

@@ -73,7 +73,12 @@ function listObservations(
   const change = identifyChange(check);
   if (worst === outcome && change === null) return [...problems, ...notes];
   const brief = check.kind === 'snapshot' ? {} : { brief: describeWithoutData(check) };
-  return [{ outcome, text: summary, ...actionOf(evidence), ...brief, ...change }, ...notes];
+  const whole = { outcome, text: summary, ...actionOf(evidence), ...brief, ...change };
+  const { changes_text: changes } = evidence;
+  // A warning about the backup itself often names the cause of its changes.
+  if (outcome === 'warn' && worst === outcome && typeof changes === 'string')
+    return [...problems, { ...whole, text: changes }, ...notes];
+  return [whole, ...notes];
 }
 
 /** A change since the previous backup has the id that `prove --accept` takes. */

@@ -33,9 +33,13 @@ function isNamedIfRemoved(shop: MeasuredShop, kind: string, paths: readonly stri
 
 it('names any folder or file that is removed from an archive', async () => {
   const shop = new MeasuredShop();
-  const folder = fc.array(oneOf(['media', '2024', '.keys', 'Büro 1', 'cache', 'logs']), { minLength: 1, maxLength: 3 });
+  // A missing cache or log is only a note, but these names just look like one.
+  const folder = fc.array(oneOf(['media', '2024', '.keys', 'Büro 1', 'geocache', 'blogs']), {
+    minLength: 1,
+    maxLength: 3,
+  });
   const folders = draw(folder, 10).map((names) => names.join('/'));
-  const endings = draw(oneOf(['.txt', '.bin', '.log', '']), 3);
+  const endings = draw(oneOf(['.txt', '.bin', '.catalog', '']), 3);
   const files = folders.flatMap((path, index) => endings.map((ending, size) => `${path}/${index}-${size}${ending}`));
   const all = new Set(
     folders.flatMap((path) => path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/'))),

@@ -55,7 +55,13 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
     summary: [describeAlarm(name, alarm), describeChanges(changes), ...(isVerified(outcome) ? [] : [summary])].join(
       ' ',
     ),
-    evidence: { ...evidence, ...alarm, fault: 'ransomware', rungs: withFailedContent(rungs) },
+    evidence: {
+      ...evidence,
+      ...alarm,
+      changes_text: describeChanges(changes),
+      fault: 'ransomware',
+      rungs: withFailedContent(rungs),
+    },
     parts,
   };
 }

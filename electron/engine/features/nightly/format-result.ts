@@ -23,7 +23,7 @@ import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
-import { labelOf, nameOwners } from '../../../contract/findings.ts';
+import { isChangedBackup, labelOf, nameOwners } from '../../../contract/findings.ts';
 
 const MAX_LINES = 100;
 const MAX_PER_CODE = 10;
@@ -82,7 +82,8 @@ function describeFindings(title: string, findings: readonly NightlyFinding[]): s
     const actions = new Set(own.flatMap(({ action }) => (action === null ? [] : `To do: ${action.title}.`)));
     const texts = shown.map((finding) => {
       const since = finding.is_new || finding.since === null ? '' : ` since ${finding.since.slice(0, 10)}`;
-      return `${labelOf(finding)}${since}. ${finding.text}`;
+      const reference = isChangedBackup(finding) && finding.can_accept ? ` [${finding.id}]` : '';
+      return `${labelOf(finding)}${since}. ${finding.text}${reference}`;
     });
     return [...texts, ...more, ...actions].map((line) => escapeInvisible(joinLines(`- ${owners}: ${line}`)));
   });

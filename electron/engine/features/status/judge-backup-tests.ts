@@ -116,14 +116,14 @@ export function listOwnLosses(
 
 function withSuspicion(problem: BackupTests['problem'], suspicion: Suspicion | undefined): BackupTests['problem'] {
   if (suspicion === undefined || problem?.code === 'failed') return problem;
-  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}; ${describeLastClean(suspicion)}.`;
+  const summary = `The latest backups are suspect, because they come from the same host as ${systemName(suspicion.system)}; ${describeLastClean(suspicion)}.`;
   return { code: 'suspect', state: 'warning', summary };
 }
 
 /** @param others The backups that have been tested since the attack. */
 function judgeAfterAttack(problem: BackupTests['problem'], others: readonly SystemBackup[]): BackupTests['problem'] {
   if (problem?.code === 'failed' && others.some((backup) => findFailure(backup) !== null)) return problem;
-  const summary = 'Its latest tested backups date from the attack. Create new backups, and test them.';
+  const summary = 'The latest tested backups date from the attack. Create new backups, and test them.';
   return { code: 'after-attack', state: problem?.state === 'failed' ? 'failed' : 'warning', summary };
 }
 

@@ -41,6 +41,8 @@ const UNCHECKED: Readonly<Record<Prerequisite, string>> = {
   config: 'No configuration is stored on this laptop.',
 };
 
+const IF_ATTACKED = 'Unless this change was intended, isolate the server and protect the older backups.';
+
 const LEVELS: Partial<Record<PrerequisiteState, FindingLevel>> = { failed: 'not-ready', warning: 'at-risk' };
 const STATES: Partial<Record<FindingLevel, PrerequisiteState>> = { 'not-ready': 'failed', 'at-risk': 'warning' };
 
@@ -55,7 +57,7 @@ export function listPrerequisiteFindings(facts: PrerequisiteFacts): Finding[] {
 }
 
 /** A check names the cause, so it comes first among equals. Only an attack is more important. */
-function withBackupTests({ system, backups }: PrerequisiteFacts, ofChecks: readonly Finding[]): Finding[] {
+function withBackupTests({ system, backups, checks }: PrerequisiteFacts, ofChecks: readonly Finding[]): Finding[] {
   const { problem, ransomware, missing = [] } = backups;
   const create = ({ state, summary }: PrerequisiteResult, code: FindingCode, more: Partial<Finding> = {}): Finding =>
     createFinding(system, {
@@ -73,10 +75,21 @@ function withBackupTests({ system, backups }: PrerequisiteFacts, ofChecks: reado
   if (problem === null) return others;
   if (ransomware !== undefined) {
     const { accept_id: id } = ransomware;
-    return [create(problem, 'ransomware', id === null ? {} : { id, can_accept: true }), ...others];
+    const test = checks.find(({ evidence }) => evidence['comparison'] === id);
+    const signs = factsOf(test?.evidence ?? {}).changes_text;
+    const alarm = create(problem, 'ransomware', {
+      ...(id !== null && { id, can_accept: true }),
+      ...(signs !== undefined && { evidence: signs }),
+      brief: [problem.summary, signs ?? [], IF_ATTACKED].flat().join(' '),
+      action: actionFor(system, 'open', 'Investigate the changes in'),
+    });
+    return [alarm, ...others];
   }
   if (problem.code === 'suspect' || problem.code === 'after-attack')
-    return [create(problem, 'suspect-backup'), ...others.filter(({ code }) => code !== 'ransomware')];
+    return [
+      create(problem, 'suspect-backup', { is_shared: true }),
+      ...others.filter(({ code }) => code !== 'ransomware'),
+    ];
   const ofTests = create(problem, 'backup-test');
   const isExplained = others.some(
     ({ code, level, can_accept }) =>

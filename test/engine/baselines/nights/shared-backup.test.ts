@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { backupComparisonOf } from '../../../../electron/contract/backup-comparison.ts';
-import { factsOf } from '../../../../electron/contract/backup-facts.ts';
+import { addWarnings, factsOf, warnOfData } from '../../../../electron/contract/backup-facts.ts';
 import type { DataItem } from '../../../../electron/contract/snapshot.ts';
 import { iso } from '../../../../electron/contract/wording.ts';
 import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
@@ -140,6 +140,27 @@ it('notes a clean-up once, blames the job for rows that production has, and alar
   expect(testOf('clinic').evidence['last_clean_at']).toBe(cleanAt);
   folder.proofs.accept(factsOf(testOf('archive').evidence).comparison ?? '', 'Ida');
   expect(await night()).toEqual({ ...QUIET, clinic: ['ransomware'] });
+});
+
+it.each([
+  ["replace(name, 'Entry', 'Record')", 'backup-changed: Rows of patients in clinic.db'],
+  ["'Anonymous'", 'backup-changed: Rows of patients in clinic.db'],
+  ["'Write to us'", 'ransomware'],
+  ["'Send bitcoin for record ' || id", 'warn'],
+  ["'enc(' || hex(randomblob(12)) || ')'", 'warn'],
+  ['hex(randomblob(16))', 'ransomware'],
+])('judges a column that production has set to %s', async (value, result) => {
+  expect(await night(sql(`UPDATE patients SET name = ${value}`))).toEqual({ ...QUIET, clinic: [result] });
+});
+
+it('reports a warning about a backup beside its changes', async () => {
+  await night('rm -r archive/a archive/letters/??.txt');
+  const test = testOf('archive');
+  const evidence = { ...test.evidence, ...addWarnings({}, [warnOfData('Emoji were lost. Dump with utf8mb4.')]) };
+  expect(findingsOfCheck('archive', { ...test, evidence }).map(({ brief, text }) => brief ?? text)).toEqual([
+    expect.stringContaining('Dump with utf8mb4.'),
+    expect.stringContaining('/archive has 9 files'),
+  ]);
 });
 
 it('finds encrypted files for their system, and for all systems if none restores them', async () => {

@@ -96,7 +96,7 @@ function listedBy({
   if (isOfXorm) return listedXormText(content);
   if (parts.length > 0 || adminer.isSeen) {
     const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'dump';
-    const filtered = `The dump contains only a subset of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
+    const filtered = `The dump may contain only a subset of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
     const warning = filteredTables === 0 ? adminer.warning : { warning: filtered };
     return {
       listed: { ...levelVerified(by, `${content}, ${writer} completion marker found`), ...warning },
