@@ -1,5 +1,6 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
 import { dirname } from 'node:path';
+import { isOpen } from '../../contract/findings.ts';
 import { warnOfUnfinishedClients } from '../../contract/incident-view.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -151,8 +152,9 @@ function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean>
       questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
       // The output of the hand-over is not printed, but the cutover needs its DNS records and any port to forward.
       const handover = step.waiting_for === 'confirmation' ? view.rebuild?.handover : null;
-      if (handover != null)
-        questions.print([...formatCutoverFindings(view), ...describeCutover(prompt, live, handover)].join('\n'));
+      // All findings were printed after the comparison. Other systems' output may have pushed the open ones out of sight.
+      const open = formatCutoverFindings({ ...view, findings: view.findings?.filter(isOpen) ?? [] });
+      if (handover != null) questions.print([...open, ...describeCutover(prompt, live, handover)].join('\n'));
       const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
       if (!goesOn && !signal.aborted)
         questions.say(`${name} is paused. Systems that do not depend on it continue; Ctrl-C stops them too.`);
