@@ -97,10 +97,12 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
   if (usual === null || (count < MIN_FOR_ALARM && !isBlatant)) return null;
   const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= MIN_FOR_ALARM || turnedOpaque);
   const isRewritten = share >= ALARM_SHARE && !mayBeMaintenance(column);
-  const mayHideData = now.isOrdinaryText !== true && (isBlatant || isText(now.type) || isBinary(now.type));
-  const mayBeEncrypted = turnedOpaque || (isRewritten && mayHideData);
+  const mayBeEncrypted = turnedOpaque || (isRewritten && mayHideData(column, isBlatant));
   return { isAlarm: isRewritten && isCertain, mayBeEncrypted, count, of, usual };
 }
+
+const mayHideData = ({ now }: ColumnChange, isBlatant: boolean): boolean =>
+  now.isOrdinaryText !== true && (isBlatant || isText(now.type) || isBinary(now.type));
 
 /**
  * A job resets a flag in every row. A migration converts values to a new type, or renumbers references. Ciphertext needs
