@@ -114,7 +114,8 @@ it('in the terminal, with one command', LONG, async () => {
   // Each system has its own cutover and its own answer at the end, and the report is signed.
   const repeated = asked.filter((question, index) => asked.indexOf(question) < index);
   expect(new Set(repeated), shown).toEqual(new Set(['Type yes to confirm', 'working again?', 'Passphrase for Kim']));
-  expect(asked.filter((question) => question === 'Type yes to confirm')).toHaveLength(3);
+  // A prompt is redrawn when another system needs the operator, so count the steps.
+  expect(shown.match(/Stage \d+, step \d+:/gu), shown).toHaveLength(3);
   expect(shown.indexOf('Shop: run ')).toBeGreaterThan(shown.indexOf('── Login ──'));
   expect(shown).toMatch(/── Shop ──\s+DNS records to change:\s+shop\.example\.com/u);
   await expectCleanData(lab, empty);
