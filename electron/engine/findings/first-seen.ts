@@ -1,4 +1,4 @@
-/** Each test finds an open finding anew. The nightly run records when one appears and ends, so that it has a start. */
+/** Records when each finding opened and ended. A test result only has the time of the latest test. */
 import { z } from 'zod';
 import { type Finding, keyOf } from '../../contract/findings.ts';
 import type { Journal, JournalReader } from '../audit-log/journal/journal.ts';
@@ -36,19 +36,16 @@ export function recordOpenFindings(journal: Journal, open: readonly Finding[]): 
         data: { keys: keys.splice(0, KEYS_PER_ENTRY), is_open },
       });
   };
-  record(
-    [...now].filter((key) => !before.has(key)),
-    true,
-  );
-  record(
-    [...before].filter((key) => !now.has(key)),
-    false,
-  );
+  const opened = [...now].filter((key) => !before.has(key));
+  const ended = [...before].filter((key) => !now.has(key));
+  record(opened, true);
+  record(ended, false);
 }
 
 export function withFirstSeen(findings: readonly Finding[], seen: FirstSeen): Finding[] {
   return findings.map((finding) => {
-    const [since = null] = [finding.since ?? [], seen.get(keyOf(finding)) ?? []].flat().toSorted();
-    return { ...finding, since };
+    const first = seen.get(keyOf(finding));
+    if (first === undefined) return finding;
+    return finding.since === null || first < finding.since ? { ...finding, since: first } : finding;
   });
 }

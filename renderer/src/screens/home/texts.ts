@@ -53,7 +53,7 @@ export const CHECKLIST = {
     action: 'View kit',
   },
   contacts: {
-    missing: (systems: readonly SystemRow[]) => `Enter whom to call about ${nameSystems(systems)}.`,
+    missing: (systems: readonly SystemRow[]) => `Add emergency contacts for ${nameSystems(systems)}.`,
     action: 'Add contacts…',
   },
 };
