@@ -198,6 +198,7 @@ export const SOURCE_LABELS: Readonly<Record<SourceKind, string>> = {
   compose: 'Compose project',
   systemd: 'systemd service',
   jobs: 'cron jobs and timers',
+  server: 'whole server',
   kubernetes: 'Kubernetes namespace',
 };
 

@@ -7,7 +7,8 @@ import { Links } from './links.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
 import { ServerProduct, DatabaseId } from './databases.ts';
-import { HostJob } from './host-jobs.ts';
+import { HostJob, NetworkMount } from './host-jobs.ts';
+import { SERVER_LIMITS, ServerStorage } from './server-storage.ts';
 
 /** The secret that decrypts snapshots. Every system with snapshots has it without declaring it. */
 export const SNAPSHOT_KEY = 'snapshot_key';
@@ -98,8 +99,8 @@ export const imagesOf = ({ image, other_images: others = [] }: Workload): z.infe
 export const SnapshotImage = z.object({
   /** The id that production reports. For a program, a digest of its files. */
   id: Digest,
-  /** A program that no package owns is stored as an image with one layer. */
-  kind: z.enum(['image', 'program']),
+  /** A program that no package owns is stored as an image with one layer. A whole server has the last two. */
+  kind: z.enum(['image', 'program', 'packages', 'settings']),
   names: many(Text),
   /** Empty if the image was built on the host. */
   repo_digests: many(Text),
@@ -109,6 +110,8 @@ export const SnapshotImage = z.object({
   from: z.literal('registry').optional(),
 });
 export type SnapshotImage = z.infer<typeof SnapshotImage>;
+
+export const hasLayers = ({ kind }: SnapshotImage): boolean => kind === 'packages' || kind === 'settings';
 
 export const isFromRegistry = ({ from }: SnapshotImage): boolean => from === 'registry';
 
@@ -280,6 +283,26 @@ export const HostJobs = SystemdServices.pick({ accounts: true, groups: true, pac
 });
 export type HostJobs = z.infer<typeof HostJobs>;
 
+export const WholeServer = z.object({
+  ...SystemdServices.pick({ version: true, units: true }).shape,
+  ...HostJobs.pick({ jobs: true, time_zone: true }).shape,
+  kind: z.literal('server'),
+  /** The distribution, its version and dpkg's architecture, such as "debian 12 amd64". */
+  release: Text,
+  accounts: many(SystemdServices.shape.accounts.element, SERVER_LIMITS.accounts),
+  groups: many(SystemdServices.shape.groups.element, SERVER_LIMITS.accounts),
+  /** Each is a layer. A throwaway host boots from the base packages. */
+  packages: many(z.object({ name: Text, version: Text, is_base: z.literal(true).optional() }), SERVER_LIMITS.packages),
+  /** The folders that have programs without a package, with a digest of their names, sizes and times. */
+  programs: many(z.object({ path: Text, digest: Text }), SNAPSHOT_LIMITS.files),
+  /** The units that load the firewall's rules. */
+  firewalls: many(Text),
+  /** Those of applications' packages. A rebuild pauses them together. */
+  cron_files: many(Text),
+  network_mounts: many(NetworkMount),
+});
+export type WholeServer = z.infer<typeof WholeServer>;
+
 export const HelmRelease = z.object({
   name: Text,
   chart: Text,
@@ -379,7 +402,7 @@ export type SnapshotGap = z.infer<typeof SnapshotGap>;
 
 /** What a source reports about production. */
 export const Deployment = z.object({
-  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices, HostJobs, KubernetesNamespace]),
+  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices, HostJobs, WholeServer, KubernetesNamespace]),
   /** Null if a local file was read instead of production. */
   host: SnapshotHost.nullable(),
   workloads: many(Workload, SNAPSHOT_LIMITS.workloads),
@@ -390,6 +413,8 @@ export const Deployment = z.object({
   gaps: many(SnapshotGap),
   /** Missing in the snapshots of earlier releases. */
   links: Links.optional(),
+  /** Only a whole server has it. Its changes are no drift. */
+  storage: ServerStorage.optional(),
 });
 export type Deployment = z.infer<typeof Deployment>;
 

@@ -161,6 +161,12 @@ export const SnapshotSettings = z.union([
   }),
   z.strictObject({ jobs: z.literal('all'), ...hostOptions }),
   z.strictObject({
+    server: z.literal('all'),
+    /** The folders that come from a backup, even while they are small enough for the snapshot. */
+    data: z.array(Text).max(500).optional(),
+    ...hostOptions,
+  }),
+  z.strictObject({
     /** The namespace. */
     kubernetes: Text,
     /** Whether a refresh enters pods to measure claims and databases. The default is true only with `identity`. */
@@ -185,7 +191,7 @@ export const isOnCluster = (settings: SnapshotSettings | undefined): settings is
 export const usesRootlessDocker = (settings: SnapshotSettings | undefined): boolean =>
   settings !== undefined && 'compose' in settings && settings.rootless === true && settings.engine !== 'podman';
 
-export const SourceKind = z.enum(['compose', 'systemd', 'jobs', 'kubernetes']);
+export const SourceKind = z.enum(['compose', 'systemd', 'jobs', 'server', 'kubernetes']);
 export type SourceKind = z.infer<typeof SourceKind>;
 
 /** The settings of each platform have a field with its name. */

@@ -7,11 +7,13 @@ import { KUBERNETES_PLATFORM } from './kubernetes/platform.ts';
 import type { Platform } from './platform.ts';
 import { SYSTEMD_PLATFORM } from './systemd/platform.ts';
 import { JOBS_PLATFORM } from './jobs/platform.ts';
+import { SERVER_PLATFORM } from './server/platform.ts';
 
 export const PLATFORMS: Readonly<Record<SourceKind, Platform>> = {
   compose: COMPOSE_PLATFORM,
   systemd: SYSTEMD_PLATFORM,
   jobs: JOBS_PLATFORM,
+  server: SERVER_PLATFORM,
   kubernetes: KUBERNETES_PLATFORM,
 } satisfies { [Kind in SourceKind]: Platform<SettingsOf<Kind>, RuntimeOf<Kind>> };
 

@@ -43,7 +43,8 @@ export async function inspectHost(
   const inspected = { snapshot, settings, store, facts, isLive: request.isLive };
   const report = platform.judge(inspected);
   const disks = measureDisks(inspected, report);
-  const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
+  const withFiles = report.hasOwnFiles === true ? [] : facts.all('filled');
+  const filled = withFiles.flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
   const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args.addresses);
   const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
   return {

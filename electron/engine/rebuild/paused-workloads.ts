@@ -9,8 +9,8 @@ export function pausedServices(
 ): string[] {
   // A system file may name a unit without its suffix.
   const isListed = (name: string, list: readonly string[]): boolean =>
-    list.includes(name) || (runtime.kind === 'systemd' && list.includes(name.replace(/\.service$/u, '')));
-  const isTimer = (name: string): boolean => runtime.kind === 'systemd' && /\.(?:timer|path)$/u.test(name);
+    list.includes(name) || ('units' in runtime && list.includes(name.replace(/\.service$/u, '')));
+  const isTimer = (name: string): boolean => 'units' in runtime && /\.(?:timer|path)$/u.test(name);
   return workloads
     .filter(
       ({ name, role }) => isListed(name, paused) || isTimer(name) || (role === 'job' && !isListed(name, not_paused)),

@@ -86,6 +86,8 @@ export interface PlatformReport {
   findings: RebuildFinding[];
   /** What the host already holds of the system. A database that exists must be listed, or a restore drops it. */
   present: string[];
+  /** Every new host has files in these data folders, such as /root, so they are no sign of use. */
+  hasOwnFiles?: boolean;
   /** The system's services that run there. */
   running?: string[];
   /** Remote storage that the host would mount. It cannot be inspected, and may hold the old site's data. */

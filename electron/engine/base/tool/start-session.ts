@@ -8,7 +8,7 @@ import { PipeReader } from './pipe-reader.ts';
 import { openPipes } from './pipes.ts';
 
 export interface Session {
-  write(text: string): void;
+  write(text: string | Uint8Array): void;
   /** The program blocks while this is not being read. Each chunk overwrites the previous one. */
   output: AsyncIterator<Uint8Array>;
   /** Resolves when the program has exited. `stderr` is the end of its error output. */

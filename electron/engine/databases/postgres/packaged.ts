@@ -50,6 +50,15 @@ export const PACKAGED_POSTGRES: PackagedServer = {
     // An archive command may contain a password.
     return replaceSettings(files, own, { path, lines, ownedLike: own[0] });
   },
+  withoutSideEffects({ id, is_archiving: isArchiving }, files) {
+    const main = files.find(({ path }) => path === postgresConfigOf(files, id));
+    if (main === undefined || isArchiving === false) return [...files];
+    const path = `${posix.dirname(main.path)}/${POSTGRES_OVERRIDES}`;
+    const earlier = files.filter((file) => file.path === path);
+    const lines = [...keptLines(earlier.map(textOfSettings), POSTGRES_KEPT), 'archive_mode = off', ''];
+    return [...files.filter((file) => file.path !== path), { ...main, path, content: Buffer.from(lines.join('\n')) }];
+  },
+  initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   replacesPackage: (name) => POSTGRES_PACKAGE.test(name),
 };

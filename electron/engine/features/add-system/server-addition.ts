@@ -164,7 +164,11 @@ export class ServerAddition {
   }
 
   async #read(row: Row, search: BackupSearch): Promise<void> {
-    const scan = await readSystem(this.#folder, row.subject, search);
+    const neighbours = this.#rows
+      .filter(isSelected)
+      .map(({ reading }) => ({ ...reading.deployment, files: reading.files }));
+    const source = { ...row.subject.source, neighbours };
+    const scan = await readSystem(this.#folder, { ...row.subject, source }, search);
     const earlier = this.#earlier.find(({ id }) => id === row.id)?.addition;
     const addition = new SystemAddition(this.#folder, scan, { row: row.id, backups: this.#backups }, earlier);
     if (earlier === undefined) addition.settings = { ...addition.settings, ...this.#common };

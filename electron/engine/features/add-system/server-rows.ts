@@ -56,7 +56,8 @@ export function listItemsOfRow({ added, subject, reading, candidate }: Row): str
 
 /** True if only a reading tells which items the row has, as for the host's jobs. */
 export function mustBeRead({ subject }: Row): boolean {
-  return itemsOf(subject.source.settings, null).length === 0;
+  const { settings } = subject.source;
+  return !('server' in settings) && itemsOf(settings, null).length === 0;
 }
 
 /** True for a database server or a proxy that an application's system includes. */
@@ -129,7 +130,9 @@ export function createRows(folder: DataFolder, found: FoundSystems): Row[] {
     const subject = { ...first.subject, name: title, existing: file, source: { ...first.subject.source, settings } };
     rows.set(id, { id, subject, added: { file, items: listItemsOf(folder, file) }, isSelected: false });
   }
-  for (const { subject, ...candidate } of candidates) {
+  const hasServer = candidates.some(({ kind }) => kind === 'server');
+  const isOfServer = ({ kind }: Candidate): boolean => hasServer && (kind === 'systemd' || kind === 'jobs');
+  for (const { subject, ...candidate } of candidates.filter((one) => selected !== null || !isOfServer(one))) {
     const id = idOf(candidate.settings);
     if (!rows.has(id))
       rows.set(id, { id, subject: withFreeName(folder, subject, taken), candidate, isSelected: false });

@@ -59,6 +59,7 @@ import { type FitRequest, requireFit, requireValidAnswers } from '../system-plan
 import { proposeTemplate } from './propose-template.ts';
 import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
+import { settleSmallFolders } from './small-folders.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -84,6 +85,8 @@ export class SystemAddition {
   #proposed: AddSettings;
   readonly #folder: DataFolder;
   #scan: Scan;
+  /** The scan of a whole server with all its small folders, because a later backup may have one. */
+  readonly #unsettled: Pick<Scan, 'reading' | 'measured'> | null;
   readonly #backups: FoundBackups;
   readonly #row: string;
   #surroundings: Surroundings = { depends_on: [], siblings: [] };
@@ -103,6 +106,7 @@ export class SystemAddition {
   ) {
     this.#folder = folder;
     this.#scan = scan;
+    this.#unsettled = 'server' in scan.source.settings ? { reading: scan.reading, measured: scan.measured } : null;
     this.#backups = shared.backups;
     this.#row = shared.row;
     this.#useCopies(earlier?.copies ?? {});
@@ -278,6 +282,7 @@ export class SystemAddition {
   /** Matches the data with the backups that have been found so far. */
   async update(search: BackupSearch): Promise<void> {
     this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(this.#row));
+    this.#settleSmallFolders();
     const {
       reading: { deployment },
       measured,
@@ -290,6 +295,16 @@ export class SystemAddition {
       search,
     );
     this.#proposeAgain();
+  }
+
+  #settleSmallFolders(): void {
+    if (this.#unsettled === null) return;
+    const {
+      reading: { deployment },
+      measured,
+    } = this.#unsettled;
+    const offers = offerWithImports(listData(deployment), { deployment, measured }, this.#backups.verified(this.#row));
+    this.#scan = settleSmallFolders({ ...this.#scan, ...this.#unsettled }, offers);
   }
 
   #evidence(covers: AddSettings['covers']): CheckEvidence {

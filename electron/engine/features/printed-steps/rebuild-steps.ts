@@ -19,11 +19,13 @@ import { SystemdSteps } from './platforms/systemd/steps.ts';
 import type { SourceKind } from '../../../contract/system.ts';
 import { JobSteps } from './platforms/jobs/steps.ts';
 import { withOwnPage } from '../../runbooks/system-file/health-check.ts';
+import { ServerSteps } from './platforms/server/steps.ts';
 
 const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
   compose: ComposeSteps,
   systemd: SystemdSteps,
   jobs: JobSteps,
+  server: ServerSteps,
   kubernetes: ClusterSteps,
 };
 

@@ -30,6 +30,7 @@ const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
   systemd: 'Rebuild the systemd service on an empty host',
   jobs: 'Install the jobs on an empty host, paused',
+  server: 'Rebuild the whole server on a bare host',
   kubernetes: 'Rebuild the namespace on an empty cluster',
 };
 

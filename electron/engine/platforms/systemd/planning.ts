@@ -1,10 +1,10 @@
 /** Plans the targets and steps of systemd services. */
 import { posix } from 'node:path';
-import type { DataItem, HostJobs, SystemdServices } from '../../../contract/snapshot.ts';
+import type { DataItem, HostJobs, SystemdServices, WholeServer } from '../../../contract/snapshot.ts';
 import type { PlatformPlanning } from '../platform.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 
-export const SYSTEMD_PLANNING: PlatformPlanning<SystemdServices | HostJobs> = {
+export const SYSTEMD_PLANNING: PlatformPlanning<SystemdServices | HostJobs | WholeServer> = {
   // The files of a service belong to its accounts, so they cannot be installed before those exist.
   prepare: () => ({
     title: 'Install the program',
@@ -26,7 +26,7 @@ export const SYSTEMD_PLANNING: PlatformPlanning<SystemdServices | HostJobs> = {
 };
 
 /** A name stays right when the account has another id on a rebuilt host. */
-function ownerOf({ owner }: DataItem, runtime: SystemdServices | HostJobs): string | undefined {
+function ownerOf({ owner }: DataItem, runtime: SystemdServices | HostJobs | WholeServer): string | undefined {
   const account = runtime.accounts.find(({ uid }) => uid === owner?.uid);
   const group = runtime.groups.find(({ gid }) => gid === owner?.gid);
   return account && escapeTemplate(group === undefined ? account.name : `${account.name}:${group.name}`);

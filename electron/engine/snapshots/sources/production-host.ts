@@ -94,19 +94,20 @@ export class ProductionHost {
 
   /**
    * Streams the output of one request with backpressure. Each chunk overwrites the previous one. It throws after the
-   * last chunk if the request failed.
+   * last chunk if the request failed. The verb can read `input` on descriptor 4.
    */
   static async *stream(
     access: HostAccess,
     subject: Subject,
     signal: AbortSignal,
-    { verb, args, ...limits }: HostRequest & RequestLimits,
+    { verb, args, input, ...limits }: HostRequest & RequestLimits & { input?: Uint8Array },
   ): AsyncGenerator<Uint8Array> {
     const { maxBytes, timeoutMs } = { ...STREAM, ...limits };
     const host = new ProductionHost(access, subject, signal);
     try {
       await host.#start(subject);
       host.#login.write(encodeRequest('-', verb, args));
+      if (input !== undefined) host.#login.write(input);
       let size = 0;
       for (let chunk = await host.#next(timeoutMs); chunk !== null; chunk = await host.#next(timeoutMs)) {
         size += chunk.length;

@@ -2,6 +2,9 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
+import type { Deployment, SnapshotFile } from '../../../contract/snapshot.ts';
+
+export type OtherSystem = Deployment & { files: readonly Pick<SnapshotFile, 'path' | 'kind'>[] };
 
 export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSettings> {
   settings: Settings;
@@ -11,6 +14,8 @@ export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSetti
   baseDir: string;
   /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
   measures?: boolean;
+  /** The systems that are being added with it. A whole server leaves their data to them. */
+  neighbours?: readonly OtherSystem[];
   onTime?: HostAccess['onTime'];
   onOutdatedScript?: HostAccess['onOutdatedScript'];
 }

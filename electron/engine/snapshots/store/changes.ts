@@ -1,7 +1,7 @@
 /** Compares two states of production. No side effects. */
 import { NO_LINKS, type Links, type Need } from '../../../contract/links.ts';
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import { type DatabaseServer, imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
+import { type DatabaseServer, imagesOf, NO_HINT, type SnapshotChange, hasLayers } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
 import { isClusterWideFile, releasePaths } from './kubernetes-files.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
@@ -57,6 +57,8 @@ const lackedFields = ({ runtime }: ProductionState): string[] =>
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
   if (hasOtherLinks(reading, snapshot)) return true;
+  // The small state of a server changes daily.
+  if (reading.images.some((image, index) => hasLayers(image) && image.id !== snapshot.images[index]?.id)) return true;
   // Only a new snapshot records that these really are programs.
   if (listDoubtfulPrograms(snapshot).length > 0) return true;
   const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
@@ -65,13 +67,18 @@ export function supersedes(reading: ProductionState, snapshot: ProductionState):
   return addsFields || addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
 }
 
+function listServices(state: ProductionState): ProductionState['workloads'] {
+  const { jobs = [] } = runtimeFacts(state);
+  return state.workloads.filter(({ name }) => !jobs.some((job) => job.name === name));
+}
+
 /** Most important first. */
 const ASPECTS: readonly Aspect[] = [
   {
     what: 'workload',
     prerequisite: 'config',
     factsOf: (state) =>
-      (runtimeFacts(state).jobs === undefined ? state.workloads : []).map(({ name, role, image, privileges }) => ({
+      listServices(state).map(({ name, role, image, privileges }) => ({
         name,
         shown: [image?.name ?? role, ...privileges].join(', '),
       })),
@@ -90,6 +97,7 @@ const ASPECTS: readonly Aspect[] = [
         others.map((image) => ({ name: `${image.container} in ${name}`, shown: image.name, hidden: image.id })),
       ),
       ...images
+        .filter((image) => !hasLayers(image))
         .filter(({ id }) => !workloads.flatMap(imagesOf).some((image) => image.id === id))
         .map(({ id, names }) => ({ name: names[0] ?? id, shown: names[0] ?? id, hidden: id })),
     ],
@@ -97,7 +105,10 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'package',
     prerequisite: 'images',
-    factsOf: (state) => (runtimeFacts(state).packages ?? []).map(({ name, version }) => ({ name, shown: version })),
+    factsOf(state) {
+      const { packages = [], storedPackages = [] } = runtimeFacts(state);
+      return [...packages, ...storedPackages].map(({ name, version }) => ({ name, shown: version }));
+    },
   },
   {
     what: 'release',
@@ -304,7 +315,7 @@ function findUnnamed(
     JSON.stringify([
       JSON.stringify(runtime, (field, value: unknown) => (lacked.includes(field) ? undefined : value)),
       host,
-      images.map(({ size: _, ...image }) => image),
+      images.filter((image) => !hasLayers(image)).map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.
       workloads.map(({ role: _role, missing_image: _name, ...workload }) => workload),
     ]);

@@ -22,7 +22,9 @@ const DIGEST_COST = { N: 2 ** 14, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
 
 /** The review before a rebuild must name a change to these, however many other files there are. */
 const runsOrRoutes = ({ kind, mode, path }: ConfigFile): boolean =>
-  kind === 'file' && ((mode & 0o111) !== 0 || /\/(?:cron[^/]*|sites-\w+|conf\.d|systemd)\/|\.sh$/u.test(path));
+  kind === 'file' &&
+  ((mode & 0o111) !== 0 ||
+    /\/(?:cron[^/]*|sites-\w+|conf\.d|systemd|sudoers\.d|\.?ssh)\/|\.sh$|\/sudoers$/u.test(path));
 
 export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
   files.toSorted((a, b) => compareCodeUnits(a.path, b.path));

@@ -115,7 +115,7 @@ export class ImageStore {
       if (content === undefined) problems.push(absentImage(image));
       if (stored === undefined || content === undefined) continue;
       // A container engine hashes what it loads, but tar does not.
-      const how = image.kind === 'program' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
+      const how = image.kind !== 'image' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
       for (const blob of allBlobsOf(stored, content)) {
         if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, how))) intact.add(blob.digest);
         else {

@@ -109,7 +109,7 @@ export async function importProgram(
   return { id, manifest: addManifest(content, blobs).digest, config: config.digest };
 }
 
-const addManifest = (content: OciManifest, blobs: IncomingBlobs): Blob =>
+export const addManifest = (content: OciManifest, blobs: IncomingBlobs): Blob =>
   blobs.addJson({ schemaVersion: 2, mediaType: MEDIA_TYPES.manifest, ...content });
 
 async function readWholeArchive(

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { Digest, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { qualifyImageName } from './image-name.ts';
 import { hexOf } from './paths.ts';
+import { SERVER_LIMITS } from '../../../contract/server-storage.ts';
 
 export const MEDIA_TYPES = {
   index: 'application/vnd.oci.image.index.v1+json',
@@ -14,7 +15,7 @@ export const MEDIA_TYPES = {
 export const BlobRef = z.object({ mediaType: z.string(), digest: Digest, size: z.int().min(0) });
 export type BlobRef = z.infer<typeof BlobRef>;
 
-export const OciManifest = z.object({ config: BlobRef, layers: z.array(BlobRef).max(SNAPSHOT_LIMITS.layers) });
+export const OciManifest = z.object({ config: BlobRef, layers: z.array(BlobRef).max(SERVER_LIMITS.packages) });
 export type OciManifest = z.infer<typeof OciManifest>;
 
 const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SNAPSHOT_LIMITS.items) });

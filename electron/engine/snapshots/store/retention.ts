@@ -1,7 +1,7 @@
 /** Removes the snapshots that no backup needs, and keeps the image layout in step. Callers hold the folder lock. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import { type Snapshot, hasLayers } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
@@ -62,9 +62,12 @@ export function writeImageIndex(store: SnapshotStore, snapshots: readonly Snapsh
 /** Returns the content of each index file, keyed by its name. */
 export function formatImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): Record<string, string> {
   const named = new Map(
-    snapshots.flatMap(({ system, stored_images: images }) =>
-      images.map((image) => [storedImageName(system, image.id), image] as const),
-    ),
+    // A container engine cannot load the layers of a server.
+    snapshots
+      .filter(({ images }) => !images.some(hasLayers))
+      .flatMap(({ system, stored_images: images }) =>
+        images.map((image) => [storedImageName(system, image.id), image] as const),
+      ),
   );
   const images = [...named].flatMap(([name, stored]) => {
     const image = store.images.read(stored);

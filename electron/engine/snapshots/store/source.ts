@@ -2,6 +2,31 @@
 import { z } from 'zod';
 import type { Deployment, SnapshotFile, SnapshotImage } from '../../../contract/snapshot.ts';
 import type { StartTimes } from './upgrades.ts';
+import type { ArchivePiece } from '../../backups/formats/tar/tar-members.ts';
+
+const Texts = z.array(z.string());
+
+/** What the rebuild of a whole server merges with the target's own. Its changes are no drift by themselves. */
+export const ServerSetup = z.object({
+  /** dpkg's files of these names. */
+  status: z.string(),
+  diversions: z.string(),
+  /** The configuration files of packages that production has deleted, and the units that it has disabled. */
+  deleted: Texts,
+  disabled: Texts,
+  /** The active units that are no workloads. */
+  supporting: z.array(z.object({ name: z.string(), is_daemon: z.boolean() })),
+  /** The lines of fstab that name no disk. */
+  mounts: Texts,
+  /** The main network interface. */
+  interface: z.string(),
+  logs: z.array(z.object({ path: z.string(), uid: z.int(), gid: z.int(), mode: z.int() })),
+  /** Device files outside /dev, as in a chroot. */
+  devices: Texts,
+  /** The entries of `files` that are also in a layer, because they have an ACL or attributes. */
+  attributed: Texts,
+});
+export type ServerSetup = z.infer<typeof ServerSetup>;
 
 /** Everything apart from files that may contain a secret. It is stored encrypted. */
 export const PrivateValues = z.object({
@@ -23,17 +48,49 @@ export const PrivateValues = z.object({
       settings: z.string().optional(),
     }),
   ),
+  server: ServerSetup.optional(),
 });
 export type PrivateValues = z.infer<typeof PrivateValues>;
 
 /** The content of a link is its target. A folder has none. */
 export type ConfigFile = Omit<SnapshotFile, 'size'> & { content: Uint8Array };
 
+export const LayerLabel = z.object({
+  /** Only a `package` is unencrypted. */
+  kind: z.enum(['package', 'folders', 'files']),
+  /** The id of the package, or the folder that the entries are in. */
+  name: z.string(),
+  /** A digest of the entries' names, sizes and times. It says nothing about their content. */
+  id: z.string(),
+});
+export type LayerLabel = z.infer<typeof LayerLabel>;
+
+export interface PlannedFile {
+  /** See `nameOfBytes` for a name that is not UTF-8. */
+  path: string;
+  size: number;
+  /** In Unix seconds. */
+  modified: number;
+}
+
+export interface PlannedLayer extends LayerLabel {
+  files: readonly PlannedFile[];
+}
+
+/** Streams a tar archive of these entries in their order, without the content of folders. Their names start with "./". */
+export type FetchFiles = (
+  files: readonly PlannedFile[],
+  transfer: 'plain' | 'gzip',
+  signal: AbortSignal,
+) => AsyncGenerator<ArchivePiece>;
+
 /** The state of production at one time. Two readings of an unchanged system differ only in data sizes and start times. */
 export interface Reading {
   deployment: Deployment;
   files: readonly ConfigFile[];
   values: PrivateValues;
+  /** The content of a whole server's images. */
+  layers?: readonly PlannedLayer[];
   /** Missing if a local file was read. It is not part of the snapshot, because a restart changes nothing. */
   started?: StartTimes;
   /** The names of the server's other proxies that are running. Missing if they were not listed. */
@@ -45,7 +102,10 @@ export interface Reading {
 }
 
 /** The decrypted parts of a snapshot. */
-export type OpenedSnapshot = Pick<Reading, 'files' | 'values'>;
+export interface OpenedSnapshot extends Pick<Reading, 'files' | 'values'> {
+  /** Set if it has encrypted layers. */
+  decrypt?: (layer: Iterable<Uint8Array>) => Promise<AsyncIterable<Uint8Array>>;
+}
 
 export interface SnapshotSource {
   /** @throws EngineError if production cannot be read. A part that cannot be read is a gap instead. */
@@ -56,4 +116,6 @@ export interface SnapshotSource {
    * A chunk is only valid until the next one is read.
    */
   fetchImages(images: readonly SnapshotImage[], signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Required if a reading has `layers`. */
+  fetchFiles?: FetchFiles;
 }

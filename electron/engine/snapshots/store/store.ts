@@ -3,11 +3,11 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { Snapshot, SnapshotFile } from '../../../contract/snapshot.ts';
+import { type Snapshot, type SnapshotFile, hasLayers } from '../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from './catalog.ts';
 import { howToRepair, ImageStore } from './images.ts';
-import { decryptWithKey } from './key.ts';
+import { decryptStream, decryptWithKey, findIdentity } from './key.ts';
 import { SEALED_FILES } from './paths.ts';
 import { type OpenedSnapshot, PrivateValues } from './source.ts';
 
@@ -59,7 +59,9 @@ export class SnapshotStore extends SnapshotCatalog {
     const files = await filesOfArchive(await decrypt('files'));
     const values = PrivateValues.safeParse(parseJson((await decrypt('values')).toString('utf8'))).data;
     await this.#adoptBaselines(snapshot.system, key);
+    const identity = snapshot.images.some(hasLayers) ? await findIdentity(key, snapshot.sealed.recipient) : null;
     return {
+      ...(identity !== null && { decrypt: (layer) => decryptStream(identity, layer) }),
       // A person reviews the manifest, so nothing else may be installed.
       files: files !== null && listOf(files) === listOf(snapshot.files) ? files : corrupt('files'),
       values: values ?? corrupt('values'),

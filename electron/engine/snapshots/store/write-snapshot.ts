@@ -12,6 +12,7 @@ import {
   type SnapshotImage,
   SnapshotManifest,
   type StoredImage,
+  hasLayers,
 } from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
@@ -32,6 +33,8 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import type { EarlyImages } from './early-images.ts';
 import { withoutImages } from './omitted-images.ts';
 import { layersIn } from './stored-layers.ts';
+import { findKnownLayers, keyOfLayer, importLayers } from './import-layers.ts';
+import { sizeOfLayers } from './layer-images.ts';
 
 export interface CopyProgress {
   software: 'image' | 'program';
@@ -42,7 +45,7 @@ export interface CopyProgress {
 
 export interface SnapshotRequest {
   system: string;
-  source: Pick<SnapshotSource, 'fetchImages'>;
+  source: Pick<SnapshotSource, 'fetchImages' | 'fetchFiles'>;
   earlyImages?: EarlyImages | undefined;
   reading: Reading;
   state: ProductionState;
@@ -124,12 +127,17 @@ interface FetchedBlob {
 
 async function fetchMissingImages(
   store: SnapshotStore,
-  { state, source, earlyImages, staging, signal, onProgress }: SnapshotRequest,
+  { system, state, source, reading, recipient, earlyImages, staging, signal, onProgress }: SnapshotRequest,
 ): Promise<{ stored: StoredImage[]; fetched: FetchedBlob[] }> {
-  const present = findStoredImages(store, state.images);
-  const absent = state.images.filter(({ id }) => !present.some((one) => one.id === id));
+  const { fetchFiles } = source;
+  const { layers = [] } = reading;
+  const known = findKnownLayers(store, system, recipient);
+  const whole = state.images.filter((image) => !hasLayers(image));
+  const present = findStoredImages(store, whole);
+  const absent = whole.filter(({ id }) => !present.some((one) => one.id === id));
   const missing = absent.filter(({ id }) => earlyImages?.has(id) !== true);
-  const total = missing.reduce((sum, { size }) => sum + size, 0);
+  const ofLayers = sizeOfLayers(layers.filter((layer) => !known.has(keyOfLayer(layer))));
+  const total = missing.reduce((sum, { size }) => sum + size, ofLayers);
   requireWithinImageLimit(total);
   requireFreeSpace(staging, total);
   const blobs = new IncomingBlobs(staging, (done) =>
@@ -144,6 +152,8 @@ async function fetchMissingImages(
       );
     for (const program of programs)
       imported.push(await importProgram(source.fetchImages([program], signal), program, blobs));
+    if (fetchFiles !== undefined)
+      imported.push(...(await importLayers(state.images, { layers, known, fetchFiles, recipient, blobs, signal })));
   } finally {
     blobs.close();
   }
@@ -151,11 +161,13 @@ async function fetchMissingImages(
     stored.manifest,
     ...allBlobsOf(stored, OciManifest.parse(blobs.readJson(stored.manifest))).map(({ digest }) => digest),
   ]);
-  const fetched = [...new Set(digests)].map((digest) => ({
-    digest,
-    size: blobs.sizeOf(digest),
-    path: blobs.pathOf(digest),
-  }));
+  const fetched = [...new Set(digests)]
+    .filter((digest) => blobs.has(digest))
+    .map((digest) => ({
+      digest,
+      size: blobs.sizeOf(digest),
+      path: blobs.pathOf(digest),
+    }));
   for (const { digest } of fetched) await blobs.sync(digest);
   return { stored: [...present, ...imported], fetched };
 }

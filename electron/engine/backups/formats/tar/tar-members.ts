@@ -79,6 +79,48 @@ export async function readMembers(source: ByteSource, visit: EntryVisitor<Member
   return { ended: empty >= 2 };
 }
 
+/** A part of an archive, exactly as it is stored. */
+export interface ArchivePiece {
+  member: Member;
+  /** The member's exact name, without a final slash. */
+  path: string;
+  /** Either all its headers, or a chunk of its padded content, which the next piece may overwrite. */
+  bytes: Buffer;
+  isHeader: boolean;
+}
+
+/** Splits a pax archive without sparse files, so that its members can be regrouped. Throws TarFault if it is incomplete. */
+export async function* splitMembers(source: ByteSource): AsyncGenerator<ArchivePiece> {
+  let headers: Buffer[] = [];
+  let records = NO_RECORDS;
+  let isEnded = false;
+  for (let block = await takeBlock(source); block !== null; block = await takeBlock(source)) {
+    isEnded = block.equals(EMPTY_BLOCK);
+    if (isEnded) continue;
+    const header = readHeader(block);
+    if (header.flag === 'x') {
+      const start = Buffer.from(block);
+      const content = await takeContent(source, Math.ceil(header.size / BLOCK) * BLOCK);
+      headers = [start, content];
+      records = paxRecords(content);
+      continue;
+    }
+    const member = describe(header, block, records);
+    const path = (records.get('path') ?? header.name).replace(/\/$/u, '');
+    yield { member, path, bytes: Buffer.concat([...headers, block]), isHeader: true };
+    headers = [];
+    records = NO_RECORDS;
+    for (let left = Math.ceil(member.stored / BLOCK) * BLOCK; left > 0;) {
+      const chunk = await source.next();
+      if (chunk === null) throw cutOff();
+      source.giveBack(chunk.subarray(left));
+      yield { member, path, bytes: chunk.subarray(0, left), isHeader: false };
+      left -= chunk.length;
+    }
+  }
+  if (!isEnded) throw cutOff();
+}
+
 interface Header {
   name: string;
   flag: string;

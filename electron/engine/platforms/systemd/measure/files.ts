@@ -13,7 +13,7 @@ export async function measureFiles(host: ProductionHost, request: MeasureRequest
   const items = itemsToMeasure(request).map((item) => ({ item, path: item.path, detached: [] }));
   const measured = await measureTrees(host, request, items);
   const { runtime } = request.deployment;
-  if (runtime.kind !== 'systemd') return measured;
+  if (!('units' in runtime)) return measured;
   const [userOf, groupOf] = await Promise.all([
     readIdMap(host, 'accounts', new Map(runtime.accounts.map(({ name, uid }) => [name, uid]))),
     readIdMap(host, 'groups', new Map(runtime.groups.map(({ name, gid }) => [name, gid]))),

@@ -10,8 +10,9 @@ import { engineOfUnit } from '../../../databases/registry.ts';
 import { readAccounts } from './accounts.ts';
 import { Footprint, type Subject } from './footprint.ts';
 import { CADDY_STORAGE, findSites, NOT_STORED, type ProxySites } from './proxies.ts';
-import { parseAssignments, parseEnvironmentFile, readService, type Service } from './read-service.ts';
-import { environmentFilesOf, type Reference, referencesOf, workingDirectoryOf } from './references.ts';
+import { readService, type Service } from './read-service.ts';
+import { type Reference, referencesOf, workingDirectoryOf } from './references.ts';
+import { environmentOf } from './service-values.ts';
 import { isDatabase, isProxy, isScheduled, roleOf, withRelatedUnits } from './related-units.ts';
 import { findServers } from './servers.ts';
 import { type Endpoint, parseListeners } from './sockets.ts';
@@ -82,10 +83,7 @@ export class ServiceWalk {
 
   /** Returns the variables that a service gets at its next start. */
   environmentOf(service: Service): Record<string, string> {
-    return environmentFilesOf(service).reduce(
-      (all, { path }) => ({ ...all, ...parseEnvironmentFile(this.config.text(path) ?? '') }),
-      parseAssignments(service.settings.words('Environment')),
-    );
+    return environmentOf(service, (path) => this.config.text(path));
   }
 
   async #add(units: readonly Unit[], sites?: ProxySites): Promise<void> {

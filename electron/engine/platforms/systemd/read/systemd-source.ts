@@ -5,14 +5,13 @@ import type { DataItem, SnapshotGap, Workload } from '../../../../contract/snaps
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import { parseDotenv } from '../../../base/files/env-file.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
-import type { PrivateValues, Reading, SnapshotSource } from '../../../snapshots/store/source.ts';
+import type { Reading, SnapshotSource } from '../../../snapshots/store/source.ts';
 import { findCertificates, type TextFile } from '../../../snapshots/sources/certificates.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
 import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
@@ -23,9 +22,9 @@ import { parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { identifyProgram, type Program, type ProgramRequest, sourceWithPrograms } from './programs.ts';
 import type { Service } from './read-service.ts';
-import { parseEnvironmentFile } from './read-service.ts';
-import { credentialsOf, environmentFilesOf, pathsIn, valuesOf } from './references.ts';
+import { pathsIn, valuesOf } from './references.ts';
 import { findExternalDatabases, readServer } from './servers.ts';
+import { describeValues } from './service-values.ts';
 import { ServiceWalk } from './service-walk.ts';
 import { portsAmong } from './sockets.ts';
 import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
@@ -117,7 +116,7 @@ async function readServices(
   ]);
   const texts = textsOf(walk.config);
   const all = [...texts, ...inData.flatMap((one) => one.texts).filter(({ path }) => walk.config.get(path) === null)];
-  const values = describeValues(walk, services, all);
+  const values = describeValues(services, all, (path) => walk.config.text(path));
   const tls = findCertificates(
     [...all, ...(await certificatesInData(walk, folders, texts))],
     Object.values(values.workloads).flatMap(({ command }) => command),
@@ -232,35 +231,6 @@ async function certificatesInData(
     }),
   );
   return found.flat();
-}
-
-function describeValues(
-  walk: ServiceWalk,
-  services: readonly Service[],
-  files: readonly TextFile[],
-): Omit<PrivateValues, 'database_accounts'> {
-  const workloads = Object.fromEntries(
-    services.map((service) => [
-      service.name,
-      { command: service.commands.flat(), environment: walk.environmentOf(service) },
-    ]),
-  );
-  const read = <T extends { path: string }>(file: T): (T & { text: string })[] => {
-    const text = walk.config.text(file.path);
-    return text === null ? [] : [{ ...file, text }];
-  };
-  const ofUnits = services.flatMap(environmentFilesOf).flatMap(read);
-  const dotEnv = files.filter(({ path }) => path.endsWith('/.env'));
-  const secrets = findSecrets({
-    environments: Object.fromEntries(Object.entries(workloads).map(([name, { environment }]) => [name, environment])),
-    envFiles: [
-      ...ofUnits.map(({ path, text }) => ({ path, variables: Object.entries(parseEnvironmentFile(text)) })),
-      ...dotEnv.map(({ path, text }) => ({ path, variables: parseDotenv(text) })),
-    ],
-    secretFiles: [...new Map(services.flatMap(credentialsOf).map((one) => [one.path, one])).values()].flatMap(read),
-    files,
-  });
-  return { secrets, workloads };
 }
 
 function toWorkload(service: Service, programs: readonly Program[], { footprint }: ServiceWalk): Workload {

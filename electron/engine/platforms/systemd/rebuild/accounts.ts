@@ -6,7 +6,7 @@ import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskRe
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
-const SANDBOX_IDS = 65_536;
+export const SANDBOX_IDS = 65_536;
 
 async function create(
   { run, print, isLive }: TaskContext,

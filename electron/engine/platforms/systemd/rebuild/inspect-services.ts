@@ -7,7 +7,7 @@ import { comparePackages, installCommand, packageQuery } from '../../../snapshot
 import { failed, lacking, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
-import { servicesOf, unitsOf } from './units.ts';
+import { servicesOf, unitsOf, systemdOf } from './units.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 
 const INSPECT_SYSTEMD = scriptFile(new URL('./inspect-services.sh', import.meta.url));
@@ -29,22 +29,28 @@ function inspectServer({ files }: Snapshot, server: DatabaseServer, index: numbe
 
 export function inspectServices(snapshot: Snapshot): string[] {
   const { packages, other_packages: others } = servicesOf(snapshot);
+  return [
+    ...inspectUnits(snapshot),
+    `[ ! -e ${STAND_INS} ] || echo sandbox`,
+    packageQuery([...packages.map(({ name }) => name), ...others]),
+    ...snapshot.images.map(({ names: [path = '/'] }, index) => `disk program-${index} ${shellWord(path)}`),
+  ];
+}
+
+export function inspectUnits(snapshot: Snapshot): string[] {
   const units = unitsOf(snapshot);
   return [
     INSPECT_SYSTEMD,
-    `[ ! -e ${STAND_INS} ] || echo sandbox`,
-    packageQuery([...packages.map(({ name }) => name), ...others]),
     ...units.map(({ name }, index) => `inspect_unit ${index} ${shellWord(name)}`),
     ...(units.some(({ role }) => role === 'proxy') ? ['inspect_sites'] : []),
     ...snapshot.database_servers.flatMap((server, index) => inspectServer(snapshot, server, index)),
-    ...snapshot.images.map(({ names: [path = '/'] }, index) => `disk program-${index} ${shellWord(path)}`),
     'disk databases /var/lib',
   ];
 }
 
-function judgeSystemd({ snapshot, facts }: Inspected): RebuildFinding[] {
+export function judgeSystemd({ snapshot, facts }: Inspected): RebuildFinding[] {
   const [version = ''] = facts.all('systemd')[0] ?? [];
-  const before = servicesOf(snapshot).version;
+  const before = systemdOf(snapshot).version;
   const findings = facts.isRoot
     ? []
     : [
@@ -131,7 +137,22 @@ function judgeServers({ snapshot, facts }: Inspected): RebuildFinding[] {
 }
 
 export function judgeServices(inspected: Inspected): PlatformReport {
-  const { snapshot, settings, facts } = inspected;
+  const units = judgeUnits(inspected);
+  const ofPackages = judgePackages(inspected);
+  const ofPrograms = inspected.snapshot.images.map(({ size }, index) => [`program-${index}`, size] as const);
+  return {
+    ...units,
+    // Installing the package usually creates the cluster.
+    findings: [
+      ...judgeSystemd(inspected),
+      ...ofPackages,
+      ...(ofPackages.some(({ outcome }) => outcome === 'fail') ? [] : judgeServers(inspected)),
+    ],
+    diskNeeds: { ...Object.fromEntries(ofPrograms), ...units.diskNeeds },
+  };
+}
+
+export function judgeUnits({ snapshot, settings, facts }: Inspected): Omit<PlatformReport, 'findings'> {
   const units = unitsOf(snapshot);
   const found = facts.all('unit').flatMap(([index, load, state]) => {
     const unit = units[Number(index)];
@@ -143,16 +164,9 @@ export function judgeServices(inspected: Inspected): PlatformReport {
   const isThere = (index: string | undefined): boolean =>
     found.some(({ name }) => name === serverAt(index)?.id) &&
     !facts.all('uninitialised').some(([one]) => one === index);
-  const ofPackages = judgePackages(inspected);
   const sum = (items: readonly { size: number | null }[]): number =>
     items.reduce((all, { size }) => all + (size ?? 0), 0);
   return {
-    // Installing the package usually creates the cluster.
-    findings: [
-      ...judgeSystemd(inspected),
-      ...ofPackages,
-      ...(ofPackages.some(({ outcome }) => outcome === 'fail') ? [] : judgeServers(inspected)),
-    ],
     present: [
       ...found.filter((unit) => !unit.is_packaged).map(({ name }) => `unit ${name}`),
       ...facts.all('database').map(([server, at]) => `database ${serverAt(server)?.databases[Number(at)]?.name ?? ''}`),
@@ -172,7 +186,6 @@ export function judgeServices(inspected: Inspected): PlatformReport {
       ),
     ],
     diskNeeds: {
-      ...Object.fromEntries(snapshot.images.map(({ size }, index) => [`program-${index}`, size])),
       databases: sum(
         snapshot.data.filter(({ id, kind }) => kind === 'database' && settings.exclude?.[id] === undefined),
       ),

@@ -10,9 +10,12 @@ export function servicesOf({ runtime }: Pick<Snapshot, 'runtime'>): SystemdServi
   throw new EngineError('refused', 'The snapshot is not of a systemd service.', { hint: 'Choose another snapshot.' });
 }
 
+export const systemdOf = ({ runtime }: Pick<Snapshot, 'runtime'>): Pick<SystemdServices, 'version' | 'units'> =>
+  runtime.kind === 'server' ? runtime : servicesOf({ runtime });
+
 /** Only a valid name can become part of a path. */
 export function unitsOf(snapshot: Pick<Snapshot, 'runtime' | 'workloads'>): Unit[] {
-  return servicesOf(snapshot).units.flatMap((unit) => {
+  return systemdOf(snapshot).units.flatMap((unit) => {
     const workload = snapshot.workloads.find(({ name }) => name === unit.name);
     return workload === undefined || !isUnitName(unit.name) ? [] : [{ ...workload, ...unit }];
   });

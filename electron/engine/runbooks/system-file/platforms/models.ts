@@ -5,11 +5,13 @@ import { KUBERNETES_MODEL } from './kubernetes/model.ts';
 import type { PlatformModel, Runtime, RuntimeFacts, RuntimeOf, SettingsOf } from './platform-model.ts';
 import { SYSTEMD_MODEL } from './systemd/model.ts';
 import { JOBS_MODEL } from './jobs/model.ts';
+import { SERVER_MODEL } from './server/model.ts';
 
 const MODELS: { readonly [Kind in SourceKind]: PlatformModel<SettingsOf<Kind>, RuntimeOf<Kind>> } = {
   compose: COMPOSE_MODEL,
   systemd: SYSTEMD_MODEL,
   jobs: JOBS_MODEL,
+  server: SERVER_MODEL,
   kubernetes: KUBERNETES_MODEL,
 };
 

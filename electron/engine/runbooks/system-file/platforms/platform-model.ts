@@ -32,10 +32,11 @@ export interface RuntimeFacts {
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */
   packages?: SystemdServices['packages'];
+  storedPackages?: SystemdServices['packages'];
   /** The accounts and groups that a rebuild creates on the host. */
   accounts?: SystemdServices['accounts'];
   groups?: SystemdServices['groups'];
-  /** Set if the workloads are the cron jobs and timers of a host. */
+  /** Set if the workloads include the cron jobs and timers of a host. */
   jobs?: readonly HostJob[];
   /** The workloads that other systems on the host may use too. */
   sharedServices?: readonly string[];

@@ -16,6 +16,7 @@ import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { withOwnPage } from '../health-check.ts';
 import { task } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
+import { serverTarget } from '../platforms/server/server-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',
@@ -48,6 +49,7 @@ const COMPILERS: Readonly<Record<SourceKind, (site: RebuildSite) => RebuildTarge
   compose: (site) => ({ ...hostActions(site), ...composeTarget(site, containerEngineOf(site.system)) }),
   systemd: (site) => ({ ...hostActions(site), ...systemdTarget(site) }),
   jobs: (site) => ({ ...hostActions(site), ...jobsTarget(site) }),
+  server: (site) => ({ ...hostActions(site), ...serverTarget(site) }),
   kubernetes: (site) => ({ ...clusterActions(site), ...clusterTarget(site) }),
 };
 

@@ -152,6 +152,18 @@ const JOBS = {
   'jobs-verify': { args: None, printed: 'steps' },
 } satisfies Declarations;
 
+const SERVER = {
+  'server-conflicts': { args: None, printed: 'steps' },
+  'server-accounts': { args: None, printed: 'steps' },
+  'server-copy-software': { args: None, printed: 'steps' },
+  'server-software': { args: None, printed: 'steps' },
+  'server-folders': { args: None, printed: 'steps' },
+  'server-copy-settings': { args: None, printed: 'steps' },
+  'server-settings': { args: None, printed: 'steps' },
+  'server-databases': { args: None, printed: 'recorded' },
+  'server-support': { args: None, printed: 'recorded' },
+} satisfies Declarations;
+
 const CLUSTER = {
   // The other arguments are the parameters for the hosts.
   'cluster-database-hosts': { args: z.object({ addresses: Text }).catchall(Text), printed: 'never' },
@@ -184,11 +196,12 @@ export interface TaskGroups {
   programs: keyof typeof PROGRAMS;
   systemd: keyof typeof SYSTEMD;
   jobs: keyof typeof JOBS;
+  server: keyof typeof SERVER;
   cluster: keyof typeof CLUSTER;
 }
 export type TaskName = TaskGroups[keyof TaskGroups];
 
-const DECLARED = { ...COMMON, ...HOST, ...FILES, ...COMPOSE, ...PROGRAMS, ...SYSTEMD, ...JOBS, ...CLUSTER };
+const DECLARED = { ...COMMON, ...HOST, ...FILES, ...COMPOSE, ...PROGRAMS, ...SYSTEMD, ...JOBS, ...SERVER, ...CLUSTER };
 type Declared = typeof DECLARED;
 type CompiledArgs = { [Name in TaskName]: z.input<Declared[Name]['args']> };
 export type TaskArgs = { [Name in TaskName]: z.output<Declared[Name]['args']> };

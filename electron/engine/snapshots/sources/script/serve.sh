@@ -31,7 +31,7 @@ while read -r mark verb count; do
   done
   listed "$verb" "$verbs" || refuse "$verb"
   if [ "$mark" = - ]; then
-    "do_$verb" "$@" </dev/null
+    "do_$verb" "$@" 4<&0 </dev/null
     exit
   fi
   # The verb runs in a subshell, so it can exit and change variables.

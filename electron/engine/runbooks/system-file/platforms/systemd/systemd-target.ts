@@ -90,22 +90,49 @@ export function installPrograms(site: RebuildSite): StepAction[] {
   ];
 }
 
+/** A whole server uses these too. */
+export function unitActions(site: RebuildSite) {
+  const action = actionsOn<'systemd'>(site);
+  return {
+    pause: action(
+      'Stop and pause the units, if they exist',
+      'systemd-pause',
+      withInput([`drop_in=${PAUSE_DROP_IN}`, PAUSE_UNITS]),
+      'the units in snapshot.json, except database servers',
+    ),
+    startDatabases: action(
+      'Start the database',
+      'systemd-database',
+      forEachInput(3, START_SERVER),
+      'the unit of each server, the path of postgresql.conf, and "enable" if it starts at boot',
+    ),
+    release: action(
+      'Release the units that are not paused',
+      'systemd-release',
+      withInput(RELEASE),
+      'the units in snapshot.json, except timers, those in snapshot.paused, and jobs that are not in snapshot.not_paused',
+    ),
+    start: action(
+      'Start the units',
+      'systemd-start',
+      withInput([START_UNITS]),
+      'those of them that were running or enabled',
+    ),
+    verify: action(
+      'Verify the state of the units',
+      'systemd-running',
+      withInput(SHOW_STATE),
+      'all units. Those that were running must be active, and no paused one may be',
+    ),
+  };
+}
+
 export function systemdTarget(site: RebuildSite): RebuildTarget {
+  const units = unitActions(site);
   const action = actionsOn<'systemd'>(site);
   return {
     describe: () => [],
-    loadImages: (which) =>
-      which === 'database'
-        ? []
-        : [
-            action(
-              'Stop and pause the units, if they exist',
-              'systemd-pause',
-              withInput([`drop_in=${PAUSE_DROP_IN}`, PAUSE_UNITS]),
-              'the units in snapshot.json, except database servers',
-            ),
-            ...installPrograms(site),
-          ],
+    loadImages: (which) => (which === 'database' ? [] : [units.pause, ...installPrograms(site)]),
     install: () => [
       action(
         "Disable the proxy's default site",
@@ -128,14 +155,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         'the files below /etc/tmpfiles.d in snapshot.json',
       ),
     ],
-    startDatabase: () => [
-      action(
-        'Start the database',
-        'systemd-database',
-        forEachInput(3, START_SERVER),
-        'the unit of each server, the path of postgresql.conf, and "enable" if it starts at boot',
-      ),
-    ],
+    startDatabase: () => [units.startDatabases],
     start: () => [
       action(
         'Put back programs and settings that the backup of their folder lacks',
@@ -143,30 +163,15 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         script([...EXTRACT_PROGRAM, tar(' --skip-old-files')]),
         `${PROGRAMS}. Skip this if none is inside a data folder`,
       ),
-      action(
-        'Release the units that are not paused',
-        'systemd-release',
-        withInput(RELEASE),
-        'the units in snapshot.json, except timers, those in snapshot.paused, and jobs that are not in snapshot.not_paused',
-      ),
+      units.release,
       action(
         'Enable the units',
         'systemd-enable',
         ['xargs', '-0', '-r', 'systemctl', 'enable', '--'],
         'those of them that were enabled',
       ),
-      action(
-        'Start the units',
-        'systemd-start',
-        withInput([START_UNITS]),
-        'those of them that were running or enabled',
-      ),
-      action(
-        'Verify the state of the units',
-        'systemd-running',
-        withInput(SHOW_STATE),
-        'all units. Those that were running must be active, and no paused one may be',
-      ),
+      units.start,
+      units.verify,
     ],
   };
 }

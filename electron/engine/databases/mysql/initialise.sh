@@ -1,0 +1,18 @@
+#!/bin/sh
+# Creates an empty data directory as the package does. Arguments: FOLDER PRODUCT
+# The marker shows that what is in the folder is from an interrupted attempt.
+marker=$1.blackstart-stage
+[ ! -e "$marker" ] || find "$1" -mindepth 1 -delete
+[ ! -d "$1/mysql" ] || exit 0
+install -d -o mysql -g mysql "$1" /run/mysqld
+[ -n "$(ls -A "$1")" ] || : >"$marker"
+if [ "$2" = mariadb ]; then
+  mariadb-install-db --user=mysql --datadir="$1" --skip-test-db --skip-name-resolve >&2
+else
+  mysqld --initialize-insecure --user=mysql --datadir="$1"
+  printf '%s\n' "INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';" \
+    'ALTER USER root@localhost IDENTIFIED WITH auth_socket;' 'SHUTDOWN;' >"$1/first.sql"
+  mysqld --user=mysql --datadir="$1" --skip-networking --init-file="$1/first.sql"
+  rm "$1/first.sql"
+fi
+rm -f "$marker"

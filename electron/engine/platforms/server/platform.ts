@@ -1,0 +1,75 @@
+/** Everything on a server outside its containers: software, accounts, settings, services, databases, jobs and files. */
+import type { WholeServer } from '../../../contract/snapshot.ts';
+import { onHost } from '../../rebuild/on-host.ts';
+import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
+import { SERVER_MODEL } from '../../runbooks/system-file/platforms/server/model.ts';
+import { type Candidate, type Discovery, HOST_TARGET } from '../../snapshots/sources/candidate.ts';
+import { readHostFacts } from '../../snapshots/sources/host-facts.ts';
+import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
+import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
+import { accessTo } from '../../snapshots/sources/source-request.ts';
+import { measureOnHost } from '../measure-on-host.ts';
+import type { Platform } from '../platform.ts';
+import { SYSTEMD_PLANNING } from '../systemd/planning.ts';
+import { listServerInstances } from './instances.ts';
+import { serverSource } from './read/server-source.ts';
+import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
+import { SERVER } from './rebuild/tasks.ts';
+import { ITEM_ID } from './server-item.ts';
+
+export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
+  ...onHost(SERVER),
+  model: SERVER_MODEL,
+  discovery: {
+    noun: 'server',
+    onHost: {
+      verbs: WHOLE_SERVER_VERBS,
+      find: discoverServer,
+      items: (_, deployment) => deployment?.workloads.map(({ name }) => ITEM_ID.unit(name)) ?? [],
+    },
+  },
+  planning: {
+    ...SYSTEMD_PLANNING,
+    prepare: (...given) => ({ ...SYSTEMD_PLANNING.prepare(...given), title: 'Install the software' }),
+    // A folder such as /home has many owners, and each follows its name.
+    filesTarget: (plan, item) => SYSTEMD_PLANNING.filesTarget(plan, { ...item, owner: null }),
+  },
+  measuring: measureOnHost<SettingsOf<'server'>>({
+    access: accessTo,
+    subject: () => SERVER_SUBJECT,
+    instances: listServerInstances,
+    files: async (host, request) => (await import('../systemd/measure/files.ts')).measureFiles(host, request),
+    databases: async (host, request) =>
+      (await import('../systemd/measure/databases.ts')).measureDatabases(host, request),
+  }),
+  hostAccess: accessTo,
+  openSource: (folder, request) => serverSource(accessTo(folder, request), request),
+
+  async prepareReadOnlyAccess(folder, request, signal) {
+    const key: KeyRequest = {
+      system: request.system,
+      access: accessTo(folder, request),
+      subject: SERVER_SUBJECT,
+      read: (access) => serverSource(access, request).read(signal),
+      scope: () => ({ paths: [], images: [], units: [] }),
+    };
+    return { ...(await prepareReadOnlyKey(key, signal)), paths: ['/'] };
+  },
+
+  claims: () => [{ name: "the server's accounts and settings" }],
+};
+
+async function discoverServer(host: ProductionHost): Promise<Discovery> {
+  if ((await host.ask('release')).status !== 0) return { candidates: [], problems: [] };
+  const { name, os } = await readHostFacts(host);
+  const candidate: Candidate = {
+    kind: 'server',
+    name: name.replace(/\..*/u, ''),
+    detail: os,
+    workloads: [],
+    isRunning: true,
+    isSecondary: true,
+    settings: { server: 'all', on: HOST_TARGET },
+  };
+  return { candidates: [candidate], problems: [] };
+}

@@ -1,0 +1,72 @@
+/** Streams the entries of a server's disks. Memory use does not depend on their number. */
+import { finished } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { EngineError } from '../../../../contract/errors.ts';
+import { nameOfBytes } from '../../../backups/transfer/exact-names.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import type { PlannedFile } from '../../../snapshots/store/source.ts';
+
+export interface DiskEntry extends PlannedFile {
+  /** As find prints it: `f` for a file, `d` for a folder and `l` for a link. */
+  type: string;
+  /** MODE:UID:GID:CTIME. It changes with the content, the ACL and the attributes. */
+  stamp: string;
+  /** Hard links share their space. */
+  diskBytes: number;
+}
+
+export const SLOW_ANSWER = { timeoutMs: 1_800_000 };
+const MAX_RECORD = 65_536;
+const FIELDS = 6;
+
+export function ownerOfEntry({ stamp }: DiskEntry): { mode: number; uid: number; gid: number } {
+  const [mode = '', uid, gid] = stamp.split(':');
+  return { mode: Number.parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
+}
+
+function parseEntry(record: string): DiskEntry {
+  const [type = '', stamp = '', links, size, blocks, modified] = record.split(' ', FIELDS);
+  return {
+    path: record.slice(record.indexOf('/')),
+    type,
+    stamp,
+    size: type === 'f' ? Number(size) : 0,
+    modified: Number.parseInt(modified ?? '', 10),
+    diskBytes: Math.round((512 * Number(blocks)) / (type === 'd' ? 1 : Number(links) || 1)),
+  };
+}
+
+/**
+ * A folder comes before its content.
+ * @returns The errors for what could not be listed.
+ * @throws EngineError if the listing is incomplete
+ */
+export async function listDisks(
+  host: ProductionHost,
+  without: readonly string[],
+  visit: (entry: DiskEntry) => void,
+): Promise<string[]> {
+  const records = createGunzip();
+  let rest: Buffer = Buffer.alloc(0);
+  let last = '';
+  records.on('data', (chunk: Buffer) => {
+    rest = Buffer.concat([rest, chunk]);
+    for (let end = rest.indexOf(0); end !== -1; end = rest.indexOf(0)) {
+      last = nameOfBytes(rest.subarray(0, end));
+      rest = rest.subarray(end + 1);
+      if (last.includes('/')) visit(parseEntry(last));
+    }
+    if (rest.length > MAX_RECORD) records.destroy();
+  });
+  const ended = finished(records).catch(() => {}); // The last record tells whether the listing is complete.
+  const patterns = without.map((path) => path.replace(/[*?[\\]/gu, '\\$&'));
+  const onOutput = (chunk: Buffer): void => void records.write(chunk);
+  const { stderr } = await host.ask('disk_listing', patterns, { ...SLOW_ANSWER, maxBytes: 8 * 1024 ** 3, onOutput });
+  records.end();
+  await ended;
+  if (last === 'end') return stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
+  throw new EngineError('bad', `The files on ${host.address} could not be listed (${lastWords(stderr)}).`, {
+    hint: 'Check its disks and memory, then try again.',
+  });
+}

@@ -1,0 +1,185 @@
+/** Reads everything on a server that is outside its containers. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { WholeServer, Workload } from '../../../../contract/snapshot.ts';
+import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
+import type { SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
+import { findCertificates, type TextFile } from '../../../snapshots/sources/certificates.ts';
+import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
+import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
+import { sortGaps } from '../../../snapshots/sources/gaps.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { imagesOfLayers } from '../../../snapshots/store/layer-images.ts';
+import type { ConfigFile, FetchFiles, Reading } from '../../../snapshots/store/source.ts';
+import { jobsOf } from '../../jobs/paused-state.ts';
+import { readJobs } from '../../jobs/read/read-jobs.ts';
+import { withLinks } from '../../links/read-links.ts';
+import type { Service } from '../../systemd/read/read-service.ts';
+import { findExternalDatabases, readServer } from '../../systemd/read/servers.ts';
+import { describeValues } from '../../systemd/read/service-values.ts';
+import { portsAmong } from '../../systemd/read/sockets.ts';
+import { readStartTimes } from '../../systemd/read/start-times.ts';
+import { privilegesOf } from '../../systemd/read/unit-gaps.ts';
+import { fullUnitName, listUnits } from '../../systemd/read/units.ts';
+import { describeAccounts } from '../account-files.ts';
+import { type Package, withDependencies } from '../dpkg/database.ts';
+import { listServiceInstances } from '../instances.ts';
+import { isOwnPackage } from '../name-patterns.ts';
+import { parseLayout } from './layout.ts';
+import { PackageFiles, readPackageAnswers } from './package-files.ts';
+import { readDisks } from './read-disks.ts';
+import { describeSetup } from './server-setup.ts';
+import { readServerUnits } from './server-units.ts';
+import { listTexts } from './settings-files.ts';
+import { timeZoneOf } from '../../../rebuild/time-zone.ts';
+import { isSameHost } from '../../../snapshots/links/provides.ts';
+import type { OtherSystem } from '../../../snapshots/sources/source-request.ts';
+
+export interface ServerRequest {
+  settings: SettingsOf<'server'>;
+  /** The container systems that may be on this server. */
+  others: readonly OtherSystem[];
+  fetchFiles: FetchFiles;
+  signal: AbortSignal;
+}
+
+/** With the essential packages, these are enough to boot and to run the steps of a rebuild. */
+const BASE_PACKAGES = ['systemd', 'iproute2', 'mawk', 'gawk', 'mount', 'passwd', 'util-linux-extra'];
+
+function listPackages(all: readonly Package[]): WholeServer['packages'] {
+  const roots = all.filter(({ name, isEssential }) => isEssential || BASE_PACKAGES.includes(name));
+  const base = withDependencies(roots, all);
+  return all
+    .filter(({ name }) => !isOwnPackage(name))
+    .map((one) => ({ name: one.id, version: one.version, ...(base.has(one) && { is_base: true as const }) }));
+}
+
+async function readDatabaseServer(host: ProductionHost, service: Service) {
+  const engine = service.name.endsWith('.service') && !service.isOneShot ? engineOfUnit(service.name) : undefined;
+  if (engine === undefined) return [];
+  const read = await readServer(host, service, engine, '');
+  if (engine.server.packaged === undefined) return [read];
+  const folder = (await host.ask('working_folder', [service.name])).stdout.toString().trim();
+  return [folder.length > 1 ? { ...read, server: { ...read.server, data_directory: folder } } : read];
+}
+
+function toWorkload(service: Service): Workload {
+  const { name, role, user, isActive, endpoints } = service;
+  return {
+    name,
+    role,
+    user,
+    mounts: [],
+    // A job is the same whether or not it is paused.
+    is_running: isActive && role !== 'job',
+    image: null,
+    ports: role === 'job' ? [] : portsAmong(endpoints),
+    privileges: privilegesOf(service),
+  };
+}
+
+/** /etc also has placeholders, and the certificates of other servers. */
+function findOwnCertificates(texts: readonly TextFile[]): ReturnType<typeof findCertificates> {
+  const placeholders = new Set(texts.flatMap(({ path, text }) => (path.includes('snakeoil') ? text : [])));
+  const { certificates, gaps } = findCertificates(texts.filter(({ text }) => !placeholders.has(text)));
+  return { certificates: certificates.filter(({ key_path: key }) => key !== null), gaps };
+}
+
+/** Of two files with one path, the later is kept. */
+const distinct = (files: readonly ConfigFile[]): ConfigFile[] => [
+  ...new Map(files.map((file) => [file.path, file])).values(),
+];
+
+/** The small folders are still undecided; see `withBackedUp`. */
+export async function readWholeServer(host: ProductionHost, request: ServerRequest): Promise<Reading> {
+  const { settings } = request;
+  const { exclude = {} } = settings;
+  const [release, listed] = await Promise.all([host.ask('release'), listUnits(host)]);
+  if (release.status !== 0 || listed === null)
+    throw new EngineError('refused', `${host.address} cannot be read as a whole server.`, {
+      hint: 'It needs dpkg and systemd, and a login as root or with --sudo.',
+    });
+  const { reading: ofJobs } = await readJobs(host, { jobs: 'all', on: settings.on, exclude });
+  const { host: facts } = ofJobs.deployment;
+  const jobs = [...jobsOf(ofJobs.deployment)];
+  const excluded = Object.keys(exclude).flatMap((name) => [name, fullUnitName(name)]);
+  const units = await readServerUnits(host, listed.units, [...excluded, ...jobs.flatMap(({ unit }) => unit ?? [])]);
+  const { services } = units;
+  const databases = (await Promise.all(services.map((service) => readDatabaseServer(host, service)))).flat();
+  const servers = databases.map(({ server }) => server);
+  const foldersOf = (isDumped: boolean): string[] =>
+    servers
+      .filter((server) => (engineOfServer(server).server.packaged !== undefined) === isDumped)
+      .flatMap(({ data_directory: folder }) => folder ?? []);
+
+  const destinations = jobs.flatMap(({ backup }) => backup?.destinations ?? []).filter((path) => path.startsWith('/'));
+  const layout = parseLayout((await host.ask('layout', destinations)).stdout.toString());
+  const answers = await readPackageAnswers(host, layout.merged);
+  const packages = new PackageFiles(answers);
+  const disks = await readDisks(host, {
+    ...request,
+    layout,
+    packages,
+    neighbours: request.others.filter((other) => isSameHost(other.host, facts)),
+    databaseFolders: { dumped: foldersOf(true), copied: foldersOf(false) },
+  });
+
+  const files = distinct([...disks.files, ...ofJobs.files]);
+  const texts = listTexts(files);
+  const tls = findOwnCertificates(texts);
+  const values = describeValues(services, texts, (path) => texts.find((file) => file.path === path)?.text ?? null);
+  const variables = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
+  const fstab = (await host.ask('read', ['/etc/fstab'])).stdout.toString();
+  const folders = disks.data.map((item) => ({
+    ...item,
+    workloads: servers.filter(({ data_directory: folder }) => folder === item.path).map(({ id }) => id),
+  }));
+  const gaps = [disks, tls, ...databases, ...services].flatMap((one) => one.gaps);
+  const { cronFiles, ...setup } = describeSetup({ ...disks, answers, packages, layout, units, jobs, fstab });
+  const runtime: WholeServer = {
+    kind: 'server',
+    release: release.stdout.toString().trim(),
+    version: listed.version,
+    units: services.map(({ name, isEnabled, package: owner }) => ({
+      name,
+      is_enabled: isEnabled,
+      is_packaged: owner !== null,
+      triggers: [],
+    })),
+    firewalls: units.firewalls,
+    cron_files: cronFiles,
+    ...describeAccounts(files),
+    packages: listPackages(packages.packages),
+    programs: disks.programs,
+    jobs,
+    time_zone: timeZoneOf(ofJobs.deployment) || undefined,
+    network_mounts: layout.networkMounts,
+  };
+  const reading: Reading = {
+    deployment: {
+      runtime,
+      host: facts,
+      workloads: [...services.map(toWorkload), ...ofJobs.deployment.workloads.map((job) => ({ ...job, image: null }))],
+      images: imagesOfLayers(disks.layers, facts?.platform ?? ''),
+      certificates: tls.certificates,
+      data: [...databases.flatMap(({ data }) => data), ...folders],
+      database_servers: servers,
+      gaps: sortGaps(gaps.filter(({ exclusion = '' }) => !Object.hasOwn(exclude, exclusion))),
+      links: {
+        ...findExternalDatabases(variables, facts === null ? [] : [facts.name, ...facts.ip_addresses], excluded),
+        job_needs: ofJobs.deployment.links?.job_needs,
+      },
+      storage: disks.storage,
+    },
+    files,
+    layers: disks.layers,
+    values: {
+      secrets: { ...values.secrets, ...ofJobs.values.secrets },
+      workloads: { ...values.workloads, ...ofJobs.values.workloads },
+      database_accounts: Object.fromEntries(databases.map(({ server, accounts }) => [server.id, accounts])),
+      server: setup,
+    },
+    started: await readStartTimes(host, services),
+    backupNames: ofJobs.backupNames ?? [],
+  };
+  return withLinks(host, await withDatabaseFiles(withDataDirectories(reading), host), listServiceInstances, excluded);
+}

@@ -1,0 +1,33 @@
+/** Gives the target production's accounts, groups and passwords. */
+import { formatIdMap } from '../../../backups/restore/id-map.ts';
+import { type RebuildTask, resultOf } from '../../../rebuild/task.ts';
+import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
+import { archiveOf } from '../../../snapshots/store/files-archive.ts';
+import { SANDBOX_IDS } from '../../systemd/rebuild/accounts.ts';
+import { ACCOUNT_FILES, formatTable, mergeAccounts, parseAccounts } from '../account-files.ts';
+import { fileOfRoot, onTarget, planFiles, readOperator, readRequired, serverOf } from './target.ts';
+
+/** A capture is too small for thousands of accounts, and an id that it lacks stays as it is. */
+const formatChanged = (ids: ReadonlyMap<number, number>): string =>
+  formatIdMap(new Map([...ids].filter(([old, now]) => old === 0 || old !== now)));
+
+export const mergeServerAccounts: RebuildTask = async (context) => {
+  const production = parseAccounts((await context.open()).files);
+  const { present, operator } = await onTarget(context, async (host) => {
+    const paths = ACCOUNT_FILES.map((name) => `/etc/${name}`);
+    const read = await Promise.all(paths.map(async (path) => ({ path, content: await readRequired(host, path) })));
+    return { present: parseAccounts(read), operator: await readOperator(host) };
+  });
+  const limit = context.isLive ? Infinity : SANDBOX_IDS;
+  const { tables, users, groups } = mergeAccounts(production, present, operator.account, limit);
+  const ofShadow = { gid: Number(tables.group.get('shadow')?.[2] ?? 0), mode: 0o640 };
+  const files = ACCOUNT_FILES.map((name) => ({
+    ...fileOfRoot(`/etc/${name}`, formatTable(tables[name])),
+    ...(name.endsWith('shadow') && ofShadow),
+  }));
+  const result = await context.run({ bytes: await archiveOf([...files, ...planFiles({ held: [] })]) });
+  if (!result.ok) return resultOf(result);
+  for (const { name, uid } of serverOf(context.snapshot()).accounts)
+    if (users.get(uid) !== uid) context.print(`The account ${name} has the id ${users.get(uid)}, instead of ${uid}.`);
+  return { captures: { [USER_MAP]: formatChanged(users), [GROUP_MAP]: formatChanged(groups) } };
+};

@@ -1,0 +1,49 @@
+/** Lists what stays paused on a rebuilt server, with the commands that release it. */
+import { shellText } from '../../../../contract/quoting.ts';
+import type { PausedJob } from '../../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import type { ConfigFile } from '../../../snapshots/store/source.ts';
+import { JOBS } from '../../jobs/rebuild/tasks.ts';
+import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
+import { fileOfRoot, serverOf, STATE_FOLDER } from './target.ts';
+
+const RELEASE_LOGIN = scriptFile(new URL('./release-login.sh', import.meta.url));
+const RELEASE_CRON_FILES = [
+  'for file in /etc/cron.*/.blackstart-held-*; do',
+  '  [ ! -e "$file" ] || mv -f "$file" "${file%/*}/${file##*/.blackstart-held-}" || exit',
+  'done',
+];
+const RELEASE_MAIL = [
+  'unit=/etc/systemd/system/blackstart-recovery-mail.service',
+  '[ ! -e $unit ] || { systemctl disable --now ${unit##*/} && rm $unit; }',
+];
+const SMTP = 25;
+
+type Release = 'package-cron-jobs' | 'outgoing-mail' | 'recovery-login';
+
+const scriptOf = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
+const toPaused = (name: Release): PausedJob => ({ name, release: `sh ${scriptOf(name)}` });
+
+export const hasMailServer = ({ workloads }: Snapshot): boolean =>
+  workloads.some(({ ports }) => ports.some(({ port }) => port === SMTP));
+
+export function listReleaseScripts({ account, port }: { account: string; port: string }): ConfigFile[] {
+  const toFile = (name: Release, lines: readonly string[]): ConfigFile =>
+    fileOfRoot(scriptOf(name), `${lines.join('\n')}\n`);
+  return [
+    toFile('package-cron-jobs', RELEASE_CRON_FILES),
+    toFile('outgoing-mail', RELEASE_MAIL),
+    toFile('recovery-login', [`account=${shellText(account)}`, `port=${shellText(port)}`, RELEASE_LOGIN]),
+  ];
+}
+
+/** The login comes last, because the others need it. */
+export function listPaused(context: TaskContext): PausedJob[] {
+  const snapshot = context.snapshot();
+  const paused = [...SYSTEMD.paused(context), ...JOBS.paused(context)];
+  if (serverOf(snapshot).cron_files.length > 0) paused.push(toPaused('package-cron-jobs'));
+  if (hasMailServer(snapshot)) paused.push(toPaused('outgoing-mail'));
+  return [...paused, toPaused('recovery-login')];
+}

@@ -1,0 +1,74 @@
+/** The tasks that rebuild a whole server. It shares those for units and jobs with their own platforms. */
+import { shellText } from '../../../../contract/quoting.ts';
+import { isUnitName } from '../../../../contract/snapshot.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { HostPlatform } from '../../../rebuild/platform.ts';
+import { type RebuildTask, resultOf, type Runners } from '../../../rebuild/task.ts';
+import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
+import { inspectServer, judgeServer } from './inspect-server.ts';
+import { mergeServerAccounts } from './merge-accounts.ts';
+import { copySettings, createFolders, installSettings } from './merge-settings.ts';
+import { copySoftware, PATIENCE_MS, removeConflicts } from './merge-software.ts';
+import { hasMailServer, listPaused } from './releases.ts';
+import { listSettings } from './settings-files.ts';
+import { openSetup } from './target.ts';
+
+const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
+
+const initialiseDatabases: RebuildTask = async ({ snapshot, run }) => {
+  const scripts = snapshot().database_servers.flatMap((server) => {
+    const { packaged } = engineOfServer(server).server;
+    const { data_directory: folder, version, engine } = server;
+    if (packaged === undefined || folder === undefined) return [];
+    const args = [folder, engine, String(Number.parseInt(version ?? '', 10))].map(shellText).join(' ');
+    return `(set -- ${args}\n${packaged.initialise}\n) </dev/null`;
+  });
+  return scripts.length === 0 ? {} : resultOf(await run(asInput(scripts), PATIENCE_MS));
+};
+
+const startSupport: RebuildTask = async (context) => {
+  const { mounts, devices, supporting } = await openSetup(context);
+  const snapshot = context.snapshot();
+  const databases = snapshot.workloads.filter(({ role, is_running }) => role === 'database' && is_running);
+  const ofUnits = (verb: string, units: readonly { name: string }[]): string[] =>
+    units.length === 0 ? [] : [[verb, ...units.map(({ name }) => name).filter(isUnitName)].join(' ')];
+  const lines = [
+    ...mounts.map((line) => `mount ${line}`),
+    ...devices.map((path) => `device ${path}`),
+    ...(context.isLive && hasMailServer(snapshot) ? ['mail'] : []),
+    // A daemon that the target already runs has yet to read production's settings.
+    ...ofUnits(
+      'restart',
+      supporting.filter((unit) => unit.is_daemon),
+    ),
+    ...ofUnits('start', [...supporting.filter((unit) => !unit.is_daemon), ...databases]),
+  ];
+  const result = await context.run(asInput(lines.filter((line) => !line.includes('\n'))), PATIENCE_MS);
+  if (/^mail$/mu.test(result.stdout)) {
+    context.print("Warning: the target's kernel cannot hold outgoing mail, so the restored queue is sent.");
+    context.records?.raiseActionItems(['Check which mail was sent again from the restored queue']);
+  }
+  if (/^(?!mail$)./mu.test(result.stdout)) context.print(`Warning: ${lastWords(result.stderr)}`);
+  return resultOf(result);
+};
+
+const TASKS: Runners<'server'> = {
+  'server-conflicts': removeConflicts,
+  'server-accounts': mergeServerAccounts,
+  'server-copy-software': copySoftware,
+  'server-software': async ({ run }) => resultOf(await run(asInput([]), PATIENCE_MS)),
+  'server-folders': createFolders,
+  'server-copy-settings': copySettings,
+  'server-settings': installSettings,
+  'server-databases': initialiseDatabases,
+  'server-support': startSupport,
+};
+
+export const SERVER: HostPlatform = {
+  tasks: { ...SYSTEMD.tasks, ...TASKS },
+  inspection: inspectServer,
+  judge: judgeServer,
+  files: listSettings,
+  paused: listPaused,
+};
