@@ -214,7 +214,7 @@ export const PausedJob = z.object({
   /** When it runs, such as "daily at 06:00". */
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
-  effect: z.enum(['monitoring', 'object', 'certificate', 'dns']).optional(),
+  effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login']).optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
   backup: z
     .object({ destination: z.string().nullable(), may_prune: z.boolean().optional(), is_wal: z.boolean().optional() })

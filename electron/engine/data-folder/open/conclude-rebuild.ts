@@ -115,6 +115,10 @@ export function createRebuildRecords(
 ): RebuildRecords {
   return {
     listSuspicions: (system) => folder.suspicions().get(system) ?? [],
+    isAttack() {
+      const { incident } = folder.runs.stateOf(run).created;
+      return incident !== undefined && folder.incidents.show(incident.id).is_attack === true;
+    },
     listNeighbourContent() {
       const { created, changedValues } = folder.runs.stateOf(run);
       // A changed parameter may have moved the run to another target than its plan's.

@@ -55,6 +55,19 @@ export function describeAccounts(files: readonly ConfigFile[]): Pick<WholeServer
   return { accounts, groups: groups.map(({ name, gid }) => ({ name, gid })) };
 }
 
+/** No password matches a hash behind this. Unlike a plain lock, it shows that the account was usable in production. */
+export const PASSWORD_LOCK = '!blackstart!';
+
+export function withPasswordLocks(tables: AccountTables, isLocked: boolean): AccountTables {
+  const shadow = new Map(tables.shadow);
+  for (const [name, fields] of tables.shadow) {
+    const password = fields[1]?.replace(PASSWORD_LOCK, '') ?? '';
+    const lock = isLocked && !/^[!*]/u.test(password) ? PASSWORD_LOCK : '';
+    shadow.set(name, fields.with(1, lock + password));
+  }
+  return { ...tables, shadow };
+}
+
 function findFreeId(wanted: number, taken: ReadonlySet<number>): number {
   if (wanted < FIRST_PERSON)
     for (let id = FIRST_PERSON - 1; id >= FIRST_DYNAMIC; id -= 1) if (!taken.has(id)) return id;

@@ -6,11 +6,10 @@
 /** The folders themselves come back, because services expect them. */
 export const NOT_NEEDED = [
   '/{tmp,run,snap,.snapshots}',
-  '/var/{backups,cache,crash,log,tmp}',
+  '/var/{cache/debconf/*-old,backups,cache,crash,log,tmp}',
   '/var/lib/{apt/lists,apt/periodic,command-not-found,logrotate,mlocate,plocate,snapd,update-notifier}',
   '/var/lib/systemd/{catalog,coredump,pstore,timers,timesync}',
   '/var/lib/dpkg/{available*,diversions*,info,lock*,status*,updates,triggers/Lock,triggers/Unincorp,*-old}',
-  '/var/cache/debconf/*-old',
   '/etc/{ld.so.cache,.pwd.lock,*-}',
   '/{root,home/*}/{.cache,.npm}',
   '**/{__pycache__,lost+found}',

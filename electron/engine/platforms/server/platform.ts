@@ -16,9 +16,21 @@ import { serverSource } from './read/server-source.ts';
 import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
 import { SERVER } from './rebuild/tasks.ts';
 import { ITEM_ID } from './server-item.ts';
+import { pluralize } from '../../../contract/wording.ts';
+
+const REBUILD = onHost(SERVER);
 
 export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
-  ...onHost(SERVER),
+  ...REBUILD,
+  // Even a new server has dozens of files that production's replace.
+  async handOver(context) {
+    const { kept = [], ...rest } = await REBUILD.handOver(context);
+    const folder = {
+      original: pluralize(kept.length, 'file', 'files'),
+      copy: `/var/lib/blackstart-kept/${context.system.system}`,
+    };
+    return { ...rest, kept: kept.length === 0 ? [] : [folder] };
+  },
   model: SERVER_MODEL,
   discovery: {
     noun: 'server',

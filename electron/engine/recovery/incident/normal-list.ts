@@ -133,6 +133,9 @@ function listRotation(journal: SiteJournal, incident: string): NormalItem[] {
 }
 
 const EFFECTS: Readonly<Record<NonNullable<PausedJob['effect']>, string>> = {
+  mail: 'The mail server then sends its queue, which may have mail that the old server has already sent.',
+  accounts: "Production's passwords and SSH keys then work again. First replace those that may be stolen.",
+  login: "Your login then follows production's SSH policy. The release is refused if that would lock you out.",
   monitoring: 'It only configures monitoring. Install its CRD before you release it.',
   object: 'Its CRD and controller must exist. The controller may then act outside the cluster, also on old backups.',
   certificate: 'cert-manager may then request a new certificate, and replace the restored one.',
@@ -154,7 +157,7 @@ function describeHold({ backup }: PausedJob, undecided: readonly Finding[]): str
   return `It stays paused, because the old restore points may have the only copy of data that was not restored. First decide ${countFindings(undecided)}.`;
 }
 
-/** The backup jobs come last, because releasing them can remove the way back. */
+/** The backup jobs come last, because releasing them can remove the way back. Only the login that they need is later. */
 function listJobs(sites: readonly NewSite[], undecided: readonly Finding[]): NormalItem[] {
   const jobs = sites.flatMap(({ system, address, paused, results }) =>
     paused.map((job, index): NormalItem => {
@@ -175,7 +178,7 @@ function listJobs(sites: readonly NewSite[], undecided: readonly Finding[]): Nor
       };
     }),
   );
-  const rank = ({ job }: NormalItem): number => Number(job?.backup !== undefined);
+  const rank = ({ job }: NormalItem): number => (job?.effect === 'login' ? 2 : Number(job?.backup !== undefined));
   return jobs.toSorted((a, b) => rank(a) - rank(b));
 }
 

@@ -130,8 +130,8 @@ export class DiskClasses {
   #addNotNeeded(entry: DiskEntry): void {
     const { path, type } = entry;
     const isShallow = path.split('/').length <= 4;
-    if (type === 'd' && EXPECTED_FOLDER.test(path) && (isShallow || this.folders.length < MAX_EXPECTED))
-      this.folders.push(entry);
+    const isExpected = EXPECTED_FOLDER.test(path) && (isShallow || this.folders.length < MAX_EXPECTED);
+    if (type === 'd' && (isExpected || this.#rules.packages.ownerOf(path) !== undefined)) this.folders.push(entry);
     if (type === 'f' && CURRENT_LOG.test(path) && this.logs.length < MAX_EXPECTED) this.logs.push(entry);
     this.#count('not-needed', entry);
   }

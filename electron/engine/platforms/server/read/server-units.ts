@@ -3,7 +3,7 @@ import type { Workload } from '../../../../contract/snapshot.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type Member, readService, type Service } from '../../systemd/read/read-service.ts';
 import { isOsUnit, isScheduled, roleOf } from '../../systemd/read/related-units.ts';
-import { parseListeners, portsAmong } from '../../systemd/read/sockets.ts';
+import { type Endpoint, parseListeners, portsAmong } from '../../systemd/read/sockets.ts';
 import { kindOfUnit, type Unit } from '../../systemd/read/units.ts';
 import { PROVIDED } from '../list-server.ts';
 import { isOwnUnit, nameMatcher } from '../name-patterns.ts';
@@ -43,6 +43,17 @@ function toMember(unit: Unit, all: readonly Unit[]): Member {
   return { ...unit, role: unit.isOneShot && role === 'database' ? 'application' : role, isScheduled: false };
 }
 
+async function readWithSockets(
+  host: ProductionHost,
+  member: Member,
+  listeners: ReadonlyMap<string, Endpoint>,
+): Promise<Service> {
+  const service = await readService(host, member, listeners);
+  if (service.process !== null || !member.isActive || kindOfUnit(member.name) !== 'service') return service;
+  const inodes = (await host.ask('unit_sockets', [member.name])).stdout.toString().match(/\d+/gu) ?? [];
+  return { ...service, endpoints: inodes.flatMap((inode) => listeners.get(inode) ?? []) };
+}
+
 /** It would start the containers of another system before that is restored. */
 const startsContainers = ({ commands, package: owner }: Service): boolean =>
   owner === null && /\b(?:docker|podman)\b.*\b(?:run|start|up)\b/u.test(commands[0]?.join(' ') ?? '');
@@ -74,7 +85,7 @@ export async function readServerUnits(
       (!isOsUnit(unit) || (unit.isActive && !unit.isOneShot && unit.triggers.length === 0)));
   const listeners = parseListeners((await host.ask('sockets')).stdout.toString());
   const read = await Promise.all(
-    others.filter(mayServe).map((unit) => readService(host, toMember(unit, all), listeners)),
+    others.filter(mayServe).map((unit) => readWithSockets(host, toMember(unit, all), listeners)),
   );
   const services = read.filter((service) => isWorkload(service) && !startsContainers(service));
   const taken = [...services, ...read.filter(startsContainers)].map(({ name }) => name);

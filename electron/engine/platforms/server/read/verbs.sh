@@ -39,6 +39,14 @@ do_layout() {
   done
 } 2>/dev/null
 
+# A forking service may have no main process, so `process` does not show its sockets.
+do_unit_sockets() {
+  unit "$1"
+  for process in $(unit_members "$1"); do
+    find "/proc/$process/fd" -lname 'socket:*' -printf '%l\n'
+  done
+}
+
 # A database server works in its data directory.
 do_working_folder() {
   main_process "$1" && readlink "/proc/$pid/cwd"

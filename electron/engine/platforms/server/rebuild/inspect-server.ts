@@ -1,41 +1,86 @@
 /** Checks that a target has production's release, and whether it is in use. */
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { failed, passed } from '../../../rebuild/findings.ts';
+import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { describeRelease } from '../../../runbooks/system-file/platforms/server/model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
+import { unitsOf } from '../../systemd/rebuild/units.ts';
+import { SMTP } from './releases.ts';
 import { serverOf, STATE_FOLDER } from './target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import { listSome } from '../../../backups/contents/list-some.ts';
+import type { RebuildTask } from '../../../rebuild/task.ts';
+import { inspectionScript, HostFacts, dataFolders } from '../../../rebuild/host-facts.ts';
 
-const SMTP = 25;
+const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
+/** A provider's image may have a login of its own beside the operator's. */
+const MAX_PEOPLE = 2;
 
-export const inspectServer = (snapshot: Snapshot): string[] => [
-  ...inspectUnits(snapshot),
-  '(. /etc/os-release; echo "release $ID ${VERSION_ID:-$VERSION_CODENAME} $(dpkg --print-architecture)")',
-  `[ ! -d ${STATE_FOLDER} ] || echo merged`,
-  '[ -z "$(ls /var/lib/dpkg/updates)" ] || echo interrupted',
-  'disk software /usr',
-];
+export const inspectServer = (snapshot: Snapshot): string[] => [...inspectUnits(snapshot), INSPECT];
 
-function judgeRelease({ snapshot, facts }: Inspected): RebuildFinding {
+/** Returns why the server cannot be merged into the target, or null. */
+function findObstacle(inspected: Inspected): { text: string; fix: string } | null {
+  const { snapshot, facts, isLive } = inspected;
   const wanted = describeRelease(serverOf(snapshot).release);
   const found = describeRelease(facts.text('release'));
-  if (found !== wanted) return failed('software', `The target runs ${found}.`, `Use a server with ${wanted}.`);
+  const fix = `Use a newly installed server with ${wanted}.`;
+  if (isLive !== true) return null;
+  if (found !== wanted) return { text: `The target runs ${found}.`, fix };
+  if (facts.text('systemd') === '') return { text: 'The target does not run systemd.', fix };
+  const uses = [...judgeUnits(inspected).present];
+  if (facts.all('containers').length > 0) uses.push('containers');
+  if (facts.all('person').length > MAX_PEOPLE) uses.push(`${facts.all('person').length} personal accounts`);
+  if (uses.length === 0 || facts.all('merged').length > 0) return null;
+  return {
+    text: `The target is in use: it has ${listSome(uses)}.`,
+    fix: `${fix} To merge anyway, first run on the target: mkdir ${STATE_FOLDER}`,
+  };
+}
+
+export const selectExtent: RebuildTask = async (context) => {
+  if (!context.isLive) return { captures: { jobs_only: 'false' } };
+  const snapshot = context.snapshot();
+  const answer = await context.run({ bytes: Buffer.from(inspectionScript(snapshot, inspectServer(snapshot))) });
+  const facts = new HostFacts(answer.stdout);
+  if (!facts.isComplete) return { problem: `The target could not be inspected. ${answer.error}` };
+  return { captures: { jobs_only: String(findObstacle({ ...context, snapshot, facts }) !== null) } };
+};
+
+function judgeForJobs({ snapshot }: Inspected, { text, fix }: { text: string; fix: string }): PlatformReport {
+  const missing = ['packages, accounts, firewall and settings', ...snapshot.data.map(({ name }) => name)];
+  const services = unitsOf(snapshot).flatMap(({ name, is_running }) => (is_running ? name : []));
+  const ofServices = services.length === 0 ? '' : ` These services will not run: ${listSome(services)}.`;
+  const loss = `Only the jobs of ${snapshot.system} are installed, without its ${listSome(missing)}.${ofServices}`;
+  return {
+    findings: [warning('software', `${text} ${loss}`, fix)],
+    present: [],
+    hasOwnFiles: true,
+    remote: [],
+    ownPorts: snapshot.workloads.flatMap(({ ports }) => ports.map(({ port }) => port)),
+    diskNeeds: Object.fromEntries(dataFolders(snapshot).map((_, index) => [`folder-${index}`, 0])),
+  };
+}
+
+function judgeDpkg({ snapshot, facts }: Inspected): RebuildFinding {
+  const release = describeRelease(serverOf(snapshot).release);
   if (facts.all('interrupted').length > 0)
     return failed(
       'software',
       'dpkg is running on the target, or was interrupted.',
       'Wait, or run: dpkg --configure -a',
     );
-  return passed('software', `The target runs ${wanted}. The software comes from this laptop.`, wanted);
+  return passed('software', `The target runs ${release}. The software comes from this laptop.`, release);
 }
 
 export function judgeServer(inspected: Inspected): PlatformReport {
   const { snapshot, facts } = inspected;
+  const obstacle = findObstacle(inspected);
+  if (obstacle !== null) return judgeForJobs(inspected, obstacle);
   const units = judgeUnits(inspected);
   return {
     ...units,
-    findings: [...judgeSystemd(inspected), judgeRelease(inspected)],
+    findings: [...judgeSystemd(inspected), judgeDpkg(inspected)],
     present: [...units.present, ...facts.all('merged').map(() => 'an earlier rebuild')],
     hasOwnFiles: true,
     // Mail servers conflict with each other, so the target's is removed.

@@ -4,7 +4,7 @@ import { type RebuildTask, resultOf } from '../../../rebuild/task.ts';
 import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { SANDBOX_IDS } from '../../systemd/rebuild/accounts.ts';
-import { ACCOUNT_FILES, formatTable, mergeAccounts, parseAccounts } from '../account-files.ts';
+import { ACCOUNT_FILES, formatTable, mergeAccounts, parseAccounts, withPasswordLocks } from '../account-files.ts';
 import { fileOfRoot, onTarget, planFiles, readOperator, readRequired, serverOf } from './target.ts';
 
 /** A capture is too small for thousands of accounts, and an id that it lacks stays as it is. */
@@ -12,7 +12,8 @@ const formatChanged = (ids: ReadonlyMap<number, number>): string =>
   formatIdMap(new Map([...ids].filter(([old, now]) => old === 0 || old !== now)));
 
 export const mergeServerAccounts: RebuildTask = async (context) => {
-  const production = parseAccounts((await context.open()).files);
+  const stored = parseAccounts((await context.open()).files);
+  const production = withPasswordLocks(stored, context.records?.isAttack() === true);
   const { present, operator } = await onTarget(context, async (host) => {
     const paths = ACCOUNT_FILES.map((name) => `/etc/${name}`);
     const read = await Promise.all(paths.map(async (path) => ({ path, content: await readRequired(host, path) })));

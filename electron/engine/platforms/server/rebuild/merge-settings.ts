@@ -53,6 +53,7 @@ export const copySettings: RebuildTask = async (context) => {
   );
   const plan = planFiles({
     operator: context.hosts === null ? [] : [operator.account],
+    locked: context.records?.isAttack() === true ? ['yes'] : [],
     port: [operator.port],
     held: serverOf(context.snapshot()).cron_files,
     deleted: setup.deleted,

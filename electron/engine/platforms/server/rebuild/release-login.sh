@@ -6,6 +6,10 @@ PATH=$PATH:/usr/sbin
 login=/etc/ssh/blackstart-recovery
 rule=/etc/sudoers.d/zz-blackstart-recovery
 [ -d $login ] || exit 0
+if [ -e $login/locked.conf ]; then
+  echo 'blackstart: Release passwords-and-keys first.' >&2
+  exit 1
+fi
 grep -vF "Include $login/" /etc/ssh/sshd_config >$login/final
 policy=$(sshd -T -f $login/final -C "user=$account")
 

@@ -8,6 +8,8 @@ import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
 import { fileOfRoot, serverOf, STATE_FOLDER } from './target.ts';
+import { PASSWORD_LOCK } from '../account-files.ts';
+import { isJobsOnly } from './jobs-only.ts';
 
 const RELEASE_LOGIN = scriptFile(new URL('./release-login.sh', import.meta.url));
 const RELEASE_CRON_FILES = [
@@ -19,9 +21,15 @@ const RELEASE_MAIL = [
   'unit=/etc/systemd/system/blackstart-recovery-mail.service',
   '[ ! -e $unit ] || { systemctl disable --now ${unit##*/} && rm $unit; }',
 ];
-const SMTP = 25;
+const RELEASE_LOCKS = [
+  'set -e',
+  `sed -i 's/:${PASSWORD_LOCK}/:/' /etc/shadow`,
+  `rm -f /etc/ssh/blackstart-recovery/locked.conf ${STATE_FOLDER}/locked-accounts`,
+  'systemctl try-reload-or-restart ssh.service',
+];
+export const SMTP = 25;
 
-type Release = 'package-cron-jobs' | 'outgoing-mail' | 'recovery-login';
+type Release = 'package-cron-jobs' | 'outgoing-mail' | 'passwords-and-keys' | 'recovery-login';
 
 const scriptOf = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
 const toPaused = (name: Release): PausedJob => ({ name, release: `sh ${scriptOf(name)}` });
@@ -35,15 +43,17 @@ export function listReleaseScripts({ account, port }: { account: string; port: s
   return [
     toFile('package-cron-jobs', RELEASE_CRON_FILES),
     toFile('outgoing-mail', RELEASE_MAIL),
+    toFile('passwords-and-keys', RELEASE_LOCKS),
     toFile('recovery-login', [`account=${shellText(account)}`, `port=${shellText(port)}`, RELEASE_LOGIN]),
   ];
 }
 
-/** The login comes last, because the others need it. */
 export function listPaused(context: TaskContext): PausedJob[] {
+  if (isJobsOnly(context)) return JOBS.paused(context);
   const snapshot = context.snapshot();
   const paused = [...SYSTEMD.paused(context), ...JOBS.paused(context)];
   if (serverOf(snapshot).cron_files.length > 0) paused.push(toPaused('package-cron-jobs'));
-  if (hasMailServer(snapshot)) paused.push(toPaused('outgoing-mail'));
-  return [...paused, toPaused('recovery-login')];
+  if (hasMailServer(snapshot)) paused.push({ ...toPaused('outgoing-mail'), effect: 'mail' });
+  if (context.records?.isAttack() === true) paused.push({ ...toPaused('passwords-and-keys'), effect: 'accounts' });
+  return [...paused, { ...toPaused('recovery-login'), effect: 'login' }];
 }

@@ -6,13 +6,15 @@ import { engineOfServer } from '../../../databases/registry.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { type RebuildTask, resultOf, type Runners } from '../../../rebuild/task.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
-import { inspectServer, judgeServer } from './inspect-server.ts';
+import { inspectServer, judgeServer, selectExtent } from './inspect-server.ts';
 import { mergeServerAccounts } from './merge-accounts.ts';
 import { copySettings, createFolders, installSettings } from './merge-settings.ts';
 import { copySoftware, PATIENCE_MS, removeConflicts } from './merge-software.ts';
 import { hasMailServer, listPaused } from './releases.ts';
 import { listSettings } from './settings-files.ts';
 import { openSetup } from './target.ts';
+import { extractJobPrograms, JOBS_ONLY_TASKS } from './jobs-only.ts';
+import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
 const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
 
@@ -54,6 +56,8 @@ const startSupport: RebuildTask = async (context) => {
 };
 
 const TASKS: Runners<'server'> = {
+  'server-extent': selectExtent,
+  'server-job-programs': extractJobPrograms,
   'server-conflicts': removeConflicts,
   'server-accounts': mergeServerAccounts,
   'server-copy-software': copySoftware,
@@ -66,7 +70,7 @@ const TASKS: Runners<'server'> = {
 };
 
 export const SERVER: HostPlatform = {
-  tasks: { ...SYSTEMD.tasks, ...TASKS },
+  tasks: { ...JOBS.tasks, ...SYSTEMD.tasks, ...JOBS_ONLY_TASKS, ...TASKS },
   inspection: inspectServer,
   judge: judgeServer,
   files: listSettings,

@@ -2,7 +2,8 @@
 
 /** Each name also stands for those that continue with a hyphen, a dot or a digit. */
 const NAMES = `accounts acpid amazon anacron apparmor apport apt atd auditd autovt avahi blk bluetooth chrony chronyd cloud cockpit
-colord console container containerd cron crond cups dbus dhcpcd dm dnf do-agent docker dpkg droplet-agent e2scrub efibootmgr exim
+colord console container containerd cron crond cups dbus dhcpcd dm dnf do-agent docker dpkg droplet-agent e2scrub e2scrub_all e2scrub_reap
+efibootmgr exim
 fail2ban finalrd firewalld firmware fstrim fwupd gdm getty google grub grub2 gssproxy haveged hc-utils ifup ifupdown initramfs
 irqbalance iscsi iscsid kdump kerneloops keyboard kmod libvirtd lightdm linux logrotate lvm lxc lxcfs lxd man mdadm mdmonitor
 ModemManager motd multipathd netplan networkd networking NetworkManager nfs nftables nscd ntp ntpd ntpsec open-iscsi open-vm-tools

@@ -263,15 +263,23 @@ function describeFalseCondition({ plan }: RunState, when: string): string {
   return (isRebuild(plan) ? WHY_NOT_NEEDED.get(when) : undefined) ?? `Not needed: condition ${when} is false`;
 }
 
+/** The data and services of a whole server need its accounts and software. */
+function lacksMergedServer(runState: RunState, { plan: { block, scope } }: StepState): boolean {
+  const { does, verb = '' } = block.at ?? {};
+  const needsServer = does === 'restore' || ['start-database', 'verify-data', 'start', 'health-check'].includes(verb);
+  return needsServer && valuesInScope(runState, scope)['jobs_only'] === 'true';
+}
+
 function whySkipped(
   runState: RunState,
   step: StepState,
-): { rule: 'mode' | 'teardown' | 'alternate'; reason: string } | null {
+): { rule: 'mode' | 'teardown' | 'alternate' | 'when'; reason: string } | null {
   const { block } = step.plan;
   const rule = modeRule(runState, step);
   if (block.teardown === true && runState.mode === 'live' && block.modes?.live !== 'run')
     return { rule: 'teardown', reason: 'Cleanup step for rehearsals only' };
   if (rule.do === 'skip') return { rule: 'mode', reason: `Not part of a ${runState.mode} run` };
+  if (lacksMergedServer(runState, step)) return { rule: 'when', reason: 'This target only gets the jobs' };
   if (isUnneededFallback(runState, step))
     return {
       rule: 'alternate',

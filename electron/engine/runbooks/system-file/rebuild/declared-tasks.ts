@@ -153,6 +153,8 @@ const JOBS = {
 } satisfies Declarations;
 
 const SERVER = {
+  'server-extent': { args: None, printed: 'never' },
+  'server-job-programs': { args: None, printed: 'never' },
   'server-conflicts': { args: None, printed: 'steps' },
   'server-accounts': { args: None, printed: 'steps' },
   'server-copy-software': { args: None, printed: 'steps' },

@@ -22,6 +22,7 @@ type CaptureName =
   | `pinned_${'database' | 'others'}`
   | `${'tool' | 'probe'}_image`
   | `operator_${'instructions' | 'snapshots'}`
+  | 'jobs_only'
   | 'image_server'
   | 'renamed_registries'
   | 'pulls_with_login';

@@ -21,6 +21,12 @@ keep_login() {
       'AuthenticationMethods publickey' 'PermitRootLogin prohibit-password' "AllowUsers $1" 'AllowGroups *' \
       'DenyUsers !*' 'DenyGroups !*' 'Match all'
   } >"$login/login.conf"
+  # After an attack, production's keys admit nobody. This file is read first.
+  if [ -s plan/locked ]; then
+    printf '%s\n' "Match User $1" "AuthorizedKeysFile $login/keys" 'Match User *' 'AuthorizedKeysFile none' \
+      'AuthorizedKeysCommand none' 'TrustedUserCAKeys none' 'Match all' >"$login/locked.conf"
+    : >"$state/locked-accounts"
+  fi
   # The first value of a setting counts. Once the folder is gone, the line has no effect.
   line="Include $login/*.conf"
   for config in /etc/ssh/sshd_config root/etc/ssh/sshd_config; do

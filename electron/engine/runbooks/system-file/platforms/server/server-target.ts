@@ -7,7 +7,8 @@ import { task, type TaskGroups } from '../../rebuild/declared-tasks.ts';
 import { reinstallFiles } from '../../rebuild/install-files.ts';
 import type { RebuildSite, RebuildTarget } from '../../rebuild/rebuild-target.ts';
 import { taskCaptures } from '../../rebuild/task-values.ts';
-import { GROUP_MAP, unitActions, USER_MAP } from '../systemd/systemd-target.ts';
+import { GROUP_MAP, unitActions, USER_MAP, accountActions } from '../systemd/systemd-target.ts';
+import { jobsTarget } from '../jobs/jobs-target.ts';
 
 const FUNCTIONS = scriptFile(new URL('./functions.sh', import.meta.url));
 const MOVER = `mover=${shellText(scriptFile(new URL('./move-tree.pl', import.meta.url)))}`;
@@ -19,7 +20,37 @@ const INSTALL_SETTINGS = scriptFile(new URL('./install-settings.sh', import.meta
 const START_SUPPORT = scriptFile(new URL('./start-support.sh', import.meta.url));
 const REMOVE_PACKAGES = 'DEBIAN_FRONTEND=noninteractive xargs -0 dpkg --remove --force-depends --';
 
+const forExtent = (isJobsOnly: boolean, actions: readonly StepAction[]): StepAction[] =>
+  actions.map((action) => ({ ...action, only_if: { name: 'jobs_only', is: String(isJobsOnly) } }));
+
+/** A target that cannot be merged into only gets the jobs. */
 export function serverTarget(site: RebuildSite): RebuildTarget {
+  const merge = mergeTarget(site);
+  const select: StepAction = {
+    title: "Find out whether the target is unused, and has production's release",
+    run: site.there(['sh', '-s'], true),
+    by_hand: 'Compare /etc/os-release with snapshot.json.',
+    ...task('server-extent'),
+    ...taskCaptures({ jobs_only: 'bool' }),
+  };
+  const programs: StepAction = {
+    title: "Extract the jobs' programs that the target lacks",
+    run: site.there(script(['umask 022', 'tar -x -p --skip-old-files -f - -C /']), true),
+    by_hand: 'The input is their part of the decrypted layers.',
+    ...task('server-job-programs'),
+  };
+  return {
+    ...merge,
+    describe: () => [select],
+    loadImages: (which) =>
+      which === 'database'
+        ? []
+        : [...forExtent(false, merge.loadImages(which)), ...forExtent(true, [...accountActions(site), programs])],
+    install: () => [...forExtent(true, jobsTarget(site).install()), ...forExtent(false, merge.install())],
+  };
+}
+
+function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
   const action = (title: string, name: TaskGroups['server'], lines: readonly string[], input: string): StepAction => ({
     title,
     run: site.there(script([FUNCTIONS, ...lines], site.system.system), true),
@@ -59,8 +90,7 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
     action('Install and register the packages', 'server-software', [MOVER, INSTALL_SOFTWARE], 'empty'),
   ];
   return {
-    describe: () => [],
-    loadImages: (which) => (which === 'database' ? [] : software),
+    loadImages: () => software,
     install: () => [
       action('Create the folders', 'server-folders', ['extract /'], 'the decrypted layers of the kind "folders"'),
       action(

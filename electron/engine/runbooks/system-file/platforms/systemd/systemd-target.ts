@@ -63,8 +63,7 @@ const actionsOn =
     ...task(name),
   });
 
-/** Creates the accounts, and extracts the programs that no package owns. Neither needs systemd. */
-export function installPrograms(site: RebuildSite): StepAction[] {
+export function accountActions(site: RebuildSite): StepAction[] {
   const action = actionsOn<'programs'>(site);
   return [
     {
@@ -85,6 +84,14 @@ export function installPrograms(site: RebuildSite): StepAction[] {
       ),
       ...taskCaptures({ [USER_MAP]: 'string' }),
     },
+  ];
+}
+
+/** Creates the accounts, and extracts the programs that no package owns. Neither needs systemd. */
+export function installPrograms(site: RebuildSite): StepAction[] {
+  const action = actionsOn<'programs'>(site);
+  return [
+    ...accountActions(site),
     keepFiles(site, task('systemd-keep-programs')),
     action('Extract the programs', 'systemd-programs', script([...EXTRACT_PROGRAM, tar()]), PROGRAMS),
   ];

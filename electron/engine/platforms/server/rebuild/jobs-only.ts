@@ -1,0 +1,69 @@
+/** A target with another release, or one that is in use, only gets the server's jobs. */
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { splitMembers } from '../../../backups/formats/tar/tar-members.ts';
+import { ByteSource } from '../../../backups/layers/byte-source.ts';
+import { installTasks } from '../../../rebuild/install-tasks.ts';
+import { type RebuildTask, resultOf, type SomeRunners, type TaskContext } from '../../../rebuild/task.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { isInside } from '../../../snapshots/sources/host-files.ts';
+import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
+import { JOBS } from '../../jobs/rebuild/tasks.ts';
+import { createAccounts, createGroups } from '../../systemd/rebuild/accounts.ts';
+import { readLayers } from './send-layers.ts';
+import { serverOf } from './target.ts';
+
+export const isJobsOnly = ({ values }: TaskContext): boolean => findValue(values, 'jobs_only') === 'true';
+
+const pathsOfJobs = (snapshot: Snapshot): string[] =>
+  serverOf(snapshot).jobs.flatMap(({ file, files }) => [file, ...files]);
+
+/** Returns the snapshot that a system of only these jobs would have. */
+function asHostJobs(snapshot: Snapshot): Snapshot {
+  const { jobs, time_zone, ...server } = serverOf(snapshot);
+  const paths = pathsOfJobs(snapshot);
+  const files = snapshot.files.filter(({ kind, path }) => kind === 'folder' || paths.includes(path));
+  const accounts = server.accounts.filter(
+    ({ name, uid }) => uid !== 0 && (jobs.some(({ user }) => user === name) || files.some((file) => file.uid === uid)),
+  );
+  const names = accounts.flatMap(({ group, groups }) => [group, ...groups]);
+  const groups = server.groups.filter(
+    ({ name, gid }) => names.includes(name) || files.some((file) => file.gid === gid),
+  );
+  const runtime = { kind: 'jobs', jobs, time_zone, accounts, groups, package_manager: 'dpkg' } as const;
+  return { ...snapshot, runtime, files, images: [], data: [] };
+}
+
+function forJobs(task: RebuildTask): RebuildTask {
+  return (context) => {
+    const snapshot = asHostJobs(context.snapshot());
+    const paths = new Set(snapshot.files.map(({ path }) => path));
+    const open: TaskContext['open'] = async () => {
+      const opened = await context.open();
+      return { ...opened, files: opened.files.filter(({ path }) => paths.has(path)) };
+    };
+    return task({ ...context, snapshot: () => snapshot, open });
+  };
+}
+
+export const extractJobPrograms: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const programs = pathsOfJobs(snapshot).filter((path) => !snapshot.files.some((file) => file.path === path));
+  const layers = listStoredLayers(context.store.images, snapshot).filter(({ kind }) => kind === 'files');
+  if (programs.length === 0) return {};
+  const input = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const { path, bytes } of splitMembers(new ByteSource(readLayers(context, layers))))
+      if (programs.some((program) => isInside(path.slice(1), program))) yield bytes;
+    yield Buffer.alloc(1024);
+  };
+  return resultOf(await context.run({ stream: input() }));
+};
+
+const INSTALL = installTasks(JOBS);
+
+export const JOBS_ONLY_TASKS: SomeRunners = {
+  'systemd-groups': forJobs(createGroups),
+  'systemd-accounts': forJobs(createAccounts),
+  folders: forJobs(INSTALL.folders),
+  'keep-files': forJobs(INSTALL['keep-files']),
+  files: forJobs(INSTALL.files),
+};
