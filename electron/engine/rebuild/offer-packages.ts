@@ -29,13 +29,21 @@ export async function listInstallable(run: CheckRequest['run'], names: readonly 
   return names.filter((name) => available.includes(name));
 }
 
+function withProvided(finding: RebuildFinding, provided: readonly string[]): RebuildFinding {
+  const { packages = [] } = finding;
+  if (packages.length === 0 || !packages.every((name) => provided.includes(name))) return finding;
+  const names = joinWithAnd(packages);
+  return passed('software', `The server system installs ${names} first.`, `${names} from this laptop`);
+}
+
 export async function offerPackages(
-  { run, isLive, isPreflight, values, store, snapshot }: CheckRequest,
+  { run, isLive, isPreflight, values, store, snapshot, provided = [] }: CheckRequest,
   facts: HostFacts,
-  findings: readonly RebuildFinding[],
+  found: readonly RebuildFinding[],
 ): Promise<Pick<RebuildCheck, 'findings' | 'installable'>> {
+  const findings = found.map((finding) => withProvided(finding, provided));
   const missing = [...new Set(findings.flatMap(({ packages = [] }) => packages))].filter(isPackageName);
-  if (!isLive || !facts.isRoot || missing.length === 0) return { findings: [...findings] };
+  if (!isLive || !facts.isRoot || missing.length === 0) return { findings };
   const available = await listInstallable(run, missing);
   const unreviewed = listUnreviewedPackages(store, snapshot);
   const withOffer = (finding: RebuildFinding): RebuildFinding => {

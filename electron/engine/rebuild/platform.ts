@@ -33,7 +33,7 @@ export interface CheckRequest extends Pick<
   isQuick: boolean;
   /** The run has not started, so it has yet to install the packages that the operator has agreed to. */
   isPreflight?: boolean;
-  /** The ids of the cluster-wide objects that earlier systems of the plan will create. */
+  /** The packages, or the ids of the cluster-wide objects, that earlier systems of the plan will bring. */
   provided?: readonly string[] | undefined;
 }
 

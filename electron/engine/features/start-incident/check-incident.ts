@@ -23,6 +23,7 @@ import { withMovedHosts } from './moved-hosts.ts';
 import { listProvidedEarlier } from './cluster-neighbours.ts';
 import { findingsOfPoint } from '../../../contract/copies.ts';
 import { countFindings } from '../../../contract/findings.ts';
+import { listServerPackages } from './order-rebuilds.ts';
 
 type BackupProblems = NonNullable<IncidentCheck['backups']>;
 
@@ -84,7 +85,11 @@ async function checkSystem(
   try {
     if (problem !== null) throw problem;
     if (isRebuild(runbook)) {
-      const rebuild = await checkRebuildTarget(folder, id, params, listProvidedEarlier(folder.dataDir, all, planned));
+      const provided = [
+        ...listProvidedEarlier(folder.dataDir, all, planned),
+        ...listServerPackages(folder.dataDir, planned),
+      ];
+      const rebuild = await checkRebuildTarget(folder, id, params, provided);
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
       return { ...empty, targets: [asTargetTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
     }

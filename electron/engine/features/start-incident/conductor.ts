@@ -18,6 +18,7 @@ import {
   listStartable,
   paramsOfNextAttempt,
   runsOfMember,
+  listStartingTenants,
 } from '../../recovery/incident/next-starts.ts';
 import {
   type IncidentRecord,
@@ -61,6 +62,7 @@ export class IncidentConductor {
   readonly #conducted = new Map<string, SharedInputs>();
   /** Keyed by incident and runbook. */
   readonly #starting = new Map<string, Promise<StartFailure>>();
+  readonly #resuming = new Set<string>();
   readonly #rehearsals: JointRehearsals;
   readonly #news: JournalEvent[] = [];
   readonly #unsubscribe: () => void;
@@ -92,7 +94,7 @@ export class IncidentConductor {
   /** A run that cannot be resumed does not hold up the others. Its error is thrown when they are under way. */
   async resume({ id, operator: named, passphrase, runbook }: IncidentResume): Promise<IncidentView> {
     const { journal, people, runs } = this.#folder;
-    const { pace, isContinuous, answersOf, onRun } = this.#options;
+    const { pace, isContinuous, answersOf } = this.#options;
     const incident = requireOpenIncident(journal, id);
     if (isJointRehearsal(incident)) {
       this.#rehearsals.closeInterrupted();
@@ -107,6 +109,7 @@ export class IncidentConductor {
     this.#append([
       { type: 'incident.resumed', data: { incident: incident.id, by: person?.name ?? 'Blackstart', operator } },
     ]);
+    for (const run of open) this.#resuming.add(run.id);
     const starts = this.#conduct(incident.id);
     const resumed = open
       .filter((run) => runs.live(run.id) === null)
@@ -118,9 +121,10 @@ export class IncidentConductor {
           answers: answersOf?.(run.created.system) ?? {},
           runbook: runs.view(run.id).edited === undefined ? undefined : runbook,
         });
-        onRun?.(live);
+        this.#adopt(incident, live);
       });
     const failed = (await Promise.allSettled([...resumed, starts])).find(({ status }) => status === 'rejected');
+    for (const run of open) this.#resuming.delete(run.id);
     if (failed?.status === 'rejected') throw failed.reason;
     return this.show(incident.id);
   }
@@ -264,7 +268,7 @@ export class IncidentConductor {
   }
 
   async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<StartFailure> {
-    const { pace, isContinuous, answersOf, deadOf, onRun } = this.#options;
+    const { pace, isContinuous, answersOf, deadOf } = this.#options;
     const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
     const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
     try {
@@ -273,12 +277,21 @@ export class IncidentConductor {
       if (this.#isClosed && placement !== undefined) return null;
       const placed = { ...request, placement, dead: deadOf?.(system) };
       const live = await this.#folder.exclusively(() => this.#folder.runs.start(placed, pace, answersOf?.(system)));
-      onRun?.(live);
+      this.#adopt(incident, live);
       return null;
     } catch (thrown) {
       this.#recordFailure(incident, plan, thrown);
       return { runbook: plan.runbook, thrown };
     }
+  }
+
+  #adopt({ id }: IncidentRecord, live: LiveRun): void {
+    const { journal, runs } = this.#folder;
+    const { system } = live.runState.created;
+    const isActive = (run: { id: string }): boolean => runs.live(run.id) !== null || this.#resuming.has(run.id);
+    live.listStartingTenants = () =>
+      this.#isClosed ? [] : listStartingTenants(findIncident(journal, id), system, runs.incidentStates(), isActive);
+    this.#options.onRun?.(live);
   }
 
   #recordFailure({ id }: IncidentRecord, { runbook }: PlanRecord, thrown: unknown): void {

@@ -32,11 +32,16 @@ const namesOf = (tenants: readonly Tenant[]): string => tenants.map(({ system })
 export function findConflicts(all: readonly Tenant[]): TargetConflict[] {
   return [...Map.groupBy(all, ({ target }) => target)].flatMap(([target, tenants]) => {
     const pairs = tenants.flatMap((one, index) => tenants.slice(index + 1).map((other) => [one, other] as const));
-    return [...pairs.flatMap(([a, b]) => [...ofPorts(a, b), ...ofNames(a, b)]), ...ofDisks(tenants)].map(
+    const rivals = pairs.filter(([a, b]) => !hosts(a, b) && !hosts(b, a));
+    return [...rivals.flatMap(([a, b]) => [...ofPorts(a, b), ...ofNames(a, b)]), ...ofDisks(tenants)].map(
       ({ tenants: involved, ...found }) => ({ ...found, target, systems: involved.map(({ system }) => system) }),
     );
   });
 }
+
+/** What a server system shares with another system of its host was shared in production too. */
+const hosts = ({ snapshot, site }: Tenant, other: Tenant): boolean =>
+  snapshot !== null && platformOf(snapshot).model.isWholeServer === true && site !== null && site === other.site;
 
 /** The pods of a cluster have addresses and files of their own. */
 const isOnServer = (snapshot: Snapshot | null): boolean =>

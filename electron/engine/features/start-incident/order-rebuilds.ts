@@ -5,6 +5,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isProvidedBy } from '../../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /**
  * Returns the dependencies that the system reaches without a DNS change: on its own site, or by an IP address that the
@@ -27,6 +28,20 @@ export function listReachedBeforeCutover(
     const needs = needsOf(snapshot).filter((need) => provider !== null && isProvidedBy(need, snapshot, provider));
     return needs.length > 0 && needs.every(({ at }) => !('host' in at) || isIP(at.host) !== 0);
   });
+}
+
+/** Returns the packages that the target will have from the server system. The run checks them again. */
+export function listServerPackages(dataDir: string, { server, runbook }: PlannedSystem): string[] {
+  const snapshot = server === undefined ? null : new SnapshotCatalog(dataDir).latest(server);
+  const settings = runbook.system?.definition.snapshot;
+  if (snapshot === null || settings === undefined) return [];
+  const { storedPackages = [] } = runtimeFacts(snapshot);
+  const names = storedPackages.map(({ name }) => name.replace(/:.*|(?<=^docker-compose)-.*/u, ''));
+  const isSnap = snapshot.gaps.some(({ exclusion }) => exclusion === 'snap:docker');
+  if (!('compose' in settings) || isSnap) return names;
+  // Production ran the system with these, so they are stored even if no package owns them.
+  const { engine = 'docker', container } = settings;
+  return [...names, engine, ...(container === undefined ? [`${engine}-compose`] : [])];
 }
 
 /** Returns the volumes and folders that another system of the site has too. Two restores into one must take turns. */

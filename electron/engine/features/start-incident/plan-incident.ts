@@ -20,14 +20,14 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { findIncidentToJoin } from './find-incident.ts';
-import { type SelectedSystem, selectSystems, siteKeyOf } from './select-systems.ts';
+import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
 import { paramsOfTarget } from './target-params.ts';
 
 type Values = Record<string, string>;
 
 export interface PlannedSystem extends SelectedSystem {
   params: Values;
-  /** The dependencies that are selected, or already part of the incident. */
+  /** Its server system, and the dependencies that are selected or already part of the incident. */
   after: string[];
   assumed_up: string[];
 }
@@ -75,7 +75,7 @@ export async function planIncident(
         ...one.params,
         ...overridden(points.find(({ system }) => system === one.system)?.params ?? {}, given(one.system)),
       },
-      after: one.depends_on.filter((name) => known.has(name)),
+      after: listPredecessors(one).filter((name) => known.has(name)),
       assumed_up: one.depends_on.filter((name) => !known.has(name)),
     })),
     joined,

@@ -295,6 +295,7 @@ function toSystemPlan(
     services: services.length === 0 ? undefined : services,
     shared_data: sharedData.length === 0 ? undefined : sharedData,
     before_cutover_of: early.length === 0 ? undefined : early,
+    server: planned.server,
     is_joint_rehearsal: isJointRehearsal ? true : undefined,
     fetch_on_target,
     ...reasons,

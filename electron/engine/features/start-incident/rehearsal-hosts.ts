@@ -7,7 +7,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { scheduleRemovalOnKill } from '../../base/tool/remove-when-killed.ts';
 import { measuredUrls } from '../../baselines/measured-urls.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { hasRecoveredSystem } from '../../recovery/incident/admit-run.ts';
+import { hasRecoveredSystem, hasStartedServices } from '../../recovery/incident/admit-run.ts';
 import type { RunState } from '../../recovery/run/state/state.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import { showArgv } from '../../recovery/run/rules/template-variables.ts';
@@ -74,7 +74,8 @@ export class RehearsalHosts {
   async #onHost(system: string, group: HostGroup, findRun: FindRun) {
     const needed = dependsOnAll(dependenciesOf(this.#systems), system);
     const dependencies = this.#systems.filter((one) => needed.has(one.system));
-    for (const one of dependencies) requirePassed(one.system, findRun(one.runbook.front.id));
+    const { server } = this.#systems.find((one) => one.system === system) ?? {};
+    for (const one of dependencies) requirePassed(one.system, findRun(one.runbook.front.id), one.system === server);
     const host = await group.hostOf(system);
     for (const one of dependencies) this.#requireHosted(one.system, group);
     return { ...host, rehearsedWith: dependencies.map((one) => one.system) };
@@ -137,9 +138,9 @@ const missing = (dependency: string, why: string): Error =>
   new MissingPrerequisiteError(`Its dependency ${systemName(dependency)}, ${why}`);
 
 /** Without its dependency, a sound system would fail and take the blame. */
-function requirePassed(dependency: string, run: RunState | string): void {
+function requirePassed(dependency: string, run: RunState | string, isServer = false): void {
   if (typeof run === 'string') throw missing(dependency, `which could not start. ${run}`.slice(0, 600));
-  if (hasRecoveredSystem(run)) return;
+  if (hasRecoveredSystem(run) || (isServer && hasStartedServices(run))) return;
   const failed = run.order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   throw missing(
     dependency,

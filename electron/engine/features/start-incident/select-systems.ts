@@ -14,6 +14,7 @@ import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-o
 import type { HostSpec } from '../../sandbox/throwaway-host.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { isOnCluster } from '../../../contract/system.ts';
+import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -23,6 +24,8 @@ export interface SelectedSystem {
   site: string | null;
   target: string | null;
   depends_on: string[];
+  /** The selected server system of its host. It is rebuilt first, whether or not it is a dependency. */
+  server?: string;
   /** Set if the system has several runbooks that fit, or if a rehearsal needs a dependency whose runbook is invalid. */
   problem: EngineError | null;
   /** It was not asked for, but a rehearsal starts it for another system. */
@@ -75,6 +78,28 @@ function inRecoveryOrder<T extends { system: string; depends_on: string[] }>(sys
   );
 }
 
+const rebuildsServer = ({ runbook }: SelectedSystem): boolean =>
+  isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.isWholeServer === true;
+
+/** A server system brings the container engine, so it cannot wait for anything that waits for it. */
+function withServersFirst(selected: readonly SelectedSystem[]): SelectedSystem[] {
+  const servers = selected.filter(rebuildsServer);
+  const hosted = selected.map((one) => {
+    const server = servers.find(({ site }) => site !== null && site === one.site);
+    return server === undefined || servers.includes(one) ? one : { ...one, server: server.system };
+  });
+  const graphOf = (systems: readonly SelectedSystem[]): Dependencies =>
+    new Map(systems.map((one) => [one.system, listPredecessors(one)]));
+  const acyclic = withoutCycles(graphOf(hosted));
+  const ordered = inRecoveryOrder(
+    hosted.map((one) => (servers.includes(one) ? { ...one, depends_on: [...(acyclic.get(one.system) ?? [])] } : one)),
+  );
+  return recoveryOrder(graphOf(ordered)).flatMap((name) => ordered.filter(({ system }) => system === name));
+}
+
+export const listPredecessors = ({ server, depends_on }: SelectedSystem): string[] =>
+  server === undefined ? depends_on : [...new Set([server, ...depends_on])];
+
 export function listChoices(folder: DataFolder): SystemChoice[] {
   const graph = readGraph(folder);
   const choices = listSystems(folder.library.inUse.list()).map((named): SystemChoice => {
@@ -106,7 +131,7 @@ export function selectSystems(folder: DataFolder, request: IncidentRequest): Sel
       throw new EngineError('usage', `${systemName(system)} is selected more than once.`, {
         hint: 'Name each system, or one of its runbooks, only once.',
       });
-  if (request.mode === 'live' || request.incident !== undefined) return inRecoveryOrder(selected);
+  if (request.mode === 'live' || request.incident !== undefined) return withServersFirst(selected);
   // The loop also visits the systems that it adds.
   for (const one of selected) {
     if (!hasSandboxSite(one.runbook)) continue;
@@ -117,7 +142,7 @@ export function selectSystems(folder: DataFolder, request: IncidentRequest): Sel
       else if (found !== undefined) selected.push({ ...select(found.front.id), isDependency: true });
     }
   }
-  return inRecoveryOrder(selected);
+  return withServersFirst(selected);
 }
 
 /** An invalid runbook may be the rebuild. If it were left out, the systems that need it would take the blame. */

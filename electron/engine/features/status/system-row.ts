@@ -44,11 +44,12 @@ import type { SystemComparisons } from '../../../contract/production-comparison.
 import { hasFailedComparison, isComplete } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
-import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
+import { type JudgedDependency, judgeUnloaded, withDatabaseLoss, judgeServerFor } from './judge-dependencies.ts';
 import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
+import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -96,13 +97,18 @@ type KnownRows = Map<string, JudgedSystem | null>;
 function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows): JudgedDependency[] {
   const { runbooks: all = [], invalid = [] } = facts.linked ?? {};
   const declared = runbooksOf(system, all).flatMap((runbook) => runbook.system?.definition.depends_on ?? []);
-  return (facts.linked?.links.get(system)?.depends_on ?? declared)
+  const { depends_on: names = declared, covered = [] } = facts.linked?.links.get(system) ?? {};
+  return names
     .filter((name) => known.get(name) !== null)
     .flatMap((name) => {
       const valid = runbooksOf(name, all).length > 0;
       const row = valid ? systemRow(name, { ...facts, runbooks: all }, known) : null;
       const unloaded = judgeUnloaded(name, { valid, invalid: invalid.includes(name) });
-      return [row, unloaded].filter((judged) => judged !== null);
+      const isServer = runbooksOf(name, all).some((one) => modelOf(one.system?.definition.snapshot)?.isWholeServer);
+      const needs = covered.flatMap((one) => (one.system === name ? one.need : []));
+      return [isServer && row !== null ? judgeServerFor(needs, row) : row, unloaded].filter(
+        (judged) => judged !== null,
+      );
     });
 }
 

@@ -47,7 +47,7 @@ const PATIENCE_MS = 60_000;
 /**
  * The run repeats this check, and then also verifies the digest of every layer.
  * @param id A runbook that rebuilds its system.
- * @param provided The cluster-wide objects that other systems will have created by then.
+ * @param provided The packages or cluster-wide objects that other systems will have brought by then.
  */
 export async function checkRebuildTarget(
   folder: DataFolder,

@@ -31,6 +31,8 @@ const NOT_CONFIG =
   /\/(?:node_modules|vendor|tests?|docs?|locales?|\.git\w*)\/|\/(?:package|composer|licen[cs]e|readme|acme)[^/]*$|[/.](?:test(?:ing)?|dev(?:elopment)?)(?:\.\w+)?$/iu;
 const COPY_COMMAND =
   /\b(?:rclone|rsync|s3cmd|s3 (?:cp|sync)|mc (?:cp|mirror)|\w*dump(?:all)?|backup|restic|borg|velero)\b/u;
+/** A whole server also stores the settings of its package manager, its jobs and its users. */
+const OF_NO_SERVICE = /^\/(?:etc\/(?:apt|cron[.\w]*|ssh)|home|root|var\/spool)(?:\/|$)/u;
 const MAX_ADDRESSES = 30;
 const MAX_STORES = 50;
 
@@ -63,7 +65,10 @@ function filesOnServer(reading: Reading, workload: Workload): [string, string][]
   const { deployment, textsInData = [] } = reading;
   const own = deployment.data.filter(({ workloads }) => workloads.includes(workload.name));
   const inData = textsInData.filter(({ inData: item }) => own.some(({ id }) => id === item));
-  const stored = listSeenFiles(reading, workload, modelOf(deployment).hasContainers);
+  const { hasContainers, isWholeServer } = modelOf(deployment);
+  const stored = listSeenFiles(reading, workload, hasContainers).filter(
+    ({ path }) => !isWholeServer || !OF_NO_SERVICE.test(path),
+  );
   return [...stored, ...inData].map(({ path, text }) => [path, text]);
 }
 
@@ -92,6 +97,12 @@ function makesBackups({ values }: Reading, workload: Workload): boolean {
   return isBackupJob(posix.basename(name), declaredImageOf(workload)) || (role === 'job' && COPY_COMMAND.test(command));
 }
 
+/** A database server's addresses are its replicas and its archive, and those of a server's jobs are copies. */
+function isClient(reading: Reading, workload: Workload): boolean {
+  const isServerJob = workload.role === 'job' && modelOf(reading.deployment).isWholeServer === true;
+  return workload.role !== 'database' && !isServerJob && !makesBackups(reading, workload);
+}
+
 function listOwnNames(reading: Reading): string[] {
   const { deployment } = reading;
   const { host } = deployment;
@@ -114,8 +125,7 @@ export function withOutsideAddresses(reading: Reading, surroundings: Surrounding
     !/\.(?:docker|containers)\.internal$|^172\.17\.0\.1$|^::$/u.test(at.host) &&
     !own.includes(at.host) &&
     !isInside(at);
-  // The addresses of a database server are those of its replicas and its archive.
-  const clients = workloads.filter((one) => one.role !== 'database' && !makesBackups(reading, one));
+  const clients = workloads.filter((one) => isClient(reading, one));
   const named = findInSettings(reading, clients, surroundings)
     .map((need) => ({ ...need, at: { ...need.at, host: aliasOf?.(need.at.host) ?? need.at.host } }))
     .filter(({ kind, at }) => (kind === 'bucket' && at.host === '') || isOutside(at));
@@ -140,7 +150,7 @@ export function withOutsideAddresses(reading: Reading, surroundings: Surrounding
       ),
   );
   // The jobs of a host come back paused, and what they copy belongs to other systems.
-  const stores = runtimeFacts(deployment).jobs === undefined ? found.filter(isStore) : [];
+  const stores = found.filter((need) => isStore(need) && !modelOf(deployment).hasOnlyJobs);
   const sites = findSiteHints(reading).names;
   const others = found.filter(
     ({ at }) =>

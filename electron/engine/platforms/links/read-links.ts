@@ -71,7 +71,7 @@ export async function withLinks(
   );
   const outside = needsOf(deployment).filter((need) => !isLocated(server, need, used));
   const all = mergeNeeds([...proxies, ...(await withOutsideDatabases(host, outside, used, excluded))]);
-  const needs = all.filter((need) => !isExcludedNeed(need, excluded));
+  const needs = all.filter((need) => !isExcludedNeed(need, excluded) && concerns(deployment, need));
   const routes = findOutsideRoutes(server, reading, needs);
   if (routes.length > 0) own.outside_routes = routes;
   const mounts = mountsUsedBy(deployment, await readNetworkMounts(host));
@@ -81,6 +81,10 @@ export async function withLinks(
   const linked = withDeployment(reading, { links: { ...deployment.links, ...own, containers, needs } });
   return { ...withOutsideAddresses(linked, surroundingsOf(server, opened)), runningProxies };
 }
+
+/** A whole server has every unit itself, and a container's web port is no sign of a proxy in front of it. */
+const concerns = (deployment: Deployment, { at, found_by: foundBy }: Need): boolean =>
+  !modelOf(deployment).isWholeServer || !('unit' in at || foundBy === 'port');
 
 function surroundingsOf(server: ServerMap, proxies: readonly RoutedProxy[]): Surroundings {
   const aliases = server.all.flatMap(({ networks }) => networks ?? []).flatMap((one) => [one.address, ...one.aliases]);
@@ -96,14 +100,15 @@ function surroundingsOf(server: ServerMap, proxies: readonly RoutedProxy[]): Sur
   };
 }
 
-async function describeOwnProxies(server: ServerMap, { workloads }: Deployment, open: OpenProxy): Promise<Links> {
+async function describeOwnProxies(server: ServerMap, deployment: Deployment, open: OpenProxy): Promise<Links> {
+  const { workloads } = deployment;
   const links: Links = { ...NO_LINKS, proxies: [], unread_proxies: [] };
   for (const { name, role } of workloads) {
     const own = server.own.find(({ instance }) => instance?.status.name === name);
     if (own === undefined || (role !== 'proxy' && !runsProxy(own))) continue;
     const hasApplication = workloads.some((other) => other.role === 'application' && other.name !== name);
     // A systemd application stores only those sites of the host's proxy that are its own.
-    if (hasApplication && 'unit' in own.at) continue;
+    if (hasApplication && 'unit' in own.at && !modelOf(deployment).isWholeServer) continue;
     const proxy = await open(own);
     const shared = proxy.describeShared(name);
     if (shared !== null) {

@@ -7,6 +7,7 @@ import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { requireOpenIncident } from './incidents.ts';
 import type { IncidentRecord } from './read-incidents.ts';
 import { systemName } from '../../../contract/wording.ts';
+import { isFinalStepStatus } from '../../../contract/run/final-status.ts';
 
 export interface AdmissionRequest {
   incident: string;
@@ -29,8 +30,12 @@ export function hasRecoveredSystem({ restoredAt, finished }: RunState): boolean 
   return restoredAt !== null || finished?.state === 'succeeded';
 }
 
+/** A server system is ready for the other systems of its host from then on. */
+export const hasStartedServices = ({ order, aborted }: RunState): boolean =>
+  aborted === null && order.some(({ plan, state }) => plan.block.at?.verb === 'start' && isFinalStepStatus(state));
+
 /** From then on, a rebuild only waits for the cutover. */
-const hasHandedOver = ({ order, aborted }: RunState): boolean =>
+export const hasHandedOver = ({ order, aborted }: RunState): boolean =>
   aborted === null && order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state === 'succeeded');
 
 /** Returns the systems that do not wait for the cutover of this one, and cannot take their users yet. */
@@ -46,8 +51,13 @@ export function listUnfinishedClients(incident: IncidentRecord, system: string, 
 /** Returns the runbooks that a member still waits for. In a joint rehearsal, it waits for any result. */
 export function listAwaited(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): string[] {
   const { after = [] } = incident.members.find((member) => member.runbook.id === runbook) ?? {};
-  const { is_joint_rehearsal: isJoint = false, before_cutover_of: early = [] } = incident.plans.get(runbook) ?? {};
+  const {
+    is_joint_rehearsal: isJoint = false,
+    before_cutover_of: early = [],
+    server,
+  } = incident.plans.get(runbook) ?? {};
   const isEnough = (run: RunState): boolean => {
+    if (run.created.system === server && hasStartedServices(run)) return true;
     if (isJoint) return run.finished !== null || run.parked !== null;
     return hasRecoveredSystem(run) || (early.includes(run.created.system) && hasHandedOver(run));
   };

@@ -36,6 +36,8 @@ export const SystemPlan = z.object({
   shared_data: z.array(z.string()).optional(),
   /** The systems that it only needs running, so that it does not wait for their cutover. */
   before_cutover_of: z.array(z.string()).optional(),
+  /** The server system of its host. It only waits until that has started its services. */
+  server: z.string().optional(),
   /** It is part of a rehearsal that cannot be resumed, and that ends when each system has had one run. */
   is_joint_rehearsal: z.boolean().optional(),
   /** The snapshot whose changes the operator has reviewed. */

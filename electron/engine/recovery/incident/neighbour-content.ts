@@ -5,6 +5,7 @@ import type { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { RunState } from '../run/state/state.ts';
 import { runsOf } from './join-incident.ts';
 import type { IncidentRecord } from './read-incidents.ts';
+import type { DataItem } from '../../../contract/snapshot.ts';
 
 const captureOf = ({ order }: RunState, name: string): string | undefined =>
   order.findLast(({ captures }) => name in captures)?.captures[name];
@@ -22,6 +23,10 @@ export function listNeighbourContent(
   const own = incident.plans.get(runbook);
   if (own?.site == null) return [];
   const shared = own.earlier_runs === 0 ? (own.shared_data ?? []) : [];
+  const { system = '' } = incident.members.find((member) => member.runbook.id === runbook) ?? {};
+  // The backup of a server's folder, such as /home, also has the Compose files in it.
+  const listFilesIn = (folders: readonly DataItem[]) =>
+    (catalog.latest(system)?.files ?? []).filter(({ path }) => folders.some(({ name }) => path.startsWith(`${name}/`)));
   return runsOf(incident, runs).flatMap((run) => {
     const plan = incident.plans.get(run.created.runbook.id);
     const isNeighbour = plan !== own && plan?.site === own.site && plan.target === own.target;
@@ -33,6 +38,7 @@ export function listNeighbourContent(
       // The engines store a volume in NAME/_data.
       return [`volume ${posix.basename(posix.dirname(item.path))}`, `files in ${deviceOf(item)}`];
     });
-    return [...files.flatMap(({ path }) => [path, `site ${path}`]), ...ofData];
+    const inServerData = run.created.system === own.server ? listFilesIn(data) : [];
+    return [...[...files, ...inServerData].flatMap(({ path }) => [path, `site ${path}`]), ...ofData];
   });
 }

@@ -1,8 +1,9 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
 import type { RunState } from '../run/state/state.ts';
-import { hasRecoveredSystem, listAwaited } from './admit-run.ts';
+import { hasRecoveredSystem, listAwaited, hasHandedOver, hasStartedServices } from './admit-run.ts';
 import { runsOf } from './join-incident.ts';
 import type { IncidentRecord, PlanRecord } from './read-incidents.ts';
+import { isFinalStepStatus } from '../../../contract/run/final-status.ts';
 
 export function runsOfMember(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): RunState[] {
   return runsOf(incident, runs).filter(({ created }) => created.runbook.id === runbook);
@@ -25,7 +26,7 @@ export function listPendingPlans(incident: IncidentRecord, runs: readonly RunSta
 export function listStartable(incident: IncidentRecord, runs: readonly RunState[]): PlanRecord[] {
   const inUse = new Set(
     runsOf(incident, runs)
-      .filter(isChangingHost)
+      .filter((run) => isChangingHost(run) && !isStartedServer(incident, run))
       .flatMap(({ created }) => incident.plans.get(created.runbook.id)?.services ?? []),
   );
   const startable: PlanRecord[] = [];
@@ -40,11 +41,46 @@ export function listStartable(incident: IncidentRecord, runs: readonly RunState[
 }
 
 /** A rebuild changes nothing on its host from the hand-over on, or while it is stopped at a failure. */
-function isChangingHost({ finished, order, mode, parked }: RunState): boolean {
+function isChangingHost(run: RunState): boolean {
+  const { finished, order, mode, parked } = run;
   if (mode === 'rehearsal') return finished === null && parked === null;
   const isHandedOver = order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state !== 'pending');
-  const isStuck = order.some(({ state }) => state === 'failed') && order.every(({ effect }) => effect === null);
-  return finished === null && !isHandedOver && !isStuck;
+  return finished === null && !isHandedOver && !isStuck(run);
+}
+
+const isStuck = ({ order }: RunState): boolean =>
+  order.some(({ state }) => state === 'failed') && order.every(({ effect }) => effect === null);
+
+const isStartedServer = ({ plans }: IncidentRecord, run: RunState): boolean =>
+  hasStartedServices(run) && [...plans.values()].some(({ server }) => server === run.created.system);
+
+const isServing = (run: RunState): boolean =>
+  hasStartedServices(run) &&
+  run.order.every(({ plan, state }) => plan.block.at?.verb !== 'health-check' || isFinalStepStatus(state));
+
+/**
+ * Returns the systems on a server that its comparison still waits for. It never waits for one that has failed or is
+ * paused, or for one that nothing at work can unblock.
+ * @param isActive Whether this process drives the run.
+ */
+export function listStartingTenants(
+  incident: IncidentRecord,
+  server: string,
+  runs: readonly RunState[],
+  isActive: (run: RunState) => boolean,
+): string[] {
+  const working = runsOf(incident, runs)
+    .filter((run) => run.finished === null && isActive(run) && !isStuck(run))
+    .filter((run) => !hasHandedOver(run) && !isStartedServer(incident, run));
+  const canAdvance = working.length > 0 || listStartable(incident, runs).length > 0;
+  const pending = listPendingPlans(incident, runs).filter(({ failure }) => canAdvance && failure === null);
+  const starting = [
+    ...pending.map(({ runbook }) => runbook),
+    ...working.filter((run) => !isServing(run)).map(({ created }) => created.runbook.id),
+  ];
+  return incident.members
+    .filter(({ runbook: { id } }) => starting.includes(id) && incident.plans.get(id)?.server === server)
+    .map(({ system }) => system);
 }
 
 /** Returns the parameters that the operator changed since the system's start was recorded. */

@@ -15,6 +15,7 @@ import {
 import { isProvidedBy, type Provider } from './provides.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
+import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
 
 export interface LinkedSystem {
   system: string;
@@ -124,9 +125,13 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
   );
 }
 
-/** Where two systems need each other, a database comes first, then a proxy. A guess comes last. */
-function rankOf({ need }: Match): number {
+/**
+ * Where two systems need each other, a database comes first, then a proxy. A guess comes last, and so does
+ * the need of a server system, which is rebuilt before its containers.
+ */
+function rankOf({ need, client }: Match): number {
   const kinds = Need.shape.kind.options;
+  if (modelOf(client.deployment).isWholeServer) return kinds.length + 1;
   return need.found_by === 'network' || need.found_by === 'port' ? kinds.length : kinds.indexOf(need.kind);
 }
 

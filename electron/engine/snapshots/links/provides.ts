@@ -58,7 +58,8 @@ function runs(provider: Deployment, at: Location): boolean {
 /** A systemd application stores only its own sites and databases of a server that it shares. */
 function hasShareOf({ kind, name: server, files, databases }: Need, provider: Provider): boolean {
   const applications = provider.workloads.flatMap(({ name, role }) => (role === 'application' ? name : []));
-  const isPartial = !modelOf(provider).hasContainers && applications.length > 0 && !applications.includes(server);
+  const { hasContainers, isWholeServer } = modelOf(provider);
+  const isPartial = !hasContainers && !isWholeServer && applications.length > 0 && !applications.includes(server);
   if (!isPartial || kind === 'service') return true;
   const wanted = kind === 'proxy' ? files : databases;
   const stored = kind === 'proxy' ? provider.files?.map(({ path }) => path) : provider.data.map(({ name }) => name);

@@ -121,6 +121,7 @@ export class LiveRun implements StepExecutorContext {
   #dueCheckpoint: string | null = null;
   #waiters: (() => void)[] = [];
   checkpointWords: string | null = null;
+  listStartingTenants?: () => string[];
 
   constructor(runState: RunState, deps: LiveRunDeps) {
     this.id = runState.id;

@@ -24,6 +24,7 @@ import { readSizes } from '../../../rebuild/read-sizes.ts';
 import { recordSent } from './record-sent.ts';
 import { waitForRebuiltHost } from './rebuilt-host.ts';
 import { requireStep } from '../state/state.ts';
+import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -32,6 +33,7 @@ const REASON_CHARACTERS = 1_800;
 const SHORTEST_SECRET = 6;
 /** The database already answered during the restore, so a query only has to outlast a restart. */
 const QUERY_PATIENCE_MS = 20_000;
+const TENANT_POLL_MS = 500;
 
 interface ActionAttempt {
   attempt: Attempt;
@@ -107,6 +109,15 @@ async function createTaskContext(
   };
 }
 
+/** The ports and sites of a server include those of its containers. */
+async function waitForTenants(context: RunContext, signal: AbortSignal, { print }: ActionAttempt): Promise<void> {
+  const list = (): string[] => context.listStartingTenants?.() ?? [];
+  const names = list().map(systemName);
+  if (names.length === 0) return;
+  print(`Waiting for ${joinWithAnd(names)} to start.\n`);
+  while (!signal.aborted && list().length > 0) await context.clock.sleep(TENANT_POLL_MS, signal);
+}
+
 export async function executeTaskAction(
   context: RunContext,
   execution: StepExecution,
@@ -116,8 +127,9 @@ export async function executeTaskAction(
   const { runTask } = await import('../../../platforms/tasks.ts');
   const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
   const { step, signal } = execution;
-  if (requireStep(context.runState, step.plan.path).plan.block.at?.verb === 'compare')
-    await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
+  const verb = requireStep(context.runState, step.plan.path).plan.block.at?.verb;
+  if (verb === 'compare' || verb === 'health-check') await waitForTenants(context, signal, action);
+  if (verb === 'compare') await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
   const task = await createTaskContext(context, execution, args, action);
   const outcome = await withRebuiltServices(task, (watched) => runTask(name, watched)).catch((thrown: unknown) =>
     asProblem(thrown, signal),

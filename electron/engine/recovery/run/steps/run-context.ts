@@ -36,6 +36,8 @@ export interface RunContext {
   checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
+  /** Returns the systems that have yet to start on this run's server. The conductor of an incident sets it. */
+  listStartingTenants?: () => string[];
   /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void;
   /** When this returns, the events are durable and applied to the state. */

@@ -72,6 +72,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   searchesForData?: true;
   /** Such a system has neither data nor users. */
   hasOnlyJobs?: true;
+  /** Such a system has everything on its host outside containers, and the host's other systems run on it. */
+  isWholeServer?: true;
   /** True if a running workload without an image is a fault. Otherwise it needs none, or the source reports a gap. */
   requiresImages: boolean;
   /** True if volumes are filled through a temporary workload, which needs a stored image with a shell. */

@@ -15,6 +15,7 @@ export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   hasContainers: false,
   keepsOwners: false,
   hasAliases: false,
+  isWholeServer: true,
   requiresImages: false,
   nameOf: () => 'server',
   requirementsOf: ({ release, network_mounts: mounts }) => ({
