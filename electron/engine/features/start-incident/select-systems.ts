@@ -14,7 +14,7 @@ import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-o
 import type { HostSpec } from '../../sandbox/throwaway-host.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { isOnCluster } from '../../../contract/system.ts';
-import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface SelectedSystem {
   system: string;

@@ -49,7 +49,6 @@ import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
-import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */

@@ -15,7 +15,7 @@ import {
 import { isProvidedBy, type Provider } from './provides.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
-import { modelOf } from '../../platforms/compose/rebuild/override-files.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface LinkedSystem {
   system: string;
