@@ -3,6 +3,7 @@
 /** One real journey for each capability that needs a host or a window. Names are paths in `test/`. */
 export const JOURNEYS = {
   'a whole server': 'hosts/whole-server',
+  'the server itself, on a bare host': 'hosts/bare-server',
   'a total loss, and the comparison': 'hosts/total-loss',
   'a cluster loss': 'hosts/cluster-loss',
   'a systemd service': 'cli/rebuild-systemd',
@@ -46,6 +47,7 @@ export const TESTS_BY_FOLDER = {
   [`${ENGINE}/platforms/kubernetes/rebuild`]: ['hosts/managed-database', 'hosts/shared-sandbox-cluster'],
   [`${ENGINE}/platforms/kubernetes/velero`]: ['hosts/velero'],
   [`${ENGINE}/platforms/links`]: ['hosts/shared-proxy', 'hosts/whole-server-variants'],
+  [`${ENGINE}/platforms/server`]: ['hosts/bare-server-variants'],
   [`${ENGINE}/recovery/comms`]: ['e2e/comms'],
   [`${ENGINE}/recovery/run`]: ['e2e/live-run', 'e2e/broken-run', 'e2e/resume-elsewhere'],
   [`${ENGINE}/reports`]: ['e2e/incident-report', 'e2e/after-action'],

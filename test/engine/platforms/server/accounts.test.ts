@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import {
+  formatTable,
+  mergeAccounts,
+  parseAccounts,
+  withPasswordLocks,
+} from '../../../../electron/engine/platforms/server/account-files.ts';
+
+const tablesOf = (files: Record<string, string[]>) =>
+  parseAccounts(
+    Object.entries(files).map(([name, lines]) => ({ path: `/etc/${name}`, content: Buffer.from(lines.join('\n')) })),
+  );
+
+const PRODUCTION = tablesOf({
+  passwd: [
+    'root:x:0:0::/root:/bin/zsh',
+    'db:x:101:101::/:',
+    'sshd:x:102:0::/:',
+    'mara:x:1000:1000:Märta:/home/mara:',
+    'jon:x:1001:1000::/:',
+  ],
+  group: ['root:x:0:', 'sudo:x:27:mara', 'db:x:101:', 'staff:x:1000:jon'],
+  shadow: ['root:$y$old:0:::::1:', 'db:*:1::::::', 'mara:$y$mara:1::::::', 'jon:!$y$jon:1::::::'],
+});
+const TARGET = tablesOf({
+  passwd: ['root:x:0:0::/root:/bin/bash', 'sshd:x:101:0::/:', 'cloud:x:1000:1000::/home/cloud:'],
+  group: ['root:x:0:', 'sudo:x:27:cloud', 'cloud:x:1000:'],
+  shadow: ['root:$y$new:9::::::', 'cloud:!:9::::::'],
+});
+
+it('moves only the ids that are taken, and joins the members of a group', () => {
+  const merged = mergeAccounts(PRODUCTION, TARGET, 'root');
+  expect(Object.fromEntries(merged.users)).toEqual({ 0: 0, 101: 999, 102: 101, 1000: 1002, 1001: 1001 });
+  expect(formatTable(merged.tables.passwd).toString()).toContain('mara:x:1002:1001:Märta:');
+  expect(formatTable(merged.tables.group).toString()).toContain('sudo:x:27:mara,cloud');
+  expect(mergeAccounts(PRODUCTION, merged.tables, 'root')).toEqual(merged);
+});
+
+it("keeps the operator's shell, and never lets that login expire", () => {
+  const { passwd, shadow } = mergeAccounts(PRODUCTION, TARGET, 'root').tables;
+  expect(passwd.get('root')?.at(-1)).toBe('/bin/bash');
+  expect(shadow.get('root')?.join(':')).toBe('root:$y$old:9::::::');
+});
+
+it('locks usable passwords in a way that does not unlock the others later', () => {
+  const locked = withPasswordLocks(PRODUCTION, true);
+  const { shadow } = mergeAccounts(locked, TARGET, 'root').tables;
+  expect(['root', 'mara', 'jon'].map((name) => shadow.get(name)?.[1])).toEqual([
+    '$y$new',
+    '!blackstart!$y$mara',
+    '!$y$jon',
+  ]);
+  expect(withPasswordLocks(locked, false)).toEqual(PRODUCTION);
+});

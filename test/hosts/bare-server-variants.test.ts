@@ -1,0 +1,82 @@
+// @needs hosts, postgres
+/** One stored server is rebuilt after an attack, on a target that is in use, and behind a firewall that locks the operator out. */
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { expectMatch } from '../support/hosts/expect-match.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
+import { firewallFor, startSmallServer } from '../support/hosts/projects/small-server.ts';
+import { runProgram } from '../support/hosts/shell.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const AS_POSTGRES = 'cd /; runuser -u postgres --';
+const ANYWAY = ['--proceed-not-ready', 'It was recovered before'];
+
+describe('a whole server', { timeout: FIRST_START_MS }, () => {
+  let lab: HostLab;
+  let laptop: Laptop;
+  const logIn = (account: string, { address }: Host): Promise<string> =>
+    runProgram(['ssh', '-F', lab.sshConfig, '-o', 'BatchMode=yes', `${account}@${address}`, 'id -un']);
+
+  beforeAll(async () => {
+    lab = await startHostLab();
+    laptop = laptopFor(lab, 'depot');
+    const old = await startSmallServer(lab, laptop.nas, { systemd: true });
+    await old.run(`${AS_POSTGRES} psql -q`, {
+      input: "CREATE DATABASE stock;\n\\c stock\nCREATE TABLE parts AS SELECT 'Bolt' name;",
+    });
+    await old.run(`${AS_POSTGRES} pg_dump -Fc stock`, { outputFile: join(laptop.nas, 'stock.dump') });
+    // Only a target with this interface is closed to SSH.
+    const lockOut = 'add rule inet firm input iifname "wan0" tcp dport 22 reject\n';
+    await old.write('/etc/nftables.conf', firewallFor('22, 80') + lockOut);
+    await old.run('systemctl reload nftables');
+    await laptop.add(old, '--no-rehearse');
+    await old.destroy();
+    return async () => {
+      await lab.close();
+      laptop.remove();
+    };
+  }, FIRST_START_MS);
+
+  it('keeps passwords and keys locked after an attack, until they are released', async () => {
+    const fresh = await lab.startHost({ systemd: 'bare' });
+    const run = await laptop.rebuildOn(fresh, '--attack');
+    expect(run.state, troubleOf(run)).toBe('succeeded');
+    expectMatch(run);
+    expect(await fresh.run(`${AS_POSTGRES} psql -Atc 'TABLE parts' stock`)).toBe('Bolt\n');
+    expect(await fresh.run('passwd --status mara')).toMatch(/^mara L /u);
+    await expect(logIn('mara', fresh)).rejects.toThrow('Permission denied');
+    const released = await laptop.run('normal', 'release', '--all', '--yes');
+    expect(await fresh.run('passwd --status mara'), released.stdout + released.stderr).toMatch(/^mara P /u);
+    expect(await logIn('mara', fresh)).toBe('mara\n');
+    await fresh.destroy();
+  });
+
+  it('gives a target that is in use only the jobs, and names what is missing', async () => {
+    const used = await lab.startHost({ systemd: 'bare' });
+    await used.run('for name in one two three; do useradd $name; done');
+    const showOwn = 'cksum /var/lib/dpkg/status /etc/ssh/sshd_config /etc/hostname; ls /srv';
+    const before = await used.run(showOwn);
+    const run = await laptop.rebuildOn(used, ...ANYWAY);
+    expect(run.state, troubleOf(run)).toBe('succeeded');
+    expect(await used.run(showOwn)).toBe(before);
+    expect(await used.run('sh /var/lib/blackstart-jobs/tidy.sh --verify')).toContain('is installed');
+    const different = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
+    expect(different?.map(({ item }) => item).join()).toMatch(/nginx/u);
+    await used.destroy();
+  });
+
+  it('undoes a firewall that would lock the operator out', async () => {
+    const fresh = await lab.startHost({ systemd: 'bare' });
+    await fresh.run('ip link set eth0 down; ip link set eth0 name wan0 up');
+    const run = await laptop.rebuildOn(fresh, ...ANYWAY);
+    expect(troubleOf(run)).toMatch(/install: failed .*has undone both/u);
+    expect(await logIn('root', fresh)).toBe('root\n');
+    expect(await fresh.run('systemctl is-enabled nftables || true; systemctl is-active nginx || true')).toBe(
+      'disabled\ninactive\n',
+    );
+  });
+});
