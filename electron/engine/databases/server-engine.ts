@@ -183,8 +183,8 @@ export interface PackagedServer {
   listCommand(server: DatabaseServer): string;
   /** Returns the files to install: production's settings are set aside, and those that clients depend on are generated. */
   withSettings(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
-  /** Returns the files of a whole server. Production's settings stay, but nothing is archived or scheduled. */
-  withoutSideEffects(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
+  /** Returns the files of a whole server. Production's settings stay, but nothing is archived. */
+  withoutArchiving?(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
   /** A repeatable script that creates an empty data directory. Its arguments are the folder, product and major version. */
   initialise: string;
   /**

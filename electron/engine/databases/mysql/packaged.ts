@@ -30,7 +30,6 @@ export const PACKAGED_MYSQL: PackagedServer = {
     const kept = keptLines(own.map(textOfSettings).flatMap(serverSections), MYSQL_KEPT);
     return replaceSettings(files, own, { path, lines: ['[mysqld]', ...kept, `port = ${port}`] });
   },
-  withoutSideEffects: (_, files) => [...files],
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   // The package around a server's core only adds the unit and the data directory.

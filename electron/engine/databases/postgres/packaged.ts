@@ -50,7 +50,7 @@ export const PACKAGED_POSTGRES: PackagedServer = {
     // An archive command may contain a password.
     return replaceSettings(files, own, { path, lines, ownedLike: own[0] });
   },
-  withoutSideEffects({ id, is_archiving: isArchiving }, files) {
+  withoutArchiving({ id, is_archiving: isArchiving }, files) {
     const main = files.find(({ path }) => path === postgresConfigOf(files, id));
     if (main === undefined || isArchiving === false) return [...files];
     const path = `${posix.dirname(main.path)}/${POSTGRES_OVERRIDES}`;

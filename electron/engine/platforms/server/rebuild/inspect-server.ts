@@ -43,7 +43,8 @@ export const selectExtent: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
   const answer = await context.run({ bytes: Buffer.from(inspectionScript(snapshot, inspectServer(snapshot))) });
   const facts = new HostFacts(answer.stdout);
-  if (!facts.isComplete) return { problem: `The target could not be inspected. ${answer.error}` };
+  if (!facts.isComplete)
+    return { problem: `The target could not be inspected. ${answer.error}`, captures: { jobs_only: 'true' } };
   return { captures: { jobs_only: String(findObstacle({ ...context, snapshot, facts }) !== null) } };
 };
 

@@ -36,7 +36,7 @@ export const listSettings: HostPlatform['files'] = (context, opened) => {
   const isShared = findSharedPaths(context.store, snapshot);
   let files = opened.files.filter(({ path }) => matchUninstalled(path) === '' && !startsTimer(path));
   for (const server of snapshot.database_servers)
-    files = engineOfServer(server).server.packaged?.withoutSideEffects(server, files) ?? files;
+    files = engineOfServer(server).server.packaged?.withoutArchiving?.(server, files) ?? files;
   const paused = listInstalledFiles(snapshot, files, (path) => !/^\/(?:etc|usr)\//u.test(path) && isShared(path));
   return withNewOwners(context, paused.map(withoutActiveJobs));
 };

@@ -4,7 +4,14 @@
  * starts the effects and repeats until nothing is left.
  */
 import type { ExecutionPurpose, RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
-import { type RunState, type StepState, approvalRequirement, approvers, requireStep } from '../state/state.ts';
+import {
+  type RunState,
+  type StepState,
+  approvalRequirement,
+  approvers,
+  requireStep,
+  valuesInScope,
+} from '../state/state.ts';
 import { attestationOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { WHY_NOT_NEEDED } from '../../../../contract/rebuild.ts';
