@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { benchSize, makeBenchFolder, printGoal, say, secondsOf } from '../support/bench-figures.ts';
+import { benchSize, makeBenchFolder, say, secondsOf } from '../support/bench-figures.ts';
 import { runShell } from '../support/bench-proof.ts';
-import { addLargeShop, firstSnapshot } from '../support/bench-snapshot.ts';
+import { addLargeShop, compareTimes, firstSnapshot } from '../support/bench-snapshot.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
 import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { SHOP } from '../support/hosts/projects/shop.ts';
@@ -23,11 +23,6 @@ on "\${host[@]}" "$compose create --pull never"
 on "\${host[@]}" tar -C /var/lib/docker/volumes/shop_uploads/_data -xz <nas/shop-files-*
 on "\${host[@]}" "$compose up --detach --pull never --scale worker=0"
 until curl -fs --noproxy '*' --cacert "$3" --resolve "${SHOP.hostName}:443:$4" https://${SHOP.hostName}/ | grep -q Order; do sleep 0.2; done`;
-
-function compare(what: string, ours: number, peer: string, theirs: number, goal: number): void {
-  say(`${what} ${ours.toFixed(1)} s   ${peer} ${theirs.toFixed(1)} s`);
-  printGoal(`${what} at most ${goal} × (${(ours / theirs).toFixed(2)} ×)`, ours / theirs <= goal);
-}
 
 function sayLongSteps(printed: string): void {
   const { steps } = z.object({ run: RunDocument }).parse(JSON.parse(printed)).run;
@@ -48,9 +43,9 @@ try {
   const save = `ssh -F "$1" "$2" 'cd ${SHOP.folder}; docker save $(docker compose config --images)' >images.tar`;
   const saved = await secondsOf(() => runShell(folder, save, [lab.sshConfig, host.url]));
   const first = await firstSnapshot(shop);
-  compare('first snapshot', first.seconds, 'ssh docker save', saved, 1.2);
+  compareTimes('first snapshot', first.seconds, 'ssh docker save', saved, 1.2);
   const again = await blackstart(['system', 'refresh', '--skip-checks'], 'has not changed');
-  compare('refresh', again.seconds, 'first snapshot', first.seconds, 0.1);
+  compareTimes('refresh', again.seconds, 'first snapshot', first.seconds, 0.1);
 
   await host.run(`tar -C / -c .${SHOP.folder}`, { outputFile: join(folder, 'config.tar') });
   await blackstart(['system', 'snapshots', 'shop', '--accept'], 'accepted');
@@ -66,7 +61,7 @@ try {
   const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', 'answers.yaml'];
   const rebuilt = await blackstart(['recover', 'shop', '--to', url, ...start, '--json'], '');
   sayLongSteps(rebuilt.printed);
-  compare('rebuild', rebuilt.seconds, 'shell script', script, 1);
+  compareTimes('rebuild', rebuilt.seconds, 'shell script', script, 1);
   say(`memory: ${first.megabytes} MB for the snapshot, ${rebuilt.megabytes} MB for the rebuild`);
 } finally {
   await lab.close();

@@ -1,4 +1,4 @@
-/** A virtual machine on a lab's network, with Debian sid: its kernel, systemd, cgroup v2 and Docker. */
+/** A virtual machine on a lab's network, with Debian's kernel, systemd and cgroup v2. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { HostLab } from '../support/hosts/host-lab.ts';
@@ -34,24 +34,40 @@ const WRITE_DISK = `mkdir work root; mount -t overlay overlay -o "lowerdir=$0,up
 mount -t proc proc root/proc; chroot root sh -ec "$1"; umount root/proc
 cp root/boot/vmlinuz-* kernel; mke2fs -q -t ext4 -d root disk 8G`;
 
-export type CurrentMachine = VirtualLaptop & { address: string };
+export type CurrentMachine = VirtualLaptop & { address: string; reboot(): Promise<void> };
 
 /**
+ * It has Debian sid with Docker.
  * @param files A folder whose files appear in the machine's root.
  * @param setup A script that runs as root before the first boot, without emulation.
  */
 export async function bootCurrentMachine(lab: HostLab, files: string, setup: string): Promise<CurrentMachine> {
-  const root = await debianRoot('sid', [...SYSTEM, ...PROGRAMS]);
+  return bootMachine(lab, await debianRoot('sid', [...SYSTEM, ...PROGRAMS]), files, setup);
+}
+
+/** It has a minimal Debian 12. */
+export async function bootBareMachine(lab: HostLab, files: string, setup: string): Promise<CurrentMachine> {
+  return bootMachine(lab, await debianRoot(12, SYSTEM), files, setup);
+}
+
+async function bootMachine(lab: HostLab, root: string, files: string, setup: string): Promise<CurrentMachine> {
   const tap = await lab.addTap();
   const machine = makeVirtualMachine((cwd) => {
     addSerialShell(join(cwd, 'upper'));
     const args = ['--mount', 'sh', '-ec', WRITE_DISK, `${files}:${root}`, `${COMMON_SETUP}\n${setup}`];
     execFileSync('unshare', args, { cwd, stdio: 'pipe' });
   }, tap);
-  try {
+  const start = (): void => {
     machine.boot(new Date());
     machine.must(`modprobe virtio_net; ip address add ${tap.address}/24 dev eth0; ip link set eth0 up`, 'root');
-    return { ...machine, address: tap.address };
+  };
+  const reboot = async (): Promise<void> => {
+    await machine.powerOff();
+    start();
+  };
+  try {
+    start();
+    return { ...machine, address: tap.address, reboot };
   } catch (error) {
     await machine.remove();
     throw error;
