@@ -2,8 +2,8 @@
 import { DAY_MS, HOUR_MS } from '../../../contract/wording.ts';
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
 import type { TreeEntry } from './measured.ts';
-import { endingOf } from './paths.ts';
-import { hasSameMtime, type TreeIndex } from './tree-index.ts';
+import { endingOf, lineageOf } from './paths.ts';
+import { hasSameMtime, type TreeIndex, wholeSeconds } from './tree-index.ts';
 
 /** `around` means that the backup may already have been running. */
 export type Order = 'before' | 'around' | 'after';
@@ -39,6 +39,19 @@ function findLastRecordedWrite(production: TreeIndex, backup: TreeIndex, isCopie
   return latestOf(writes);
 }
 
+/** Creating a file stamps its folder, so an earlier mtime in the backup shows that the backup had passed that folder. */
+function isCreatedAfterListing({ path, born }: TreeEntry, production: TreeIndex, backup: TreeIndex): boolean {
+  const folder = lineageOf(parentOf(path)).findLast((one) => backup.get(one) !== undefined) ?? '';
+  const stamped = backup.get(folder)?.mtime;
+  const folderBorn = production.get(folder)?.born;
+  // A file in a subfolder does not stamp this folder, but the creation of that subfolder did.
+  const entry = lineageOf(parentOf(path)).find((one) => one.length > folder.length);
+  const created = entry === undefined ? born : production.get(entry)?.born;
+  if (stamped === undefined || folderBorn === undefined || created === undefined) return false;
+  // An mtime from before the folder existed was set by a program, and proves nothing.
+  return wholeSeconds(folderBorn) <= wholeSeconds(stamped) && wholeSeconds(stamped) < wholeSeconds(created);
+}
+
 export class BackupTimeline {
   /** The backup started between these two times. */
   readonly earliestStart: number;
@@ -49,6 +62,8 @@ export class BackupTimeline {
   /** Production's files were all created after the backup's date. The server was rebuilt, or that date is wrong. */
   readonly isCopied: boolean;
   readonly isFresh: boolean;
+  readonly #production: TreeIndex;
+  readonly #backup: TreeIndex;
   readonly #readMs: number;
   readonly #statedStart: number;
   readonly #filledAt: number;
@@ -60,6 +75,8 @@ export class BackupTimeline {
   readonly #busy: ReadonlySet<string>;
 
   constructor(production: TreeIndex, backup: TreeIndex) {
+    this.#production = production;
+    this.#backup = backup;
     const lag = production.tree.host?.lag_ms ?? 0;
     const started = backup.tree.backup?.started ?? null;
     const held = production.files.filter((file) => backup.find(file) === 'present');
@@ -124,7 +141,8 @@ export class BackupTimeline {
     if (order !== 'around') return order;
     if (listedAfter !== undefined && time < listedAfter) return 'before';
     const isUnusual = listedAfter === undefined || !this.#heldEndings.has(endingOf(file.path));
-    return this.isFresh && isUnusual && !this.#busy.has(folder) ? 'before' : order;
+    if (!this.isFresh || !isUnusual || this.#busy.has(folder)) return order;
+    return isCreatedAfterListing(file, this.#production, this.#backup) ? order : 'before';
   }
 
   /** Whether neither the file nor its folder can have been renamed since the backup. */

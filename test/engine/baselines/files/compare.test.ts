@@ -208,6 +208,15 @@ onLinux('a backup', () => {
     expect(differences(await volume.compare())).toEqual(['File data/new/a.png']);
   });
 
+  it.each(['index/1.zap', 'index/new/1.zap'])('of a new volume may lack %s from while it ran', async (path) => {
+    const volume = new Volume('', false);
+    volume.run('mkdir index; echo a >index/root; sleep 1.1');
+    volume.backUp('', `install -D index/root ${path}; sleep 0.02`);
+    expect(results(await volume.compare())).toEqual(['not-compared']);
+    volume.backUp('--exclude=1.zap');
+    expect(results(await volume.compare())).toEqual(['different']);
+  });
+
   it('may lack a file that was moved, renamed and edited since, but the next one may not', async () => {
     const volume = new Volume();
     const first = await volume.measure();

@@ -57,6 +57,8 @@ export async function installBilling(lab: HostLab, host: Host): Promise<Project>
   await waitForGitea(browse);
   await host.run(`runuser -u billing -- gitea --config ${config}/app.ini ${CREATE_USER}`);
   await fillGitea(lab, browse);
+  // Gitea indexes the issue up to two seconds later, which would be before, during or after the backup by chance.
+  await host.run(`runuser -u billing -- gitea --config ${config}/app.ini manager flush-queues`);
   return {
     name: 'billing',
     hostName,
