@@ -1,9 +1,11 @@
+import { stripVTControlCharacters } from 'node:util';
+
 /**
  * @typedef {{passed: number, failed: number, skipped: number, flaky: string[], failures?: string[], leftOut?:
  * string[], durations?: [file: string, seconds: number][]}} Counts
  * @typedef {{numPassedTests: number, numFailedTests: number, numPendingTests: number}} Totals From Vitest's report.
- * @typedef {{testResults: {name: string, status: string, assertionResults: {status: string, fullName: string}[]}[]}}
- * Files
+ * @typedef {{status: string, fullName: string, failureMessages?: string[] | null}} Test
+ * @typedef {{testResults: {name: string, status: string, message?: string, assertionResults: Test[]}[]}} Files
  */
 
 /**
@@ -79,14 +81,35 @@ export function countsWithSecond(report, second) {
   };
 }
 
+const MESSAGE_LENGTH = 600;
+
+/** Returns one line with the start of an error's message, and the innermost line of the test file in its stack. */
+function describeFailure(file, test, error = '') {
+  const [message, ...frames] = stripVTControlCharacters(error).split(/\n\s+at /);
+  const line = frames.find((frame) => frame.includes(`${file}:`))?.match(/(:\d+):\d+/)?.[1] ?? '';
+  const text = message.replace(/\s+/g, ' ').trim();
+  const start = text.length > MESSAGE_LENGTH ? `${text.slice(0, MESSAGE_LENGTH)}…` : text;
+  return [file + line, test, start].filter(Boolean).join(': ');
+}
+
+/** @param {Files | null} report */
+function describeFailures(report) {
+  return (report?.testResults ?? []).flatMap(({ name, status, message, assertionResults }) => {
+    const file = relativePath(name);
+    const tests = assertionResults.filter((test) => test.status === 'failed');
+    if (status === 'failed' && tests.length === 0) return [describeFailure(file, '', message)];
+    return tests.map(({ fullName, failureMessages }) => describeFailure(file, fullName, failureMessages?.[0]));
+  });
+}
+
 /**
- * Adds the names of the failed tests, which are hard to find in interleaved output.
+ * Adds the failed tests and their messages, which are hard to find in interleaved output.
  * @param {Counts} counts
  * @param {string} suite
  * @param {Files | null} report
  */
 export function withFailures(counts, suite, report) {
-  const named = namesOf(report, 'failed');
+  const named = describeFailures(report);
   return { ...counts, failures: counts.failed > 0 && named.length === 0 ? [`${suite}, outside its tests`] : named };
 }
 

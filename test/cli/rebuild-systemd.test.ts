@@ -74,10 +74,12 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     expect(listLeftovers(cli.data)).not.toEqual([]);
     child.kill('SIGINT');
     await once(child, 'exit');
+    const { run } = z.object({ run: RunDocument }).parse(JSON.parse(stdout));
+    expectMatch(run);
     expect(child.exitCode, stdout).toBe(0);
     expect(listLeftovers(cli.data)).toEqual([]);
     expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
-    return z.object({ run: RunDocument }).parse(JSON.parse(stdout)).run;
+    return run;
   }
 
   async function useReadOnlyKey(system: string): Promise<void> {
@@ -124,7 +126,6 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
 
     const rehearsal = await rehearseAndVisit();
     expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
-    expectMatch(rehearsal);
     expect((await cli.run('status')).stdout).toMatch(/Billing +Ready/u);
 
     const fresh = await lab.startHost({ systemd: true });

@@ -90,6 +90,28 @@ describe('a run that retries its failed files', () => {
   });
 });
 
+describe('the line of a failure', () => {
+  const name = '/checkout/test/a.test.ts';
+  const lineOf = (errors: string[], message = ''): string | undefined => {
+    const assertionResults = errors.map((error) => ({ status: 'failed', fullName: 'adds', failureMessages: [error] }));
+    const testResults = [{ name, status: 'failed', message, assertionResults }];
+    return closingLines(withFailures(readCounts(report(0, 1), false), 'unit', { testResults }))[0];
+  };
+  const stack = `\n    at run (/checkout/test/support/run.ts:3:1)\n    at add (${name}:77:36)\n    at ${name}:129:23`;
+
+  it('has the message without colours and line breaks, and the line of the test', () => {
+    expect(lineOf([`Error: \u001B[31mnot\u001B[39m\n  ready${stack}`])).toBe(
+      'failed: test/a.test.ts:77: adds: Error: not ready',
+    );
+  });
+  it('has only the start of a long message', () => {
+    expect(lineOf(['x'.repeat(5000) + stack])).toBe(`failed: test/a.test.ts:77: adds: ${'x'.repeat(600)}…`);
+  });
+  it('has the message of a failure outside the tests', () => {
+    expect(lineOf([], 'Hook timed out')).toBe('failed: test/a.test.ts: Hook timed out');
+  });
+});
+
 it('lists the ten slowest files before the summary', () => {
   const testResults = Array.from({ length: 12 }, (_, n) => ({
     name: `/x/test/${n}.test.ts`,
