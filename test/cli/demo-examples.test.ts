@@ -11,9 +11,10 @@ import { readDemoFile } from '../../electron/engine/features/demo/examples/demo-
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 
 useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const STAND_INS = 'kubectl helm velero aws az gcloud terraform vault docker podman skopeo ssh rsync git curl kdig mc';
 const home = commandFolder();

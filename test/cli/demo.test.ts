@@ -3,13 +3,15 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { blackstart, RunAnswer } from '../integration/command-line.ts';
+import { RunAnswer, toResult } from '../integration/command-line.ts';
 import { spawnInTerminal, type TerminalDriver } from '../support/at-terminal.ts';
+import { callCommand } from '../support/call-command.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 
 useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 function newFolder(): CommandFolder {
   const cli = commandFolder();
@@ -85,11 +87,9 @@ it.runIf(isLongRun)(
 
 it('accepts the answers file, approver and step ids of earlier releases', { timeout: 240_000 }, async () => {
   const cli = newFolder();
-  const demo = (...args: string[]) =>
-    blackstart([...args, '--data-dir', join(cli.data, 'first-drill')], {
-      cwd: cli.folder,
-      env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DRILL_WITNESS: 'light the north quay' },
-    });
+  const env = { PATH: process.env['PATH'] ?? '', BLACKSTART_DRILL_WITNESS: 'light the north quay' };
+  const demo = async (...args: string[]) =>
+    toResult(await callCommand({ cwd: cli.folder, env }, ...args, '--data-dir', join(cli.data, 'first-drill')));
   // Earlier releases enrolled the approver with a role that the runbook no longer has.
   const role = ['--role', 'harbour-master', '--passphrase-env', 'BLACKSTART_DRILL_WITNESS'];
   expect((await demo('people', 'enroll', 'Ada Keeper', ...role)).status).toBe(0);

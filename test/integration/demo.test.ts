@@ -15,8 +15,13 @@ import { prepareSampleData } from '../../electron/engine/features/demo/sample-da
 import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { sampleOptions, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/features/demo/sample-data.ts';
-import { blackstart, ReadyAnswer, RunAnswer, stepOf } from './command-line.ts';
+import { ReadyAnswer, RunAnswer, stepOf, toResult } from './command-line.ts';
+import { callCommand } from '../support/call-command.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const env = {
   PATH: process.env['PATH'] ?? '/usr/bin:/bin',
@@ -26,8 +31,8 @@ const env = {
 };
 
 let material: Material;
-const command = (...argv: string[]) =>
-  blackstart([...argv, '--data-dir', material.dataDir], { env, cwd: material.dataDir });
+const command = async (...argv: string[]) =>
+  toResult(await callCommand({ env, cwd: material.dataDir }, ...argv, '--data-dir', material.dataDir));
 const rehearse = () =>
   command('run', 'first-drill', '--mode', 'rehearsal', '--answers', join(RUNBOOK_DIR, 'answers.yaml'), '--json');
 async function ready(): Promise<ReturnType<typeof ReadyAnswer.parse>> {

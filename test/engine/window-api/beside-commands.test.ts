@@ -13,9 +13,10 @@ import { openConsoleEngine, type ConsoleEngine } from '../../../electron/engine/
 import { BLACKSTART } from '../../integration/command-line.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../../support/command-folder.ts';
-import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../support/scrypt.ts';
 
 useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const WORDS = 'three wet gulls on a post';
 let cli: CommandFolder;
@@ -50,11 +51,11 @@ async function good(...argv: string[]): Promise<void> {
   const { status, stdout, stderr } = await cli.start(...argv);
   expect(status, `${argv.join(' ')}\n${stdout}${stderr}`).toBe(0);
 }
-async function keepBackup(): Promise<void> {
+async function keepBackup(...options: string[]): Promise<void> {
   const database = new DatabaseSync(join(cli.folder, 'till.db'));
   database.exec("CREATE TABLE sales (what); INSERT INTO sales VALUES ('ticket')");
   database.close();
-  await good('prove', 'till.db', '--save', '--name', 'till');
+  await good('prove', 'till.db', '--save', '--name', 'till', ...options);
 }
 const waitsForPerson = (): string =>
   cli.write('wiki.runbook.md', wikiRunbook(wikiStep('look', 'kind: manual\nconfirm: The wiki is back.')));
@@ -82,7 +83,7 @@ it('allows commands and the nightly run, and shows their results', async () => {
 });
 
 it('blocks commands only while the window has a run in progress', async () => {
-  await keepBackup();
+  await keepBackup('--no-rehearse');
   const { run } = await call('run.start', { id: waitsForPerson(), mode: 'rehearsal', params: {} });
   const refused = await cli.start('outage', 'mark', 'dns', '--by', 'Mara Lind', '--json');
   expect(errorOf(refused)).toMatchObject({ code: 'locked', hint: expect.stringContaining('run is in progress') });
