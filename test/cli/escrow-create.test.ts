@@ -8,6 +8,7 @@ import { EXIT } from '../../electron/contract/exit-codes.ts';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
+import { scanOfPdf } from '../support/drive-sheets.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { ageBackup, linesOfPage, photograph, resticRepository, typedPage, withTypo } from '../support/paper-sheets.ts';
 import { filesWith } from '../support/secret-traces.ts';
@@ -157,70 +158,90 @@ describe('keys create', () => {
     expect((await keyOf(here)).state).toBeUndefined();
   });
 
-  it('prints share sheets for a restic repository, accepts photos of them, and re-splits from them', LONG, async () => {
-    const bin = open();
-    standInForLp(bin);
-    const here = open({ PATH: `${bin.folder}:${PATH}` });
-    const password = 'Schlüssel der Werkstatt';
-    const common = ['--backups', resticRepository(here.folder, password), '--secret-file', 'key.txt', ...TWO_OF_THREE];
-    here.write('key.txt', 'another password');
-    expect(errorOf(await create(here, ...common, '--printer', 'office')).code).toBe('bad');
-    here.write('key.txt', `${password}\n`);
-    expect(errorOf(await create(here, ...common, '--printer', 'nowhere')).code).toBe('refused');
-    expect(await create(here, ...common, '--printer', 'office')).toMatchObject({
-      status: 0,
-      json: { wrapped: true },
-    });
+  it(
+    'prints share sheets for a restic repository, accepts photos and scans, and re-splits from them',
+    LONG,
+    async () => {
+      const bin = open();
+      standInForLp(bin);
+      const here = open({ PATH: `${bin.folder}:${PATH}` });
+      const password = 'Schlüssel der Werkstatt';
+      const common = [
+        '--backups',
+        resticRepository(here.folder, password),
+        '--secret-file',
+        'key.txt',
+        ...TWO_OF_THREE,
+      ];
+      here.write('key.txt', 'another password');
+      expect(errorOf(await create(here, ...common, '--printer', 'office')).code).toBe('bad');
+      here.write('key.txt', `${password}\n`);
+      expect(errorOf(await create(here, ...common, '--printer', 'nowhere')).code).toBe('refused');
+      expect(await create(here, ...common, '--printer', 'office')).toMatchObject({
+        status: 0,
+        json: { wrapped: true },
+      });
 
-    const photos = [0, 1, 2].map((job) =>
-      photograph(readFileSync(join(bin.folder, `job-${job}.pdf`)), 1, join(here.folder, `${job}.jpg`)),
-    );
-    const [first = '', second = '', third = ''] = photos;
-    // Verifying the laptop's copy of the key must not count as verifying the printed shares.
-    await here.run('escrow', 'verify', '--key', 'shop', '--secret-file', here.write('bare.txt', password), '--backups');
-    expect(await readBack(here, [first])).toMatchObject({ status: 5, json: { proven: false } });
-    expect((await here.run('escrow', 'verify-share', '--key', 'shop', '--share', second)).status).toBe(0);
-    expect((await here.run('escrow', 'verify', '--key', 'shop', '--shares', first, third, '--backups')).status).toBe(0);
-    expect((await keyOf(here)).alarms).toEqual([]);
+      const job = (number: number): string => join(bin.folder, `job-${number}.pdf`);
+      const first = photograph(readFileSync(job(0)), 1, join(here.folder, 'first.jpg'));
+      const second = scanOfPdf(job(1), 1);
+      const third = scanOfPdf(job(2), 1);
+      // Verifying the laptop's copy of the key must not count as verifying the printed shares.
+      await here.run(
+        'escrow',
+        'verify',
+        '--key',
+        'shop',
+        '--secret-file',
+        here.write('bare.txt', password),
+        '--backups',
+      );
+      expect(await readBack(here, [first])).toMatchObject({ status: 5, json: { proven: false } });
+      expect((await here.run('escrow', 'verify-share', '--key', 'shop', '--share', second)).status).toBe(0);
+      expect((await here.run('escrow', 'verify', '--key', 'shop', '--shares', first, third, '--backups')).status).toBe(
+        0,
+      );
+      expect((await keyOf(here)).alarms).toEqual([]);
 
-    const again = await here.run(
-      'escrow',
-      'create',
-      '--key',
-      'shop',
-      '--reshare',
-      '--shares',
-      second,
-      third,
-      '--people',
-      'Nina,Mira',
-      '--threshold',
-      '2',
-      '--folder',
-      'new',
-      '--by',
-      'Kim Lee',
-    );
-    expect((await here.run('keys', 'record', 'last', '--json')).json()).toMatchObject({ operator: 'Kim Lee' });
-    expect(again.stdout).toContain('The old share sheets can still reconstruct the key');
-    expect((await keyOf(here)).alarms).toEqual(['unfinished']);
-    expect(await readBack(here, typed(here, [1, 2], 'new'))).toMatchObject({ status: 0 });
-    expect((await keyOf(here)).alarms).toEqual(expect.arrayContaining(['not-destroyed']));
-    await here.run(
-      'escrow',
-      'combine',
-      '--scheme',
-      'ssss',
-      '--shares',
-      first,
-      second,
-      '--out',
-      'old.key',
-      '--i-understand',
-    );
-    expect(readFileSync(join(here.folder, 'old.key'), 'utf8')).toBe(password);
-    expect(restoreAsPrinted(here, pageOf(here, 1, 'new'), password)).toBe('twelve lanterns\n');
-  });
+      const again = await here.run(
+        'escrow',
+        'create',
+        '--key',
+        'shop',
+        '--reshare',
+        '--shares',
+        second,
+        third,
+        '--people',
+        'Nina,Mira',
+        '--threshold',
+        '2',
+        '--folder',
+        'new',
+        '--by',
+        'Kim Lee',
+      );
+      expect((await here.run('keys', 'record', 'last', '--json')).json()).toMatchObject({ operator: 'Kim Lee' });
+      expect(again.stdout).toContain('The old share sheets can still reconstruct the key');
+      expect((await keyOf(here)).alarms).toEqual(['unfinished']);
+      expect(await readBack(here, typed(here, [1, 2], 'new'))).toMatchObject({ status: 0 });
+      expect((await keyOf(here)).alarms).toEqual(expect.arrayContaining(['not-destroyed']));
+      await here.run(
+        'escrow',
+        'combine',
+        '--scheme',
+        'ssss',
+        '--shares',
+        first,
+        second,
+        '--out',
+        'old.key',
+        '--i-understand',
+      );
+      expect(readFileSync(join(here.folder, 'old.key'), 'utf8')).toBe(password);
+      expect(restoreAsPrinted(here, pageOf(here, 1, 'new'), password)).toBe('twelve lanterns\n');
+    },
+  );
 
   it.runIf(isLongRun)(
     'generates a key for one sealed copy, which is not verified until a backup uses it',

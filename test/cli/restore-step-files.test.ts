@@ -5,6 +5,7 @@ import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { restoreIn, shellIn } from '../support/restore.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
+import { resticInitStandIn } from '../support/restic.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
 useCheapScryptStandIn();
@@ -93,8 +94,9 @@ describe('a folder', () => {
   );
 
   it.runIf(isRoot)("is recreated from restic with the target's owner", async () => {
+    resticInitStandIn(bench.at('backups'), KEY);
     sh(
-      `chown -hR 1234 old; chown 0 old/uploads/hard; export RESTIC_PASSWORD='${KEY}'; restic -q -r backups init; restic -q --no-cache -r backups backup "$PWD/old/uploads"`,
+      `chown -hR 1234 old; chown 0 old/uploads/hard; export RESTIC_PASSWORD='${KEY}'; restic -q --no-cache -r backups backup "$PWD/old/uploads"`,
     );
     write({ key: 'key', holds: ['hard'] }, { folder: bench.at('new/srv/files'), owner: '4321:55' });
     expect(await restore()).toBe('null');

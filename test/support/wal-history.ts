@@ -89,7 +89,8 @@ conninfo=${server}\nstreaming_conninfo=${server}\nbackup_method=postgres\narchiv
   const { middleSegment, ...times } = withServer(() => {
     const beforeBackups = new Date().toISOString();
     run(...backrest, 'stanza-create');
-    run('createdb', 'shop');
+    // The default strategy writes several WAL segments, which each archive would store and each test would read.
+    run('createdb', '--strategy=file_copy', 'shop');
     sql('CREATE TABLE orders (id int PRIMARY KEY)');
     barman('switch-wal', '--force', '--archive');
     backUp('20260101', 'full');

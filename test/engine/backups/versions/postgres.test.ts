@@ -45,8 +45,9 @@ interface Form {
 function formsOf(major: number): Form[] {
   const compressions = ['-Z0', '-Z6', ...(major >= 17 ? ['-Zlz4', '-Zzstd'] : [])];
   return [
-    ...compressions.flatMap((option): Form[] => [
-      { command: `pg_dump -Fp ${option}`, outputs: ALL_OUTPUTS },
+    ...compressions.flatMap((option, index): Form[] => [
+      // Plain SQL has no offsets, so it does not depend on whether the output can seek.
+      { command: `pg_dump -Fp ${option}`, outputs: isLongRun ? ALL_OUTPUTS : ALL_OUTPUTS.slice(index, index + 1) },
       { command: `pg_dump -Fc ${option}`, outputs: ALL_OUTPUTS },
       { command: `pg_dump -Fd -j2 ${option}`, outputs: ['-f'] },
     ]),
