@@ -4,12 +4,16 @@ import { MeasuredDatabases } from './databases/measured.ts';
 import { MeasuredFiles } from './files/measured.ts';
 import { MeasuredServices } from './services/measured.ts';
 import { MeasuredSites } from './sites/measured.ts';
+import { MeasuredServer, Reachability } from './host/measured.ts';
 
 export const Measurement = z.object({
   services: MeasuredServices,
   sites: MeasuredSites,
   files: MeasuredFiles,
   databases: MeasuredDatabases,
+  /** Only for a server system. */
+  server: MeasuredServer.optional(),
+  reachability: Reachability.optional(),
 });
 export type Measurement = z.infer<typeof Measurement>;
 

@@ -13,6 +13,7 @@ import { describeServices, measureServices } from '../snapshots/sources/measure/
 import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { EarlyHealth } from './early-health.ts';
+import { listTcpSockets, probePorts } from './probe-ports.ts';
 
 interface HostMeasuring<Settings extends SnapshotSettings> {
   access(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
@@ -20,6 +21,7 @@ interface HostMeasuring<Settings extends SnapshotSettings> {
   instances(host: ProductionHost, deployment: Deployment): Promise<Instances>;
   /** Shell code for the request `health`. It runs a command in a service, so only a rebuilt host gets it. */
   healthVerb?: string;
+  server?(host: ProductionHost, key: Buffer): Promise<Measurement['server']>;
   files(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['files']>;
   databases(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['databases']>;
 }
@@ -29,7 +31,7 @@ export function measureOnHost<Settings extends SnapshotSettings>(
 ): PlatformMeasuring<Settings> {
   function connect(access: HostAccess, subject: Subject, settings: Settings): WithReaders {
     return (signal, work) =>
-      ProductionHost.use(access, subject, signal, (host) => work(readersOf(host, own, settings)));
+      ProductionHost.use(access, subject, signal, (host) => work(readersOf(host, access, own, settings)));
   }
   return {
     subject: (settings) => own.subject(settings),
@@ -49,6 +51,7 @@ export function measureOnHost<Settings extends SnapshotSettings>(
 
 function readersOf<Settings extends SnapshotSettings>(
   host: ProductionHost,
+  access: HostAccess,
   own: HostMeasuring<Settings>,
   settings: Settings,
 ): Readers {
@@ -61,6 +64,13 @@ function readersOf<Settings extends SnapshotSettings>(
     sites: (request, instances) => measureSites(host, request, instances),
     files: (request) => own.files(host, { ...request, settings }),
     databases: (request) => own.databases(host, { ...request, settings }),
+    async host({ key, site, deployment, signal }, instances) {
+      const server = await own.server?.(host, key);
+      if (site === 'rehearsal') return { server };
+      const ofServer = server?.ports?.filter(({ protocol }) => protocol === 'tcp');
+      const sockets = ofServer ?? listTcpSockets(instances ?? (await own.instances(host, deployment)));
+      return { server, reachability: await probePorts(access, sockets, signal) };
+    },
     log: (instance, mask) => readLog(host, instance, mask),
   };
 }

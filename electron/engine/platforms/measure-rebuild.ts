@@ -18,6 +18,7 @@ import { settleServices } from './settle-services.ts';
 import { describeError } from '../../contract/errors.ts';
 import { platformOf } from './registry.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { compareHost } from './compare-host.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,
@@ -75,12 +76,18 @@ export async function measureRebuild(
     });
     const first = await early;
     const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
+    const host = await compareHost(withReaders, request, selected, occasion);
     const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };
     const gaps = listBaselineGaps(baseline.measurement, occasion.deployment, context.settings);
-    const uncompared = new Set([...gaps, ...data.uncompared, ...listUncomparedParts(compared, occasion)]);
+    const uncompared = new Set([
+      ...gaps,
+      ...data.uncompared,
+      ...host.uncompared,
+      ...listUncomparedParts(compared, occasion),
+    ]);
     const times = restored.restores.flatMap(({ made_ms }) => made_ms ?? []);
     return {
-      rows: arrangeRows([...compareMeasurements(compared, occasion), ...data.rows]),
+      rows: arrangeRows([...compareMeasurements(compared, occasion), ...host.rows, ...data.rows]),
       uncompared: [...uncompared],
       backup_at: times.length === 0 ? null : iso(Math.min(...times)),
     };

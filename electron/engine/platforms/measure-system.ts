@@ -12,10 +12,12 @@ export function measureSystem(withReaders: WithReaders, request: MeasureRequest)
   return withReaders(request.signal, async (readers) => {
     const sites = await readers.sites(request, await readers.instances(request));
     // The requests have started the workers that only run on demand.
-    const services = await readers.services(request, await readers.instances(request));
+    const instances = await readers.instances(request);
+    const services = await readers.services(request, instances);
     const databases = await readers.databases(request);
     const files = await readers.files(request);
-    return { services, sites, databases, files };
+    const host = await readers.host?.(request, instances);
+    return { services, sites, databases, files, ...host };
   });
 }
 

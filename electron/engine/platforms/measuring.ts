@@ -22,6 +22,8 @@ export interface Readers {
   sites(request: MeasureRequest, instances: Instances): Promise<Measurement['sites']>;
   files(request: MeasureRequest): Promise<Measurement['files']>;
   databases(request: MeasureRequest): Promise<Measurement['databases']>;
+  /** Missing in a cluster. The instances are listed if they are needed and not given. */
+  host?(request: MeasureRequest, instances?: Instances): Promise<Pick<Measurement, 'server' | 'reachability'>>;
   /** Returns the last lines of a log. Production's logs are never read. */
   log(instance: Instance, mask: (text: string) => string): Promise<string[]>;
 }

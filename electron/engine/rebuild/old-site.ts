@@ -1,16 +1,12 @@
 /** Probes whether the old host still answers, because two live sites would both accept writes and run jobs. */
-import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import type { OldSiteProbe } from '../../contract/rebuild.ts';
 import { errorCode } from '../base/platform/attempt.ts';
-import { writeClientConfig } from '../base/tool/ssh/client-config.ts';
-import { askProgram } from '../base/tool/start-attached.ts';
 import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
 import { ownAddresses } from './addresses.ts';
 import type { ProbeRequest } from './platform.ts';
 import { answerTimeoutSignal } from '../base/platform/answer-timeout.ts';
+import { BEHIND_JUMP_HOST, findSshRoute } from '../base/tool/ssh/ssh-route.ts';
 
 const PATIENCE_MS = 2_000;
 const MAX_PORTS = 20;
@@ -36,14 +32,10 @@ async function whyIndirect(
   { system, settings, env }: ProbeRequest,
   { destination }: HostAddress,
 ): Promise<string | null> {
-  const behind = 'it is behind a jump host';
   const place = system.places?.[settings.on];
-  if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return behind;
-  const folder = writeClientConfig(env['HOME'] ?? homedir(), []);
-  const { status, stdout } = await askProgram(['ssh', '-G', '-F', join(folder, 'config'), '--', destination], env);
-  await rm(folder, { recursive: true, force: true });
-  if (status !== 0) return 'its SSH configuration cannot be read';
-  return /^proxy(?:jump|command) (?!none$)/mu.test(stdout) ? behind : null;
+  if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return BEHIND_JUMP_HOST;
+  const route = await findSshRoute({ destination, options: [] }, env);
+  return 'obstacle' in route ? route.obstacle : null;
 }
 
 export const unknownState = (why: string, advice = 'Check it yourself.'): OldSiteProbe => ({

@@ -9,6 +9,7 @@ import { portsOnHost } from '../../snapshots/sources/measure/sites/request-site.
 import { parseSocketAddress } from '../../snapshots/sources/socket-address.ts';
 import { isPartOfOs } from '../systemd/read/operating-system.ts';
 import { isCreatedByCompose } from '../compose/read/container-labels.ts';
+import { FORWARDERS, isForwarder } from '../../snapshots/inventory/tunnels.ts';
 
 export interface Process {
   pid: number;
@@ -35,12 +36,13 @@ export interface Neighbour {
 }
 
 /** These are only signs: a proxy of another name is found by its ports. */
-export const PROXY_PROGRAM =
-  /^(?:nginx|openresty|caddy|traefik|haproxy|envoy|apache2|varnishd|cloudflared|frpc|ngrok|newt)$/u;
+export const PROXY_PROGRAM = new RegExp(
+  `^(?:nginx|openresty|caddy|traefik|haproxy|envoy|apache2|varnishd|${FORWARDERS})$`,
+  'u',
+);
 
 /** It connects to its provider, so a port of its own is only for monitoring. */
-export const isTunnel = ({ processes }: Neighbour): boolean =>
-  processes.some(({ name }) => /^(?:cloudflared|frpc|ngrok|newt)$/u.test(name));
+export const isTunnel = ({ processes }: Neighbour): boolean => processes.some(({ name }) => isForwarder(name));
 
 /** Only a container is also listed while it is stopped. */
 export const isRunning = ({ at, processes }: Neighbour): boolean => !('container' in at) || processes.length > 0;

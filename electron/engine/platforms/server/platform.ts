@@ -16,6 +16,7 @@ import { serverSource } from './read/server-source.ts';
 import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
 import { SERVER } from './rebuild/tasks.ts';
 import { ITEM_ID } from './server-item.ts';
+import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
 
 const REBUILD = onHost(SERVER);
@@ -50,6 +51,7 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
     access: accessTo,
     subject: () => SERVER_SUBJECT,
     instances: listServerInstances,
+    server: measureServer,
     files: async (host, request) => (await import('../systemd/measure/files.ts')).measureFiles(host, request),
     databases: async (host, request) =>
       (await import('../systemd/measure/databases.ts')).measureDatabases(host, request),

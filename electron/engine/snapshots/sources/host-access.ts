@@ -12,6 +12,7 @@ import { type Session, startSession } from '../../base/tool/start-session.ts';
 import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
+import type { SshLogin } from '../../base/tool/ssh/ssh-route.ts';
 
 /** The part of a data folder that reading production needs. */
 export interface SourceFolder {
@@ -24,7 +25,7 @@ export interface HostAccess {
   folder: SourceFolder;
   place: TargetOf<'ssh'> | 'laptop';
   /** Replaces the login to `place`. A run reaches its rebuilt host with the command of its step. */
-  shell?: { address: string; start(): Session } | undefined;
+  shell?: { address: string; start(): Session; login?(): SshLogin | null } | undefined;
   /** The key from `snapshot.identity`. It replaces the target's own key. */
   identity?: string | undefined;
   /** The folder that relative key paths start from. */
@@ -75,6 +76,18 @@ export function addressOf(access: HostAccess | ShellAccess): string {
 export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
 
+function loginTo({ ssh, via, port }: TargetOf<'ssh'>, keyPath?: string): SshLogin {
+  const options = Object.entries({ '-J': via, '-p': port, '-i': keyPath }).flatMap(([option, value]) =>
+    value === undefined ? [] : [option, String(value)],
+  );
+  return { destination: ssh, options };
+}
+
+/** Returns null if the host is not reached over SSH. */
+export function sshLoginOf({ shell, place }: HostAccess): SshLogin | null {
+  return place === 'laptop' ? (shell?.login?.() ?? null) : loginTo(place);
+}
+
 export function logIn(access: HostAccess | ShellAccess, launcher: readonly string[] = []): Login {
   const ready = `echo; echo ${SHELL_READY}; exec`;
   if (hasShell(access)) {
@@ -92,10 +105,7 @@ export function logIn(access: HostAccess | ShellAccess, launcher: readonly strin
   const keyPath = key === undefined ? key : keyPathOf(access, key);
   const session = startSshSession(
     {
-      destination: place.ssh,
-      options: Object.entries({ '-J': place.via, '-p': place.port, '-i': keyPath }).flatMap(([option, value]) =>
-        value === undefined ? [] : [option, String(value)],
-      ),
+      ...loginTo(place, keyPath),
       withoutAgent: access.identity !== undefined,
       processEnv: env,
       accepted: createHostKeyReader(folder.journal)(),

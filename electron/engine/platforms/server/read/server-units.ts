@@ -6,7 +6,8 @@ import { isOsUnit, isScheduled, roleOf } from '../../systemd/read/related-units.
 import { type Endpoint, parseListeners, portsAmong } from '../../systemd/read/sockets.ts';
 import { kindOfUnit, type Unit } from '../../systemd/read/units.ts';
 import { PROVIDED } from '../list-server.ts';
-import { isOwnUnit, nameMatcher } from '../name-patterns.ts';
+import { isOwnUnit } from '../name-patterns.ts';
+import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
 
 export interface ServerUnits {
   /** They are paused until their data is back, and compared one by one. */
@@ -15,14 +16,6 @@ export interface ServerUnits {
   /** The rest of what starts at boot, such as cron, the container engine and setup units. */
   supporting: { name: string; is_daemon: boolean }[];
 }
-
-/** It would take over production's identity as soon as it starts. */
-export const isTunnelUnit = nameMatcher(
-  [
-    '{cloudflared*,frpc*,keepalived,nebula*,netbird,ngrok,openvpn*@*,strongswan*,tailscaled,tor@*,wg-quick@*,zerotier-one}',
-  ],
-  String.raw`\.service`,
-);
 
 /** By systemd's convention, a firewall pulls in this target. */
 const isFirewall = ({ wants, name }: Unit): boolean => wants.includes('network-pre.target') || name === 'ufw.service';

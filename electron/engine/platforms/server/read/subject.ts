@@ -5,8 +5,9 @@ import { JOB_VERBS } from '../../jobs/read/subject.ts';
 import { subjectOfUnits } from '../../systemd/read/subject.ts';
 
 export const WHOLE_SERVER_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
+const STATE_VERBS = scriptFile(new URL('../measure/verbs.sh', import.meta.url));
 
 export const SERVER_SUBJECT: Subject = {
-  verbs: [subjectOfUnits([]).verbs, JOB_VERBS, WHOLE_SERVER_VERBS].join('\n\n'),
+  verbs: [subjectOfUnits([]).verbs, JOB_VERBS, WHOLE_SERVER_VERBS, STATE_VERBS].join('\n\n'),
   variables: { units: '', whole_server: 'all' },
 };

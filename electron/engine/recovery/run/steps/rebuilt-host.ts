@@ -12,6 +12,7 @@ import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import type { StepState } from '../state/state.ts';
 import { runHelper } from './run-helper.ts';
 import { hostWaitOf } from './ssh-problems.ts';
+import type { SshLogin } from '../../../base/tool/ssh/ssh-route.ts';
 
 /** Returns null if the step has no command, as in a cluster. */
 export function rebuiltHostOf(context: RunContext, step: StepState): HostAccess | null {
@@ -19,8 +20,18 @@ export function rebuiltHostOf(context: RunContext, step: StepState): HostAccess 
   const { scope } = step.plan;
   const command = actionsOf(step.plan.block)[0]?.run;
   if (command === undefined) return null;
-  const shell = { address: 'the rebuilt host', start: () => startShell(context, scope, command) };
+  const shell = {
+    address: 'the rebuilt host',
+    start: () => startShell(context, scope, command),
+    login: () => loginOf(fillArgv(command, context.templateVariables(scope), {})),
+  };
   return { folder: { dataDir, journal, options: { env } }, place: 'laptop', shell };
+}
+
+function loginOf(argv: readonly string[]): SshLogin | null {
+  if (!hasSshTarget(argv)) return null;
+  const stage = readSshStage(argv);
+  return 'problem' in stage ? null : stage;
 }
 
 /** The readers' own login does not wait for the host. It reports the failure if the host stays away. */

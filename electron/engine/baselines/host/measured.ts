@@ -1,0 +1,48 @@
+/** What is measured of the server itself, and of its ports from this laptop. */
+import { z } from 'zod';
+
+const Text = z.string();
+const Port = z.int().min(0).max(65_535);
+
+const Setting = z.object({ name: Text, value: Text });
+export type Setting = z.infer<typeof Setting>;
+
+const Account = z.object({ name: Text, groups: z.array(Text), has_password: z.boolean() });
+export type Account = z.infer<typeof Account>;
+
+const UnitState = z.object({ name: Text, is_enabled: z.boolean(), state: Text });
+export type UnitState = z.infer<typeof UnitState>;
+
+/** A chain or a set, with its lines in order. */
+const Chain = z.object({ name: Text, rules: z.array(Text) });
+export type Chain = z.infer<typeof Chain>;
+
+/** The address is empty for all addresses, and the unit is empty if none owns the socket. */
+const HostPort = z.object({ protocol: z.enum(['tcp', 'udp']), address: Text, port: Port, unit: Text });
+export type HostPort = z.infer<typeof HostPort>;
+
+/** A list is null if it could not be read. */
+export const MeasuredServer = z.object({
+  accounts: z.array(Account).nullable(),
+  packages: z.array(Setting).nullable(),
+  units: z.array(UnitState).nullable(),
+  mounts: z.array(Setting).nullable(),
+  kernel: z.array(Setting).nullable(),
+  firewall: z.array(Chain).nullable(),
+  ssh: z.array(Setting).nullable(),
+  ports: z.array(HostPort).nullable(),
+  /** The one with the default route comes first. */
+  interfaces: z.array(Text),
+  /** The account that took the measurement. */
+  login: Text,
+  /** Passwords and keys are locked after an attack. */
+  is_locked: z.boolean(),
+});
+export type MeasuredServer = z.infer<typeof MeasuredServer>;
+
+/** The system's listening TCP ports, by whether they accept a connection from this laptop. */
+export const Reachability = z.union([
+  z.object({ open: z.array(Port), closed: z.array(Port) }),
+  z.object({ unmeasured: Text }),
+]);
+export type Reachability = z.infer<typeof Reachability>;

@@ -1,0 +1,109 @@
+/** Measures the server itself: production, a rehearsal or a rebuilt server. */
+import { createHmac } from 'node:crypto';
+import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../../../baselines/host/measured.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { parseListeners } from '../../systemd/read/sockets.ts';
+import { selectMounts } from '../read/server-setup.ts';
+import { parseFirewall } from './parse-firewall.ts';
+
+export const LOCAL_DISK = 'local disk';
+
+const ENGINE_PROGRAM =
+  /^(?:docker-proxy|dockerd|containerd|conmon|rootless(?:kit|port)|slirp4netns|pasta.*|aardvark-dns)$/u;
+const CONTAINER_GROUP = /(?:[\da-f]{64}(?:\.scope)?(?:\/container)?|\/(?:docker|containerd)\.service)$/u;
+const TRANSIENT_MOUNT = /^\/(?:dev|proc|run|snap|sys|var\/lib\/(?:docker|containerd|containers|kubelet))\//u;
+const NETWORK_TYPE = /^(?:nfs4?|cifs|smb3|ceph|fuse\.(?!lxcfs).*)$/u;
+
+const linesOf = (output: string): string[][] => (output.match(/\S.*/gu) ?? []).map((line) => line.trim().split(/\s+/u));
+const tagged = (output: string, tag: string): string[][] =>
+  linesOf(output).flatMap(([first, ...rest]) => (first === tag ? [rest] : []));
+const toSetting = ([name = '', ...words]: readonly string[]): Setting => ({ name, value: words.join(' ') });
+const tableOf = (output: string, tag: string): Map<string, string> =>
+  new Map(tagged(output, tag).map(([key = '', value = '']) => [key, value]));
+
+function toAccount([name = '', password, ...groups]: readonly string[]): Account {
+  return { name, has_password: password === '1', groups: [...new Set(groups)].toSorted() };
+}
+
+function parseUnits(output: string): UnitState[] {
+  const enabled = tableOf(output, 'enabled');
+  const states = tableOf(output, 'state');
+  const services = [...states.keys()].filter((name) => name.endsWith('.service'));
+  const names = [...new Set([...enabled.keys(), ...services])].toSorted();
+  return names.map((name) => ({ name, is_enabled: enabled.has(name), state: states.get(name) ?? 'inactive' }));
+}
+
+function parseMounts(output: string): Setting[] {
+  const fstab = tagged(output, 'fstab').map((words) => words.join(' '));
+  const declared = selectMounts(fstab.join('\n')).map((line) => line.split(' ')[1]?.replace(/\/$/u, ''));
+  return tagged(output, 'mounted').flatMap(([source = '', name = '', type = '']) => {
+    // The type of a bind mount is that of its disk, and an automount changes its type when it is used.
+    if (declared.includes(name)) return { name, value: 'mounted' };
+    if (TRANSIENT_MOUNT.test(name)) return [];
+    if (source.startsWith('/dev/') || type === 'zfs') return { name, value: LOCAL_DISK };
+    return NETWORK_TYPE.test(type) ? { name, value: 'mounted' } : [];
+  });
+}
+
+function parseSshPolicy(output: string, key: Buffer): Setting[] {
+  const byName = Map.groupBy(linesOf(output).map(toSetting), ({ name }) => name);
+  byName.delete('hostkey');
+  return Array.from(byName, ([name, settings]) => {
+    const value = settings
+      .map((setting) => setting.value)
+      .toSorted()
+      .join(', ');
+    const mayBeSecret = /^setenv$|command$/u.test(name) && value !== 'none';
+    return {
+      name,
+      value: mayBeSecret ? `digest ${createHmac('sha256', key).update(value).digest('hex').slice(0, 10)}` : value,
+    };
+  });
+}
+
+/** The ports of containers are measured with their own systems. */
+export function parsePorts(output: string): HostPort[] {
+  const holders = tableOf(output, 'holder');
+  const groups = tableOf(output, 'cgroup');
+  const programs = tableOf(output, 'program');
+  const activators = tableOf(output, 'activator');
+  const ports = [...parseListeners(output)].flatMap(([inode, socket]) => {
+    const pid = holders.get(inode) ?? '';
+    const group = groups.get(pid) ?? '';
+    if (typeof socket === 'string' || CONTAINER_GROUP.test(group) || ENGINE_PROGRAM.test(programs.get(pid) ?? ''))
+      return [];
+    const { protocol, address, port } = socket;
+    const unit = activators.get(String(port)) ?? group.split('/').findLast((name) => name.endsWith('.service'));
+    return { protocol, address, port, unit: unit ?? '' };
+  });
+  // The others belong to a login session, such as a forwarded port, or to the kernel's side of a VPN.
+  const lasting = ports.filter(
+    ({ unit, protocol, address }) => unit !== '' || (protocol === 'tcp' && !isLoopback(address)),
+  );
+  return [...new Map(lasting.map((one) => [JSON.stringify(one), one])).values()].toSorted((a, b) => a.port - b.port);
+}
+
+export async function measureServer(host: ProductionHost, key: Buffer): Promise<MeasuredServer> {
+  async function read<T>(name: string, parse: (output: string) => T): Promise<T | null> {
+    const { status, stdout } = await host.ask(`state_${name}`);
+    return status === 0 ? parse(stdout.toString()) : null;
+  }
+  const session = (await read('login', String)) ?? '';
+  const nftables = await read('nftables', String);
+  return {
+    accounts: await read('accounts', (output) => linesOf(output).map(toAccount)),
+    packages: await read('packages', (output) =>
+      tagged(output.replace(/^triggers-\w+/gmu, 'installed'), 'installed').map(toSetting),
+    ),
+    units: await read('units', parseUnits),
+    mounts: await read('mounts', parseMounts),
+    kernel: await read('kernel', (output) => linesOf(output).map(toSetting)),
+    firewall: nftables === null ? null : await read('iptables', (output) => parseFirewall(nftables, output)),
+    ssh: await read('ssh', (output) => parseSshPolicy(output, key)),
+    ports: await read('ports', parsePorts),
+    interfaces: [...tableOf(session, 'interface').keys()],
+    login: tagged(session, 'login').join(''),
+    is_locked: tagged(session, 'locked').length > 0,
+  };
+}
