@@ -9,6 +9,7 @@ import { type Cells, different } from '../rows.ts';
 import { describeAmount } from './labels.ts';
 import { FILE_LIMITS, type MeasuredLayer } from './measured.ts';
 import { isDatabaseFile, isRuntimeFile, isWithin } from './paths.ts';
+import { compareConfig } from './container-config.ts';
 
 export interface WrittenFile {
   path: string;
@@ -32,6 +33,8 @@ type LayerFolder = MeasuredLayer['folders'][number];
 const SYSTEM_FOLDER =
   /^\/(?:run|dev|etc|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|etc|include|share(?!\/nginx\/html))|var\/(?:run|lock|lib\/(?:apt|dpkg|rpm|ucf|systemd|nginx)))\//u;
 const PROGRAM_FOLDER = /^\/(?:usr\/(?:local\/)?)?s?bin\//u;
+const SETTINGS_FOLDER = /^(?:\/usr\/local)?\/etc\//u;
+const GENERATED = /^\/etc\/(?:hostname|hosts|resolv\.conf|mtab|ld\.so\.cache|\w+-|(?:apk|ssl\/certs)\/.*)$/u;
 const REPRODUCIBLE =
   /\/[._]*(?:(?:py)?caches?|te?mp|sessions?|logs?|node_modules|site-packages|npm|mongodb\/mongosh)_*\/|\.log(?:[.-][^/]*)?$|\/\.\w*(?:history|hst|hsts|viminfo|dbshell)$/u;
 const CODE = /\.(?:py[co]?|php|[cm]?js|css|map|class|jar|so|rb|sh|beam|dll|node|woff2?|ttf)$/u;
@@ -80,16 +83,45 @@ export function summarizeLayer(listing: LayerListing): MeasuredLayer {
     folders.push({ path: path.slice(0, FILE_LIMITS.path), files: files.length, bytes: sizeOf(files), evidence });
   }
   folders.sort((a, b) => Number(a.evidence === null) - Number(b.evidence === null));
-  return { kind: 'layer', item: `container:${service}`, service, folders: folders.slice(0, FILE_LIMITS.list) };
+  const config = listConfig(listing);
+  return {
+    kind: 'layer',
+    item: `container:${service}`,
+    service,
+    folders: folders.slice(0, FILE_LIMITS.list),
+    ...(config.length > 0 && { config }),
+  };
+}
+
+function isLate(modifiedMs: number, starts: readonly number[]): boolean {
+  // An mtime may be rounded down to the second.
+  const earlier = starts.filter((start) => start < modifiedMs + 1000);
+  return earlier.length > 0 && earlier.every((start) => modifiedMs - start > STARTUP_MS);
+}
+
+function listConfig({ files, starts }: LayerListing): NonNullable<MeasuredLayer['config']> {
+  return files
+    .filter(
+      (file) =>
+        SETTINGS_FOLDER.test(file.path) &&
+        !GENERATED.test(file.path) &&
+        !REPRODUCIBLE.test(file.path) &&
+        !isRuntimeFile(file),
+    )
+    .map(({ path, size, modifiedMs }) => ({
+      path: path.slice(0, FILE_LIMITS.path),
+      size,
+      is_late: isLate(modifiedMs, starts),
+    }))
+    .toSorted((a, b) => Number(b.is_late) - Number(a.is_late) || compareCodeUnits(a.path, b.path))
+    .slice(0, FILE_LIMITS.list);
 }
 
 /** A program that did not arrive during a start was added manually, so no rebuild brings it back. */
 function findAddedPrograms({ service, files, starts, excluded }: LayerListing): LayerFolder[] {
   const isAdded = ({ path, size, modifiedMs }: WrittenFile): boolean => {
     if (size === 0 || !PROGRAM_FOLDER.test(path) || isExcluded(excluded, service, posix.dirname(path))) return false;
-    // An mtime may be rounded down to the second.
-    const earlier = starts.filter((start) => start < modifiedMs + 1000);
-    return earlier.length > 0 && earlier.every((start) => modifiedMs - start > STARTUP_MS);
+    return isLate(modifiedMs, starts);
   };
   const byFolder = Map.groupBy(files.filter(isAdded), ({ path }) => stableFolderOf(path));
   return Array.from(byFolder, ([path, added]) => ({
@@ -123,6 +155,15 @@ function findEvidence(files: readonly WrittenFile[], listing: LayerListing): Lay
 
 /** @param rebuilt The same container after a rebuild, if it has run there. */
 export function compareLayer(
+  layer: MeasuredLayer,
+  rebuilt: MeasuredLayer | undefined,
+  excluded: readonly string[],
+): ComparisonRow[] {
+  const config = layer.config?.filter(({ path }) => !isExcluded(excluded, layer.service, path));
+  return [...compareFolders(layer, rebuilt, excluded), ...compareConfig({ ...layer, config }, rebuilt)];
+}
+
+function compareFolders(
   { item, service, folders }: MeasuredLayer,
   rebuilt: MeasuredLayer | undefined,
   excluded: readonly string[],

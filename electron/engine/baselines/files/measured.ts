@@ -110,6 +110,8 @@ export const MeasuredLayer = z.object({
       evidence: z.enum(['database', 'documents', 'size', 'age', 'program']).nullable(),
     }),
   ),
+  /** The files that were written in /etc. Those that were written long after a start come first. */
+  config: list(z.object({ path: Text, size: Count, is_late: z.boolean() })).optional(),
 });
 export type MeasuredLayer = z.infer<typeof MeasuredLayer>;
 

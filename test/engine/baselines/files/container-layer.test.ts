@@ -25,9 +25,19 @@ it.each([
   expect(layerOf([file], [`container:web${folder}`]).folders).toEqual([]);
 });
 
+it('names a config file that was written after the start, unless the rebuilt container writes it too', () => {
+  const layer = layerOf([written('/etc/httpd.conf', 10, DAY)]);
+  expect(compareLayer(layer, layerOf([]), [])).toMatchObject([
+    { result: 'different', production: 'Written after the start: /etc/httpd.conf' },
+  ]);
+  expect(compareLayer(layer, layerOf([written('/etc/httpd.conf', 5)]), [])).toMatchObject([{ result: 'not-compared' }]);
+  expect(compareLayer(layer, layerOf([written('/etc/httpd.conf')]), [])).toEqual([]);
+  expect(compareLayer(layer, layerOf([]), ['container:web/etc'])).toEqual([]);
+});
+
 it('is quiet about what every container writes', () => {
   const late = [
-    '/etc/nginx/a.conf',
+    '/etc/resolv.conf',
     '/app/__pycache__/a.pyc',
     '/app/out.log',
     '/root/.cache/a.png',
@@ -38,6 +48,7 @@ it('is quiet about what every container writes', () => {
     ...['a.js', 'b.js', 'c.css', 'img/logo.png'].map((name) => written(`/app/static/${name}`)),
     written('/usr/local/bin/installed-at-start'),
     written('/usr/bin/from-a-package', 10, -DAY),
+    written('/etc/nginx/a.conf'),
     written('/app/server.pid', 4, DAY),
     written('/app/heartbeat', 10, 2 * DAY),
   ];

@@ -46,7 +46,12 @@ export async function measureLayer(
 ): Promise<MeasuredFiles> {
   const item = `container:${service}`;
   const hasFiles = references.some(({ files }) =>
-    files.some((entry) => entry.kind === 'layer' && entry.item === item && entry.folders.length > 0),
+    files.some(
+      (entry) =>
+        entry.kind === 'layer' &&
+        entry.item === item &&
+        (entry.folders.length > 0 || entry.config?.[0]?.is_late === true),
+    ),
   );
   const startedMs = Date.parse(container.State.StartedAt) || 0;
   // A job that a rebuild has left paused had no chance to write its files again.
