@@ -44,6 +44,10 @@ const OWN_THE_FOLDER = [
   '[ -z "$4" ] || chmod "$4" "$1/."',
 ];
 
+/** Moved files keep the SELinux label of the staging folder. A folder with a label of its own is left alone. */
+const RELABEL =
+  'if PATH=$PATH:/usr/sbin && selinuxenabled 2>/dev/null && [ -z "$(restorecon -nv "$3/.")" ]; then restorecon -R "$3/."; fi';
+
 const KEEP_NAMESAKES =
   'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
 
@@ -132,9 +136,14 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       title: 'Remove the empty temporary folders',
       run: there(
         script(
-          ['rmdir "$1" || exit', 'if rmdir "$2" 2>/dev/null; then echo Kept: nothing; else echo "Kept: $2"; fi'],
+          [
+            RELABEL,
+            'rmdir "$1" || exit',
+            'if rmdir "$2" 2>/dev/null; then echo Kept: nothing; else echo "Kept: $2"; fi',
+          ],
           fresh,
           kept,
+          path,
         ),
       ),
       capture: keptName(target),
