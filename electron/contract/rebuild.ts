@@ -214,13 +214,19 @@ export const PausedJob = z.object({
   /** When it runs, such as "daily at 06:00". */
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
-  effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login']).optional(),
+  effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
   backup: z
     .object({ destination: z.string().nullable(), may_prune: z.boolean().optional(), is_wal: z.boolean().optional() })
     .optional(),
 });
 export type PausedJob = z.infer<typeof PausedJob>;
+
+/** Returns a sentence for each tunnel that the cutover starts. */
+export const announceTunnels = (paused: readonly PausedJob[]): string[] =>
+  paused.flatMap(({ name, effect }) =>
+    effect === 'tunnel' ? `The tunnel ${name} starts when you confirm the cutover. Test its address afterwards.` : [],
+  );
 
 /** The hand-over adds the destination, which is in the encrypted part of the snapshot. */
 export const WAL_ARCHIVE: PausedJob['backup'] = { destination: null, is_wal: true };

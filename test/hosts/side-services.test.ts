@@ -1,5 +1,5 @@
 // @needs hosts, docker
-/** A project whose services are unusual: a failed dependency, replicas, a rare health check and an image without a shell. */
+/** A project whose services are unusual: a failed dependency, replicas, a rare health check, no shell, a tunnel and a closed port. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -30,6 +30,7 @@ services:
     healthcheck: { test: cat /dev/shm/signatures, interval: 1s, retries: 2 }
   render: { <<: *small, command: httpd -f -p 7000, deploy: { replicas: 2 } }
   resize: { <<: *small, command: httpd -f -p 7000 }
+  tunnel: { <<: *small, image: 'cloudflared:1', command: httpd -f -p 2000 }
 volumes: { site: {} }
 `;
 
@@ -47,7 +48,8 @@ it(
     await old.run(`cd /srv/gallery
     docker run --name bare busybox:1 sh -c 'mkdir /www; echo "<title>Gallery</title>" >/www/index.html; chown -R 1200 /www
       rm -f /bin/sh /bin/ash /bin/bash'
-    docker commit bare bare:1; docker rm bare
+    docker commit bare bare:1; docker rm bare; docker tag busybox:1 cloudflared:1
+    iptables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP
     docker compose up --detach scanner; docker exec gallery-scanner-1 touch /dev/shm/signatures
     until docker ps | grep -F '(healthy)'; do sleep 0.5; done
     docker compose up --detach --scale resize=3`);
@@ -56,16 +58,22 @@ it(
     await laptop.add(old, '--no-rehearse');
     await old.destroy();
 
-    const run = await laptop.rebuildOn(await lab.startHost({ engine: 'docker' }));
+    const target = await lab.startHost({ engine: 'docker' });
+    const run = await laptop.rebuildOn(target);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     const { comparison } = run.rebuild ?? {};
     expect(comparison?.rows.filter(({ result }) => result !== 'matches')).toMatchObject([
       { item: 'Service scanner', found: expect.stringMatching(/^Unhealthy: .*signatures/u) },
       { item: 'Replicas of resize', production: '3', found: '1' },
+      { item: 'Port 8080 from this laptop', production: 'Closed', found: expect.stringMatching(/^Open.*firewall/u) },
+      { item: 'Service tunnel', found: 'Paused' },
     ]);
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ item: 'Service web', found: 'Healthy' }));
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ part: 'sites', found: '200, “Gallery”' }));
-    expect((await laptop.run('normal')).stdout).toMatch(/○ Review the findings\s+2 open findings \(Service scanner/u);
+    expect(await target.run('docker ps')).toContain('gallery-tunnel-1');
+    const { stdout: remaining } = await laptop.run('normal');
+    expect(remaining).toMatch(/✓ Release tunnel/u);
+    expect(remaining).toMatch(/○ Review the findings\s+3 open findings \(Service scanner/u);
     expect(await laptop.status()).toMatchObject({ verdict: 'not-ready' });
   },
 );

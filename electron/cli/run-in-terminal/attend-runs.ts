@@ -18,7 +18,7 @@ import { type WatchOptions, watchRuns } from './watch-runs.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 import { formatComparisons } from '../comparison-text.ts';
 import { toOneLine } from '../printable.ts';
-import { DNS_TEXTS, type SiteHandover } from '../../contract/rebuild.ts';
+import { announceTunnels, DNS_TEXTS, type SiteHandover } from '../../contract/rebuild.ts';
 import { listUnfinishedClients } from '../../engine/recovery/incident/admit-run.ts';
 import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
 import { formatCutoverFindings } from '../handover-text.ts';
@@ -129,6 +129,7 @@ function describeCutover(
     incident === undefined ? [] : listUnfinishedClients(incident, created.system, folder.runs.incidentStates());
   return [
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
+    ...announceTunnels(handover.paused),
     ...describeActionItems(handover.action_items),
     ...(clients.length === 0 ? [] : [warnOfUnfinishedClients(clients)]),
   ];

@@ -1,5 +1,5 @@
 /** Describes what is left to do after a rebuild, as plain text. */
-import { type KeptItem, type SiteHandover, DNS_TEXTS, KEPT_TEXTS } from '../../contract/rebuild.ts';
+import { announceTunnels, type KeptItem, type SiteHandover, DNS_TEXTS, KEPT_TEXTS } from '../../contract/rebuild.ts';
 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
@@ -29,6 +29,7 @@ export function describeHandover({ dns, paused, kept = [], action_items }: SiteH
       'Paused until you release them:',
       paused.map(({ name, release }) => `${name}: ${release}`),
     ),
+    ...announceTunnels(paused),
     ...describeKeptItems(kept),
     ...describeActionItems(action_items),
   ];

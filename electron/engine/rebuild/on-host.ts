@@ -26,6 +26,7 @@ import {
 } from '../runbooks/system-file/health-check-address.ts';
 import { isLoopback } from '../snapshots/sources/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { markTunnels, startTunnels } from './start-tunnels.ts';
 
 export function onHost(
   platform: HostPlatform,
@@ -33,12 +34,13 @@ export function onHost(
 ): PlatformRebuild {
   const listRemainingWork = (context: TaskContext) => ({
     dns: listDnsRecords(context),
-    paused: platform.paused(context),
+    paused: markTunnels(context, platform.paused(context)),
   });
   const shared: Runners<'host' | 'files'> = {
     ...installTasks(platform),
     'install-packages': (context) => installKnownPackages(platform, context),
     'install-reviewed-packages': (context) => installReviewedPackages(platform, context),
+    'start-tunnels': (context) => startTunnels(context, platform.paused(context)),
     'health-endpoint': findEndpoint,
     'health-request': requestPage,
   };

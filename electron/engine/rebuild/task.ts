@@ -117,6 +117,10 @@ export interface RebuildRecords {
   raiseActionItems(titles: readonly string[]): void;
   /** Puts the new site on the list "Return to normal", unless this run has already done so. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
+  listOtherSystems(): string[];
+  isCutOver(): boolean;
+  /** Journals the release of a paused job before and after `start`, unless it has been released. Returns whether it is. */
+  release(job: string, start: () => Promise<boolean>): Promise<boolean>;
   /** From now on, a refresh reads the new site. */
   recordMove(needsKey: boolean): void;
   /** Saves the fields in the system file, and removes the read-only key of the old site. */

@@ -7,7 +7,7 @@ const NO_CONNECTION =
   /ECONNREFUSED|connection refused|(?:not|n't|unable to|failed to) connect|authentication failed|access denied|NOAUTH|WRONGPASS/iu;
 /** What a runtime prints after the error that ended it. */
 const AFTER_ERROR = /^(?:\s|[\]})]|Node\.js v|goroutine \d|exit status \d|retrying\b|exiting\W*$)/iu;
-const HOST_NAME = /(?<=^|[\s'"=(@]|\/\/)(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?=$|[\s'",)/]|:\d|: |\.$)/gu;
+const HOST_NAME = /(?<=^|[\s'"=(@]|\/\/)(?:[a-z\d_-]{1,63}\.){1,8}[a-z]{2,24}(?=$|[\s'",)/]|:\d|: |\.$)/gu;
 /** Local domains, and the names of source files and exceptions. */
 const NOT_PUBLIC = /\.(?:internal|local|localhost|lan|podman|[cm]?js|ts|py|go|rb|php|sh|java|conf|[a-z]*error)$/u;
 /** A name without a dot or a private address belongs to a neighbour, which a new server lacks too. */

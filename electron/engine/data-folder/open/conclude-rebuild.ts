@@ -18,7 +18,13 @@ import { listKeptData } from '../../recovery/run/state/kept-data.ts';
 import { listNeighbourContent } from '../../recovery/incident/neighbour-content.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
-import { readNewSites, recordNewSite, recordSiteEvent, type RemainingWork } from '../../recovery/incident/new-sites.ts';
+import {
+  readNewSites,
+  recordNewSite,
+  recordSiteEvent,
+  releaseInRun,
+  type RemainingWork,
+} from '../../recovery/incident/new-sites.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { withoutLiveSandbox } from '../../runbooks/authoring/sandbox-text.ts';
@@ -108,6 +114,11 @@ async function listKnownFindings(folder: RebuildFolder, run: string): Promise<Fi
   }
 }
 
+function listOtherSystems({ incidents }: RebuildFolder, { system, incident }: RunView): string[] {
+  const members = incident === undefined ? [] : incidents.show(incident.id).members;
+  return members.map((member) => member.system).filter((name) => name !== system);
+}
+
 /** All operations can be repeated. */
 export function createRebuildRecords(
   folder: RebuildFolder,
@@ -158,6 +169,9 @@ export function createRebuildRecords(
       const findings = (view.findings ?? []).filter(isOpen).map((finding) => toCarried(finding, system, now));
       recordNewSite(folder.journal, site, { dns, paused, findings, comparison: summariseComparison(view) });
     },
+    listOtherSystems: () => listOtherSystems(folder, folder.runs.view(run)),
+    isCutOver: () => folder.runs.view(run).restored_at !== null,
+    release: (job, start) => releaseInRun(folder.journal, run, job, start),
     recordMove(needsKey) {
       const data = { rebuild: run, cutover_at: folder.runs.view(run).restored_at, needs_key: needsKey };
       recordSiteEvent(folder.journal, { type: 'normal.moved', data });

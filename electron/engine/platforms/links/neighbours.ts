@@ -28,6 +28,8 @@ export interface Neighbour {
   image: string;
   /** Null if it uses the host's network. */
   networks: { name: string; address: string; gateway: string; aliases: string[] }[] | null;
+  /** The id or name of the container whose network it uses. */
+  networkOf?: string | undefined;
   /** Its TCP ports at the host's addresses. */
   ports: Instance['published'];
   /** Each one's parent is listed before it. */
@@ -132,6 +134,7 @@ function parseContainer(text: string, instances: readonly Instance[], treeOf: (p
       isOfOs: false,
       image,
       networks: mode === 'host' ? null : networks,
+      networkOf: /^container:(.+)/u.exec(mode)?.[1],
       ports: ports.filter(({ port }) => Number.isInteger(port) && port > 0),
       processes: treeOf(pid),
       labels,

@@ -23,6 +23,7 @@ import { findOutsideRoutes } from './outside-routes.ts';
 import { mountsUsedBy, readNetworkMounts } from '../../snapshots/sources/network-mounts.ts';
 import { type Surroundings, withOutsideAddresses } from './outside-addresses.ts';
 import { isDefaultHost } from './named-addresses.ts';
+import { isPausedTunnel } from '../../snapshots/inventory/tunnels.ts';
 
 type OpenProxy = (proxy: Neighbour) => Promise<RoutedProxy>;
 
@@ -78,13 +79,24 @@ export async function withLinks(
   if (mounts.length > 0) own.mounts = mounts;
   const containers = server.own.flatMap(({ at }) => ('container' in at && projectAt(at) === '' ? at.container : []));
   const runningProxies = possible.filter(isRunning).map(({ name }) => name);
-  const linked = withDeployment(reading, { links: { ...deployment.links, ...own, containers, needs } });
+  const workloads = withSharedTunnels(server, deployment);
+  const linked = withDeployment(reading, { workloads, links: { ...deployment.links, ...own, containers, needs } });
   return { ...withOutsideAddresses(linked, surroundingsOf(server, opened)), runningProxies };
 }
 
 /** A whole server has every unit itself, and a container's web port is no sign of a proxy in front of it. */
 const concerns = (deployment: Deployment, { at, found_by: foundBy }: Need): boolean =>
   !modelOf(deployment).isWholeServer || !('unit' in at || foundBy === 'port');
+
+/** A container that uses a tunnel's network cannot start without it, so that tunnel is not paused. */
+function withSharedTunnels(server: ServerMap, { workloads }: Deployment): Deployment['workloads'] {
+  const used = server.all.flatMap(({ networkOf }) => networkOf ?? []);
+  const shared = server.own.filter(({ name, instance }) => used.includes(name) || used.includes(instance?.id ?? ''));
+  const names = shared.map(({ instance }) => instance?.status.name);
+  return workloads.map((one) =>
+    isPausedTunnel(one) && names.includes(one.name) ? { ...one, role: 'application' } : one,
+  );
+}
 
 function surroundingsOf(server: ServerMap, proxies: readonly RoutedProxy[]): Surroundings {
   const aliases = server.all.flatMap(({ networks }) => networks ?? []).flatMap((one) => [one.address, ...one.aliases]);

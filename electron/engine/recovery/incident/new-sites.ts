@@ -73,6 +73,24 @@ export function recordNewSite(journal: Journal, opened: Opened, work: RemainingW
   recordSiteEvent(journal, { type: 'normal.opened', data: { ...opened, work: { sha256, size } } });
 }
 
+/** The job's item on the list gets the result, as if the operator had released it. */
+export async function releaseInRun(
+  journal: Journal,
+  rebuild: string,
+  job: string,
+  start: () => Promise<boolean>,
+): Promise<boolean> {
+  const site = readNewSites(journal).find((one) => one.rebuild === rebuild);
+  const item = `${site?.system ?? ''}/${job}`;
+  if (site?.results.get(item)?.state === 'done') return true;
+  recordSiteEvent(journal, { type: 'normal.releasing', data: { rebuild, item } });
+  const isStarted = await start();
+  const text = isStarted ? 'Started by the recovery.' : 'The recovery could not start it. Release it again.';
+  const state = isStarted ? 'done' : 'failed';
+  recordSiteEvent(journal, { type: 'normal.result', data: { rebuild, item, state, text, is_manual: false } });
+  return isStarted;
+}
+
 const REFRESHED = 'snapshot.refreshed';
 const TYPES = [...SiteEvent.options.map((option) => option.shape.type.value), REFRESHED] as const;
 

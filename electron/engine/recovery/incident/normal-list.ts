@@ -139,6 +139,7 @@ const EFFECTS: Readonly<Record<NonNullable<PausedJob['effect']>, string>> = {
   monitoring: 'It only configures monitoring. Install its CRD before you release it.',
   object: 'Its CRD and controller must exist. The controller may then act outside the cluster, also on old backups.',
   certificate: 'cert-manager may then request a new certificate, and replace the restored one.',
+  tunnel: "It takes over production's identity and traffic. Confirming the cutover starts it.",
   dns: 'If the cluster runs external-dns, it may then change the DNS records of these host names.',
 };
 

@@ -80,6 +80,7 @@ export function isContacted(model: ComposeModel, service: string): boolean {
   if (hasRoute || lastList(parts, 'expose').length > 0) return true;
   if (allDependencies(model).some(({ name }) => name === service)) return true;
   const others = [...model.services.values()].filter((other) => other !== parts);
+  if (others.some((other) => lastText(other, 'network_mode') === `service:${service}`)) return true;
   const variables = others.flatMap((other) => [...settingsOf(other, 'environment').values()]);
   return variables.some(({ text }) => hostIn(text) === service);
 }

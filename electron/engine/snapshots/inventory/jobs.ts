@@ -1,6 +1,7 @@
 /** Tells the services that act on the outside world by themselves from those that a rebuilt site needs. */
 import { baseNameOf, detectApplications, repositoryOf } from '../../applications/detect.ts';
 import { callsDatabaseClient, isProxy } from './recognise.ts';
+import { isTunnelImage } from './tunnels.ts';
 
 export interface ServiceSigns {
   name: string;
@@ -49,13 +50,14 @@ const SERVER_COMMAND = new RegExp(`\\b${SERVER_PROGRAM}\\b`, 'u');
 const BASE_IMAGE = /^(?:alpine|busybox|debian|ubuntu|node|python|php|ruby|golang)$/u;
 
 /**
- * Returns true for a backup job, a scheduler, a queue worker or an ACME client.
+ * Returns true for a backup job, a scheduler, a queue worker, an ACME client, or a tunnel that no other service needs.
  * @param others The other services of the system.
  */
 export function isJob(service: ServiceSigns, others: readonly ServiceSigns[] = []): boolean {
   const { name, image, command, hasPorts } = service;
   const line = command.join(' ');
   const names = [name, baseNameOf(image)];
+  if (isTunnelImage(image)) return service.isContacted !== true;
   if (isProxy(image)) return false;
   if (ACME_NAME.test(name) || ACME_PROGRAM.test(`${image} ${line.replace(/ .*/su, '')}`)) return true;
   if (hasPorts || MAIN_NAME.test(name)) return false;

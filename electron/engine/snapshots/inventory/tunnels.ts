@@ -17,7 +17,8 @@ export const isTunnelImage = (image: string): boolean => IMAGE.test(baseNameOf(i
 export const isTunnelUnit = (name: string): boolean => UNIT.test(name);
 
 /** A tunnel that another service needs has another role, and starts with the application. */
-export const startsAtCutover = (workload: Workload): boolean =>
-  workload.role === 'job' &&
-  workload.is_running &&
-  (isTunnelUnit(workload.name) || isTunnelImage(declaredImageOf(workload)));
+export function isPausedTunnel(workload: Workload): boolean {
+  if (workload.role !== 'job') return false;
+  // A snapshot only has the units that start at boot, but it also has stopped containers.
+  return isTunnelUnit(workload.name) || (workload.is_running && isTunnelImage(declaredImageOf(workload)));
+}

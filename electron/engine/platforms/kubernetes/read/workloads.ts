@@ -9,6 +9,7 @@ import { type Container, readContainer } from './pod-settings.ts';
 import { isSchedule } from './select-objects.ts';
 import { isJob } from '../../../snapshots/inventory/jobs.ts';
 import { containersOf, definesPods, mainContainersOf, podTemplateOf } from '../pod-spec.ts';
+import { isTunnelImage } from '../../../snapshots/inventory/tunnels.ts';
 
 export interface LiveWorkload {
   id: string;
@@ -56,7 +57,10 @@ export function readWorkload(object: LiveObject, live: LiveObjects): LiveWorkloa
     listAt(service, 'spec', 'ports').some((port) => !/metrics/u.test(textAt(port, 'name') ?? '')),
   );
   const { image, command } = main;
-  const looksLikeJob = isJob({ name: object.metadata.name, image, command: family === null ? command : [], hasPorts });
+  // A cluster's cutover starts nothing, so its tunnels start with the application.
+  const looksLikeJob =
+    !isTunnelImage(image) &&
+    isJob({ name: object.metadata.name, image, command: family === null ? command : [], hasPorts });
   // An image that is built on a database image may only make backups.
   if (family !== null && (databaseFamily(image, []) !== null || !looksLikeJob))
     return { ...described, role: 'database', family };

@@ -105,21 +105,28 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'compare':
       return target.compare();
     case 'hand-over':
-      return [
-        {
-          title: 'List the DNS records, the paused services, the kept items and the remaining work',
-          ...target.handOver(),
-          ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
-        },
-      ];
+      return handOverActions(target);
     case 'update-system-file':
-      return [
-        {
-          title: `Save the new address of target ${site.host.name}`,
-          ...(target.move?.() ?? task('move-site', target.args)),
-        },
-      ];
+      return moveActions(site, target);
   }
+}
+
+function handOverActions(target: SiteActions): StepAction[] {
+  const list = {
+    title: 'List the DNS records, the paused services, the kept items and the remaining work',
+    ...target.handOver(),
+    ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
+  };
+  return [list, ...(target.startTunnels?.('hand-over') ?? [])];
+}
+
+/** This step follows the cutover in every runbook, so the tunnels need no step of their own. */
+function moveActions({ host }: RebuildSite, target: SiteActions): StepAction[] {
+  const move = {
+    title: `Save the new address of target ${host.name}`,
+    ...(target.move?.() ?? task('move-site', target.args)),
+  };
+  return [move, ...(target.startTunnels?.('cutover') ?? [])];
 }
 
 const SELECT_SNAPSHOT: StepAction = {

@@ -90,6 +90,7 @@ const COMMON = {
 const HOST = {
   'install-packages': { args: Consent, printed: 'never', queue: 'packages' },
   'install-reviewed-packages': { args: Consent, printed: 'never', queue: 'packages' },
+  'start-tunnels': { args: z.object({ at: z.enum(['hand-over', 'cutover']) }), printed: 'steps' },
   'health-endpoint': { args: z.object({ url: Text }), printed: 'steps' },
   'health-request': { args: Page, printed: 'steps' },
 } satisfies Declarations;

@@ -51,6 +51,14 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
       },
     ],
     handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', { lists: 'kept-files' }) }),
+    startTunnels: (at) => [
+      {
+        title: at === 'cutover' ? 'Start the paused tunnels and VPNs' : 'Start the tunnels that another system needs',
+        run: there(['sh', '-s'], true),
+        by_hand: 'The input is the release command of each. Skip this if there are none.',
+        ...task('start-tunnels', { at }),
+      },
+    ],
     move: () => ({ run: there(['sh', '-c', 'echo "$SUDO_USER"']), ...task('move-site', { prints: 'sudo-user' }) }),
     requestUrl: (works) => [
       {

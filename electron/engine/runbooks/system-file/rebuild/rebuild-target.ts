@@ -38,6 +38,7 @@ export interface SiteActions {
   compare(): StepAction[];
   /** The task `hand-over`, and its command if it needs one. */
   handOver(): Pick<StepAction, 'task' | 'run'>;
+  startTunnels?(at: 'hand-over' | 'cutover'): StepAction[];
   /** The task `move-site` with its command, if it needs one. */
   move?(): Pick<StepAction, 'task' | 'run'>;
   /** The request goes to the new site, whatever DNS says. */

@@ -8,6 +8,7 @@ import { HANDOVER } from './texts.ts';
 import { findingsFor, keyOf } from '../../../../../electron/contract/findings.ts';
 import { Card } from '../../../components/Card.tsx';
 import { FindingList } from '../../../components/FindingList.tsx';
+import { announceTunnels } from '../../../../../electron/contract/rebuild.ts';
 
 function UnfinishedClients({ incident, system }: { incident: string; system: string }) {
   const query = useQuery('incident.unfinished-clients', { id: incident, system });
@@ -37,11 +38,16 @@ export function CutoverFindings({ view: { incident, findings = [] } }: { view: R
 
 export function CutoverChanges({ view: { incident, system, rebuild } }: { view: RunView }) {
   if (rebuild?.handover == null) return null;
-  const { dns, action_items: items } = rebuild.handover;
+  const { dns, paused, action_items: items } = rebuild.handover;
   return (
     <>
       {incident != null && <UnfinishedClients incident={incident.id} system={system} />}
       <DnsRecords dns={dns} isPending />
+      {announceTunnels(paused).map((text) => (
+        <Notice key={text} tone="amber">
+          {text}
+        </Notice>
+      ))}
       {items.length > 0 && (
         <div>
           <p className="semi">{HANDOVER.itemsAtCutover}</p>
