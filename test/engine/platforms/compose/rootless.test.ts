@@ -91,3 +91,20 @@ it('accepts a rootless target, and names what its account may not do', async () 
     expect.stringContaining('publish port'),
   ]);
 });
+
+it("warns if the target refuses API versions that a user of Docker's socket may need", async () => {
+  const shop = await storeSnapshot(folder, await sampleShop());
+  const socket = { kind: 'bind', source: '/run/docker.sock', target: '/run/docker.sock', is_read_only: true } as const;
+  const withSocket = { ...shop, workloads: shop.workloads.map((workload) => ({ ...workload, mounts: [socket] })) };
+  const warns = (snapshot: typeof shop, minimum: string): boolean => {
+    const facts = new HostFacts(`min-api ${minimum}`);
+    const { findings } = judgeEngine({
+      snapshot,
+      settings: { compose: 'shop', on: 'server' },
+      facts,
+      store: new SnapshotStore(folder),
+    });
+    return findings.some(({ text }) => text.includes('refuses API versions'));
+  };
+  expect([warns(withSocket, '1.44'), warns(withSocket, '1.24'), warns(shop, '1.44')]).toEqual([true, false, false]);
+});

@@ -11,6 +11,7 @@ inspect_engine() {
   info=$("$engine" info --format "$1") || return
   [ -n "${info%% *}" ] || return
   echo "engine ${info%% *}"
+  [ "$engine" != docker ] || docker version --format 'min-api {{.Server.MinAPIVersion}}'
   storage=${info#* }
   "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}'
   "$engine" ps --filter "$2" --format 'running {{.Names}}'

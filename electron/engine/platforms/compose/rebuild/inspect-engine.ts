@@ -16,6 +16,7 @@ import { judgeTimeZone } from '../../../rebuild/time-zone.ts';
 import { spaceForImages } from '../../../rebuild/restored-sizes.ts';
 import { readImageBytes } from '../../../rebuild/read-sizes.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
+import { isPausedTunnel } from '../../../snapshots/inventory/tunnels.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -92,6 +93,24 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
     : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
 }
 
+/** Every Docker before 29 accepts API 1.24, and the clients in older images rely on that. */
+function judgeApiVersion({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const minimum = facts.text('min-api');
+  const isRaised = Number(minimum.split('.')[1]) > 24 && majorOf(projectOf(snapshot).engine_version) < 29;
+  const clients = snapshot.workloads.filter(({ mounts }) =>
+    mounts.some(({ source }) => source.endsWith('/docker.sock')),
+  );
+  if (!isRaised || clients.length === 0) return [];
+  const names = clients.map(({ name }) => name).join(', ');
+  return [
+    warning(
+      'software',
+      `Docker's socket is mounted in ${names}. The target refuses API versions below ${minimum}, which production accepted.`,
+      'Add "min-api-version": "1.24" to /etc/docker/daemon.json on the target, and restart Docker.',
+    ),
+  ];
+}
+
 function judgeRootless({ snapshot, facts }: Inspected): RebuildFinding[] {
   const findings: RebuildFinding[] = [];
   const folders = facts.all('unwritable').map((words) => words.join(' '));
@@ -149,8 +168,9 @@ function judgeContainerdDisk({ facts }: Inspected, imageBytes: number): RebuildF
 }
 
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
+  const tunnels = snapshot.workloads.filter(isPausedTunnel).map(({ name }) => name);
   return pausedServices(snapshot, settings)
-    .filter((name) => settings.paused?.includes(name) !== true)
+    .filter((name) => settings.paused?.includes(name) !== true && !tunnels.includes(name))
     .map((name) =>
       warning(
         'snapshot',
@@ -185,6 +205,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
   return {
     findings: [
       ...judgeSoftware(inspected),
+      ...judgeApiVersion(inspected),
       ...judgeRootless(inspected),
       ...judgeContainerdDisk(inspected, imageBytes),
       ...judgeArguments(inspected),
