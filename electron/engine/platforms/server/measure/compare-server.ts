@@ -62,13 +62,7 @@ const SSH: Section<Setting> = {
   noun: 'setting',
   list: ({ ssh }) => ssh,
   describe: valueOf,
-  excuse({ name, after }, sides) {
-    const isLock =
-      /^(?:authorized|trusteduserca|revokedkeys)/u.test(name) ||
-      (name.endsWith('authentication') && after?.value === 'no');
-    if (sides.found.is_locked && isLock) return LOCKED;
-    return sides.found.ssh?.length === 0 ? inSandbox(sides) : null;
-  },
+  excuse: (_, sides) => (sides.found.ssh?.length === 0 ? inSandbox(sides) : null),
 };
 
 /** Returns production with the addresses and the interface name that the rebuild has put into its settings. */

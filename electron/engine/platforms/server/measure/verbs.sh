@@ -59,7 +59,7 @@ do_state_iptables() {
   done
 }
 
-# The exception for the operator's login ends with the return to normal.
+# The exception for the operator's login and the locks after an attack end with the return to normal.
 do_state_ssh() {
   command -v sshd >/dev/null || return 0
   grep -v '^Include /etc/ssh/blackstart-recovery/' /etc/ssh/sshd_config | sshd -T -f /dev/stdin
