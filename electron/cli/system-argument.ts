@@ -11,6 +11,7 @@ import { type LibraryEntry, listUnloaded } from '../engine/runbooks/format/libra
 import { chooseFrom } from './run-in-terminal/choose-from.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
+import { resolveServerPart } from '../engine/data-folder/open/server-parts.ts';
 
 export const SYSTEM_OR_RUNBOOK = ['<system>', 'system name, runbook ID or runbook path'] as const;
 
@@ -29,7 +30,7 @@ export function requireSystem(
   if (!(otherMeaning instanceof EngineError) || otherMeaning.code !== 'not-found') throw otherMeaning;
   const entries = library.list();
   const systems = listSystems(entries);
-  const system = findSystem(systems, name);
+  const system = findSystem(systems, name) ?? findSystem(systems, resolveServerPart(library, name));
   if (system !== undefined) return system;
   const { missing_paths: missing } = listUnloaded(entries);
   if (missing.length > 0)

@@ -23,6 +23,8 @@ export const ScanRequest = z.strictObject({
   select: z.array(Text),
   /** Selects everything that is not a system yet. `name` and `select` are then not used. */
   all: z.boolean().optional(),
+  /** Proposes single services and the host's jobs instead of the server system. */
+  without_server: z.boolean().optional(),
   into: Text,
   via: Text,
   identity: Text,
@@ -161,6 +163,8 @@ export const SystemProposal = z.object({
   sql_databases: z.array(z.string()),
   /** The outside buckets whose copy can be named like the backup of a data item. */
   buckets: z.array(ProposedData.pick({ id: true, name: true })).optional(),
+  /** The folders that a server's snapshot stores, unless one is given a backup or is excluded. */
+  small_folders: z.array(z.object({ id: z.string(), name: z.string() })).optional(),
   template: ProposedTemplate.optional(),
   settings: AddSettings,
 });

@@ -18,6 +18,7 @@ export async function scanSource(context: AddContext, name: string): Promise<Ser
   const request: ScanRequest = {
     name,
     all: options.all,
+    without_server: options.withoutServer,
     template: readTemplate(options),
     via,
     sudo,

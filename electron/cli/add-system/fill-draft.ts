@@ -17,6 +17,7 @@ import {
   sandboxServerOf,
   splitPair,
   withOptions,
+  withResolvedSystems,
 } from './options.ts';
 
 interface PreparedRow {
@@ -30,11 +31,11 @@ interface PreparedRow {
 /** The options are checked before the slow restore tests, and applied again over what those propose. */
 async function prepareRow(session: Session, draft: Draft, options: AddOptions): Promise<PreparedRow> {
   draft.settings = withOptions(draft.proposal, draft.settings, options);
-  const { data: items, buckets = [] } = draft.proposal;
+  const { data: items, buckets = [], small_folders } = draft.proposal;
   const pairs = options.backupFor
     .map((pair) => splitPair('--backup-for', pair))
     .filter(([, path]) => !namesSnapshot(path))
-    .map(([data, path]) => [findData({ data: [...items, ...buckets] }, data), path] as const);
+    .map(([data, path]) => [findData({ data: [...items, ...buckets], small_folders }, data), path] as const);
   const token = await readNamedSecret(
     { env: options.checkTokenEnv, file: options.checkTokenFile },
     'The token of the health check',
@@ -73,10 +74,11 @@ export async function fillDraft({ session, options, dialog }: AddContext, server
   const { selected, named, proposal } = server;
   const isSetup = selected.some((draft) => draft.proposal.change !== 'extend');
   server.wantsNightly = !proposal.nightly.is_scheduled && (options.nightly ?? (asker !== null && isSetup));
-  requireKnownSystems(options, server.addition.listSystems());
+  const resolved = withResolvedSystems(options, (name) => server.addition.resolveName(name));
+  requireKnownSystems(resolved, server.addition.listSystems());
   const rows: PreparedRow[] = [];
   for (const draft of selected)
-    rows.push(await prepareRow(session, draft, optionsOfSystem(options, draft.addition.system)));
+    rows.push(await prepareRow(session, draft, optionsOfSystem(resolved, draft.addition.system)));
   const lacksBackups = rows.some(
     ({ draft, pairs }) => pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0,
   );

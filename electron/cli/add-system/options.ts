@@ -25,6 +25,7 @@ export interface CheckOptions {
 
 export interface AddOptions extends SourceOptions, CheckOptions {
   all?: boolean;
+  withoutServer?: boolean;
   from?: string;
   template?: string;
   param?: string[];
@@ -107,6 +108,7 @@ export function withCheckOptions(command: CliCommand): CliCommand {
 export function withAddOptions(command: CliCommand): CliCommand {
   command
     .option('--all', 'add everything on the server or cluster that is not a system yet')
+    .option('--without-server', 'propose single services and jobs instead of the server system')
     .option(
       '--from <source>',
       'ssh://[USER@]HOST[:PORT], kubernetes://CONTEXT[/NAMESPACE], or the path of a Compose file',
@@ -217,6 +219,14 @@ export function requireKnownSystems(options: AddOptions, systems: readonly strin
     });
 }
 
+export function withResolvedSystems(options: AddOptions, resolve: (name: string) => string): AddOptions {
+  if (options.all !== true) return options;
+  const resolved = { ...options };
+  for (const field of PAIR_OPTIONS)
+    resolved[field] = options[field].map((pair) => pair.replace(/^[^/=]+(?=\/)/u, resolve));
+  return resolved;
+}
+
 export function optionsOfSystem(options: AddOptions, system: string): AddOptions {
   if (options.all !== true) return options;
   const own = { ...options };
@@ -232,14 +242,23 @@ function unknownName(name: string, what: string, known: readonly string[]): Engi
   });
 }
 
-type WithData = { data: readonly Pick<ProposedData, 'id' | 'name' | 'stored_in'>[] };
+type WithData = { data: readonly Pick<ProposedData, 'id' | 'name' | 'stored_in'>[] } & Pick<
+  SystemProposal,
+  'small_folders'
+>;
 
 /** Accepts an id such as volume:uploads, or the name alone if it is unique. */
-export function findData({ data }: WithData, name: string, others: readonly string[] = []): string {
+export function findData(
+  { data, small_folders: small = [] }: WithData,
+  name: string,
+  others: readonly string[] = [],
+): string {
   const isNamed = (one: { id: string; name: string }): boolean => one.id === name || one.name === name;
   // The volume of a database server is not listed itself, and stands for its database.
   const [item, second] = data.filter(data.some(isNamed) ? isNamed : ({ stored_in = [] }) => stored_in.some(isNamed));
   if (item !== undefined && second === undefined) return item.id;
+  const stored = small.find(isNamed);
+  if (stored !== undefined) return stored.id;
   throw unknownName(name, others.length > 0 ? 'service or data' : 'database, volume or folder', [
     ...others,
     ...data.map(({ id }) => id),

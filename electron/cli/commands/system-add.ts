@@ -28,6 +28,7 @@ import { provePaths } from '../prove/prove-paths.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { findExisting } from '../../engine/features/add-system/scan-production.ts';
 import { placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
+import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
 
 export function systemAddCommand(): CliCommand {
   const command = withAddOptions(new CliCommand('add'));
@@ -40,12 +41,14 @@ export function systemAddCommand(): CliCommand {
       'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --backups and no --from, a new system only restores data, as after prove --save.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
     )
     .example('blackstart system add --all --from ssh://root@app1.example.com --backups /mnt/nas/restic')
-    .handle((session, name: string | undefined) => {
+    .handle((session, typed: string | undefined) => {
       const options = command.optsWithGlobals<AddOptions>();
-      requireValidOptions(name, options);
+      requireValidOptions(typed, options);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
         const { backups, from, yes } = options;
+        const name =
+          typed === undefined || from !== undefined ? typed : resolveServerPart(session.writer().library, typed);
         if (name === undefined || backups === undefined || from !== undefined || hasSource(session, name))
           return addSystems(contextOf(session, options, signal), name ?? '', signal);
         refuseSourceOptions(givenFlags(command));

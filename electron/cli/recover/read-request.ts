@@ -9,6 +9,7 @@ import { readRunParams, readStartFields, type RunOptions } from '../run-options.
 import type { Session } from '../session.ts';
 import { chooseRunbook } from '../system-argument.ts';
 import { type EarlierStart, findEarlierStart, findPlannedTargets, withEarlierStart } from './earlier-start.ts';
+import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
@@ -110,7 +111,7 @@ export function listNames(folder: DataFolder, names: readonly string[], { all = 
     throw new EngineError('usage', all ? '--all takes no system names.' : 'No system is named.', {
       hint: 'Name the systems, or use --all.',
     });
-  if (!all) return [...names];
+  if (!all) return [...new Set(names.map((name) => resolveServerPart(folder.library, name)))];
   const own = listChoices(folder).flatMap(({ system, is_example }) => (is_example ? [] : [system]));
   const broken = folder.library.list().find(({ runbook }) => runbook === null);
   // Leaving out a system silently would end in "all systems recovered".

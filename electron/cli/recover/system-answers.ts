@@ -5,6 +5,7 @@ import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { Answers, AnswersFile } from '../../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers } from '../../engine/recovery/run/manager/pending-inputs.ts';
 import type { Session } from '../session.ts';
+import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
 
 /** The answers at the top level apply to every system. */
 const IncidentAnswers = AnswersFile.extend({ systems: z.record(z.string(), Answers).optional() });
@@ -30,10 +31,16 @@ export function readIncidentAnswers(
 ): { shared: Answers; own: Record<string, Answers>; packages?: PackageConsent } {
   if (file === undefined) return { shared: {}, own: {} };
   const {
-    systems: own = {},
+    systems: named = {},
     install_packages: packages,
     ...shared
   } = parseYamlOrThrow(IncidentAnswers, session.readText(file), file);
+  const resolve = (name: string): string =>
+    systems.includes(name) ? name : resolveServerPart(session.reader().library, name, systems);
+  const groups = [...Map.groupBy(Object.entries(named), ([name]) => resolve(name))];
+  const own = Object.fromEntries(
+    groups.map(([system, parts]) => [system, mergeAnswers(parts.map(([, part]) => part))]),
+  );
   const foreign = Object.keys(own).find((name) => !systems.includes(name));
   if (foreign !== undefined)
     throw new EngineError('usage', `${file} has answers for ${foreign}, which is not part of this recovery.`, {

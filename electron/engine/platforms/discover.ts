@@ -4,7 +4,7 @@ import { parseClusterAddress } from '../../contract/cluster-address.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 import type { TargetOf } from '../../contract/system.ts';
-import type { Discovery } from '../snapshots/sources/candidate.ts';
+import { type Discovery, type Candidate } from '../snapshots/sources/candidate.ts';
 import type { SourceFolder } from '../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { PLATFORMS } from './registry.ts';
@@ -49,6 +49,13 @@ function parseCluster(text: string): TargetOf<'kubernetes'> {
   return { kubernetes: context, ...(namespace === '' ? {} : { namespace }) };
 }
 
+/** A host is often named after the project or service that it runs. */
+function withOwnName(candidate: Candidate, _: number, all: readonly Candidate[]): Candidate {
+  const { kind, name } = candidate;
+  const isTaken = all.some((other) => other !== candidate && other.name.toLowerCase() === name.toLowerCase());
+  return kind === 'server' && isTaken ? { ...candidate, name: `${name}-server` } : candidate;
+}
+
 /**
  * Returns at least one candidate.
  * @throws EngineError with the reason `no-engine` or `nothing-deployed`, or an error of `ProductionHost.use`
@@ -75,7 +82,7 @@ export async function discover(folder: SourceFolder, from: DiscoverFrom, signal:
   const subject = { verbs: onHost.map(({ verbs }) => verbs).join('\n'), variables: {} };
   return ProductionHost.use({ folder, place: from.host }, subject, signal, async (host) => {
     const found = await Promise.all(onHost.map(({ find }) => find(host)));
-    const candidates = found.flatMap((discovery) => discovery.candidates);
+    const candidates = found.flatMap((discovery) => discovery.candidates).map(withOwnName);
     const problems = found.flatMap((discovery) => discovery.problems);
     if (candidates.length > 0) {
       const server = await readHostFacts(host);

@@ -23,12 +23,20 @@ export function selectCandidate(
     if (found !== undefined) return found;
     throw problems[0] ?? unknownName(name, candidates);
   });
-  const namesake = named(system);
+  const parts = candidates.filter(({ kind }) => kind !== 'server');
+  const namesake = preferApplication(named(system), parts);
   const isLeftover = namesake?.isSecondary === true && !namesake.isRunning;
   const [first = isLeftover ? undefined : namesake] = chosen;
-  if (first === undefined && denied !== undefined) throw denied;
-  if (first === undefined) return findOnly(candidates);
+  const obstacle = parts.length === 0 ? problems[0] : denied;
+  if (first === undefined && obstacle !== undefined) throw obstacle;
+  if (first === undefined) return findOnly(parts);
   return chosen.length > 1 ? { name: first.name, settings: mergeSettings(first, chosen) } : first;
+}
+
+/** On a host with one application, the host's name has always selected that application. */
+function preferApplication(named: Candidate | undefined, parts: readonly Candidate[]): Candidate | undefined {
+  const hasOne = parts.filter(({ isSecondary }) => isSecondary !== true).length === 1;
+  return named?.kind === 'server' && hasOne ? undefined : named;
 }
 
 function findOnly(candidates: readonly Candidate[]): Candidate | null {

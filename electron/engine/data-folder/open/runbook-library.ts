@@ -17,6 +17,7 @@ import { readTrustedKeys } from './trusted-keys.ts';
 import { withoutHiddenExamples } from '../../runbooks/format/examples.ts';
 
 export interface RunbookLibrary {
+  readonly dataDir: string;
   list(): LibraryEntry[];
   /** Returns the entries of `list` that parse successfully. */
   runbooks(): Runbook[];
@@ -62,6 +63,7 @@ export function openLibrary(
   // A user who names the folders has asked for every runbook in them.
   const listInUse = (): LibraryEntry[] => (withKit ? withoutHiddenExamples(dataDir, list()) : list());
   return {
+    dataDir,
     list,
     inUse: { list: listInUse, runbooks: () => listInUse().flatMap(({ runbook }) => runbook ?? []) },
     runbooks: () => list().flatMap(({ runbook }) => runbook ?? []),

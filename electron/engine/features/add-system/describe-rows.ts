@@ -13,7 +13,7 @@ import { describeDifferences } from '../../../contract/backup-comparison.ts';
 import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sourceKindOf } from '../../../contract/system.ts';
-import { formatBytes, joinWithAnd, pluralize, systemName } from '../../../contract/wording.ts';
+import { formatBytes, joinWithAnd, pluralize, systemName, capitalize } from '../../../contract/wording.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
@@ -21,6 +21,7 @@ import type { ServerLinks } from './row-links.ts';
 import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
+import { jobsOf } from '../../platforms/jobs/paused-state.ts';
 
 export type Details = NonNullable<ProposedRow['details']>;
 
@@ -34,9 +35,20 @@ const MAX_NAMES = 3;
 
 const listSome = (names: readonly string[]): string => listNames([...new Set(names)], MAX_NAMES);
 
+function describeServer({ runtime, workloads }: Deployment): string | null {
+  if (runtime.kind !== 'server') return null;
+  const release = capitalize(runtime.release.replace(/ \S+$/u, ''));
+  const services = workloads.filter(({ name }) => name.endsWith('.service'));
+  const counts = Object.entries({ service: services.length, job: runtime.jobs.length });
+  return [release, ...counts.flatMap(([noun, count]) => (count === 0 ? [] : pluralize(count, noun, `${noun}s`)))].join(
+    ', ',
+  );
+}
+
 function describeRuntime({ subject, candidate }: Row, deployment: Deployment | undefined): string {
   const { settings } = subject.source;
   if ('container' in settings && settings.container !== undefined) return `${settings.engine ?? 'docker'} run`;
+  if ('server' in settings) return (deployment && describeServer(deployment)) ?? 'Whole server';
   const jobs = deployment && runtimeFacts(deployment).jobs;
   if (jobs !== undefined) {
     const schedulers = listSome(jobs.map(({ kind }) => (kind === 'timer' ? 'timer' : 'cron')));
@@ -49,14 +61,14 @@ function describeRuntime({ subject, candidate }: Row, deployment: Deployment | u
 }
 
 function describeAddress(deployment: Deployment): string {
-  const { routes = [], jobs } = runtimeFacts(deployment);
+  const { routes = [] } = runtimeFacts(deployment);
   const proxied = proxiedUrlsOf(deployment).flatMap(({ url }) => URL.parse(url)?.host ?? []);
   const names = [...proxied, ...routes.map(({ name }) => name)];
   if (names.length > 0) return listSome(names);
   const published = deployment.workloads.flatMap(({ ports }) => ports).filter(({ address }) => !isLoopback(address));
   const ports = [...new Set(published.map(({ port }) => port))].sort((a, b) => a - b);
   if (ports.length > 0) return `${ports.length === 1 ? 'Port' : 'Ports'} ${listSome(ports.map(String))}`;
-  return jobs === undefined ? 'Internal' : '';
+  return modelOf(deployment).hasOnlyJobs ? '' : 'Internal';
 }
 
 function countData({ data }: Deployment, items: readonly { id: string }[]): string {
@@ -91,8 +103,8 @@ function describeData(row: SelectedRow, details: Details): ProposedRow['data'] {
   const bytes = kept.reduce((sum, { size }) => sum + (size ?? 0), 0);
   if (kept.length > 0)
     return { state: 'ok', text: `${countData(deployment, kept)}${bytes > 0 ? `, ${formatBytes(bytes)}` : ''}` };
-  const jobs = runtimeFacts(deployment).jobs?.map(({ name }) => name);
-  if (jobs !== undefined) return { state: 'none', text: `${listSome(jobs)}; paused after a rebuild` };
+  const jobs = jobsOf(deployment).map(({ name }) => name);
+  if (modelOf(deployment).hasOnlyJobs) return { state: 'none', text: `${listSome(jobs)}; paused after a rebuild` };
   const { length } = proposal.certificates;
   const certificates = length === 0 ? '' : `; ${pluralize(length, 'certificate', 'certificates')}`;
   const none = isDataUnknown(deployment, []) ? 'No data found' : 'No data';

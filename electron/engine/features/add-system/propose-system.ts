@@ -169,7 +169,7 @@ function listConfigFolders({ deployment: { workloads, data }, files }: Reading):
 function titleOf(settings: SnapshotSettings): string {
   const name = modelOf(settings).nameOf(settings);
   const label = SOURCE_LABELS[sourceKindOf(settings)];
-  return name === HOST_JOBS ? label : `${label} ${name}`;
+  return name === HOST_JOBS || modelOf(settings).isWholeServer ? label : `${label} ${name}`;
 }
 
 function describeServer(

@@ -6,7 +6,7 @@ import { joinWithAnd } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
 import { jobsNaming } from '../../platforms/jobs/named-systems.ts';
-import { ITEM_ID } from '../../platforms/server/server-item.ts';
+import { ITEM_ID, WHOLE_SERVER } from '../../platforms/server/server-item.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import {
   type LinkedSystem,
@@ -59,7 +59,7 @@ export function toLinked({ addition }: SelectedRow): LinkedSystem {
 function findProvider({ at }: Need, rows: readonly Row[]): Row | undefined {
   const ids = [
     ...('namespace' in at ? [ITEM_ID.namespace(at.namespace)] : []),
-    ...('unit' in at ? [ITEM_ID.unit(at.unit)] : []),
+    ...('unit' in at ? [ITEM_ID.unit(at.unit), WHOLE_SERVER] : []),
     ...('container' in at ? [ITEM_ID.container(at.container), ITEM_ID.project(at.project)] : []),
   ];
   return rows.find((row) => isLeftOut(row) && listItemsOfRow(row).some((id) => ids.includes(id)));

@@ -39,6 +39,8 @@ import {
   nameOfRow,
   type Row,
   siteOfSubject,
+  isServerRow,
+  listSuperseded,
 } from './server-rows.ts';
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
 import { proposeNightly } from './nightly-offer.ts';
@@ -48,6 +50,8 @@ import { clusterObjectsOf } from '../../snapshots/links/cluster-links.ts';
 import type { FindingCode } from '../../../contract/findings.ts';
 import { createFinding } from '../../findings/create-finding.ts';
 import { describeUnusedBackups, listRowFindings } from './row-findings.ts';
+import { adviseServerSystem } from './server-advice.ts';
+import { namesPartOf } from '../../data-folder/open/server-parts.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>> & SharedSandbox;
 
@@ -56,6 +60,8 @@ export class ServerAddition {
   doubtedRow: string | null = null;
   readonly #folder: DataFolder;
   readonly #server: string | null;
+  /** A host was searched, rather than a cluster or a file. */
+  readonly #isHostScan: boolean;
   readonly #rows: Row[];
   readonly #stored: LinkedSystem[];
   readonly #backups: FoundBackups;
@@ -71,6 +77,7 @@ export class ServerAddition {
     this.#folder = folder;
     this.#rows = createRows(folder, found);
     this.#server = this.#rows.map(({ subject }) => siteOfSubject(subject))[0] ?? null;
+    this.#isHostScan = found.server !== undefined;
     this.#stored = listStoredSystems(folder);
     this.#problems = found.problems.map(describeError);
     this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
@@ -137,11 +144,15 @@ export class ServerAddition {
     for (const row of rows.filter(({ added }) => added === undefined)) {
       if (mustBeRead(row) && this.#leftovers.hasIgnored()) await this.#glanceAt(row, search);
       const isInUse = row.candidate?.isRunning === true && row.candidate.isOptional !== true;
-      const isProposed = isInUse && !this.#leftovers.isIgnored(row) && !this.#isNoSystem(row);
+      const isProposed = isInUse && !this.#needsChoice(row) && !this.#isNoSystem(row);
       if (this.#wasSelected(row) ?? isProposed) await this.#tryReading(row, search);
     }
     for (const row of this.#listProviders(this.#link()))
-      if (this.#wasSelected(row) !== false && !this.#leftovers.isIgnored(row)) await this.#tryReading(row, search);
+      if (this.#wasSelected(row) !== false && !this.#needsChoice(row)) await this.#tryReading(row, search);
+  }
+
+  #needsChoice(row: Row): boolean {
+    return this.#leftovers.isIgnored(row) || (isServerRow(row) && listSuperseded(this.#rows).length > 0);
   }
 
   #isNoSystem(row: Row): boolean {
@@ -237,6 +248,7 @@ export class ServerAddition {
       findings: [
         ...described.flatMap(({ row, shown }) => listRowFindings(row, shown.details, context)),
         ...left.findings,
+        ...notes('prerequisite', this.#isHostScan ? adviseServerSystem(this.#rows) : []),
         ...notes('not-protected', adviseRefresh(this.#rows, left.findings)),
         ...notes('unrestored-files', describeUnusedBackups(selected, ofAdded)),
         ...notes('unrestored-files', describeUnrestoredFiles(this.#rows, this.#stored)),
@@ -260,6 +272,13 @@ export class ServerAddition {
     return this.#rows.map((row) => row.subject.existing?.definition.system ?? systemIdOf(nameOfRow(row)));
   }
 
+  /** Returns the selected server system for the name of one of its parts, and otherwise the name itself. */
+  resolveName(name: string): string {
+    const server = this.#rows.filter(isSelected).find(isServerRow);
+    if (server === undefined || this.listSystems().includes(name)) return name;
+    return namesPartOf(server.reading.deployment, name) ? server.addition.system : name;
+  }
+
   /** @throws EngineError `refused` unless the row is selected. */
   additionOf(id: string): SystemAddition {
     const [addition] = this.#additions(this.#rows.filter((row) => row.id === id));
@@ -280,7 +299,7 @@ export class ServerAddition {
   }
 
   edit(row: string, settings: AddSettings): void {
-    this.additionOf(row).settings = settings;
+    this.additionOf(row).edit(settings);
     this.#link();
   }
 

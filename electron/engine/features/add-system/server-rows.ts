@@ -55,10 +55,15 @@ export function listItemsOfRow({ added, subject, reading, candidate }: Row): str
 }
 
 /** True if only a reading tells which items the row has, as for the host's jobs. */
-export function mustBeRead({ subject }: Row): boolean {
-  const { settings } = subject.source;
-  return !('server' in settings) && itemsOf(settings, null).length === 0;
-}
+export const mustBeRead = ({ subject }: Row): boolean => itemsOf(subject.source.settings, null).length === 0;
+
+export const isServerRow = ({ subject }: Row): boolean => modelOf(subject.source.settings).isWholeServer === true;
+
+const isPartOfServer = (settings: SnapshotSettings): boolean => 'systemd' in settings || 'jobs' in settings;
+
+/** Returns the existing systems that a server system would have a second time. */
+export const listSuperseded = (rows: readonly Row[]): Row[] =>
+  rows.filter(({ added, subject }) => added !== undefined && isPartOfServer(subject.source.settings));
 
 /** True for a database server or a proxy that an application's system includes. */
 export function isPartOfOthers(row: Row, rows: readonly Row[]): boolean {
@@ -130,9 +135,9 @@ export function createRows(folder: DataFolder, found: FoundSystems): Row[] {
     const subject = { ...first.subject, name: title, existing: file, source: { ...first.subject.source, settings } };
     rows.set(id, { id, subject, added: { file, items: listItemsOf(folder, file) }, isSelected: false });
   }
-  const hasServer = candidates.some(({ kind }) => kind === 'server');
-  const isOfServer = ({ kind }: Candidate): boolean => hasServer && (kind === 'systemd' || kind === 'jobs');
-  for (const { subject, ...candidate } of candidates.filter((one) => selected !== null || !isOfServer(one))) {
+  const hasServer = candidates.some(({ kind }) => kind === 'server') || [...rows.values()].some(isServerRow);
+  const proposed = candidates.filter(({ settings }) => !hasServer || !isPartOfServer(settings));
+  for (const { subject, ...candidate } of proposed) {
     const id = idOf(candidate.settings);
     if (!rows.has(id))
       rows.set(id, { id, subject: withFreeName(folder, subject, taken), candidate, isSelected: false });

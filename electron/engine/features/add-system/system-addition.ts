@@ -60,6 +60,7 @@ import { proposeTemplate } from './propose-template.ts';
 import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
 import { settleSmallFolders } from './small-folders.ts';
+import { listSmallFolders } from '../../platforms/server/small-state.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -87,6 +88,9 @@ export class SystemAddition {
   #scan: Scan;
   /** The scan of a whole server with all its small folders, because a later backup may have one. */
   readonly #unsettled: Pick<Scan, 'reading' | 'measured'> | null;
+  #unsettledOffers: Offers = new Map();
+  /** The ids of the data items that a person has named a backup for. */
+  readonly #covered: Set<string>;
   readonly #backups: FoundBackups;
   readonly #row: string;
   #surroundings: Surroundings = { depends_on: [], siblings: [] };
@@ -107,6 +111,7 @@ export class SystemAddition {
     this.#folder = folder;
     this.#scan = scan;
     this.#unsettled = 'server' in scan.source.settings ? { reading: scan.reading, measured: scan.measured } : null;
+    this.#covered = new Set(earlier && earlier.#covered);
     this.#backups = shared.backups;
     this.#row = shared.row;
     this.#useCopies(earlier?.copies ?? {});
@@ -119,6 +124,7 @@ export class SystemAddition {
   proposal(): SystemProposal {
     const { siblings } = this.#surroundings;
     const adoption = this.#adoption();
+    const small = this.#unsettled && listSmallFolders(this.#unsettled.reading.deployment);
     const described = describeScan(this.#scan, this.#offers);
     return {
       ...described,
@@ -132,6 +138,7 @@ export class SystemAddition {
       other_systems: [...new Set([...listOtherSystems(this.#folder.library, this.system), ...siblings])],
       exclusions: listExclusions(this.#scan.reading.deployment),
       buckets: listBuckets(this.reading.deployment).map(({ id, name }) => ({ id, name: `s3://${name}` })),
+      ...(small && { small_folders: small.map((name) => ({ id: `folder:${name}`, name })) }),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
   }
@@ -166,6 +173,11 @@ export class SystemAddition {
     const proposed = this.#propose();
     this.settings = withNewProposal(this.settings, this.#proposed, proposed);
     this.#proposed = proposed;
+  }
+
+  edit(settings: AddSettings): void {
+    this.settings = settings;
+    this.#settleSmallFolders();
   }
 
   useSurroundings(surroundings: Surroundings): void {
@@ -248,6 +260,8 @@ export class SystemAddition {
     if (covering !== undefined)
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.#backups.search(source, search);
+    const wasCovered = this.#covered.has(id);
+    this.#covered.add(id);
     await this.update(search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
     if (offer !== undefined) {
@@ -255,6 +269,8 @@ export class SystemAddition {
       // The health check may now find its text in this backup.
       return this.update(search);
     }
+    if (!wasCovered) this.#covered.delete(id);
+    this.#settleSmallFolders();
     const given = this.#backups.verified(this.#row).filter(({ proof }) => found.includes(proof.backup.pattern));
     const [aboutExport] = describeExports(reading.deployment, given);
     const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
@@ -282,6 +298,7 @@ export class SystemAddition {
   /** Matches the data with the backups that have been found so far. */
   async update(search: BackupSearch): Promise<void> {
     this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(this.#row));
+    this.#matchSmallFolders();
     this.#settleSmallFolders();
     const {
       reading: { deployment },
@@ -297,14 +314,23 @@ export class SystemAddition {
     this.#proposeAgain();
   }
 
-  #settleSmallFolders(): void {
+  #matchSmallFolders(): void {
     if (this.#unsettled === null) return;
     const {
       reading: { deployment },
       measured,
     } = this.#unsettled;
-    const offers = offerWithImports(listData(deployment), { deployment, measured }, this.#backups.verified(this.#row));
-    this.#scan = settleSmallFolders({ ...this.#scan, ...this.#unsettled }, offers);
+    this.#unsettledOffers = offerWithImports(
+      listData(deployment),
+      { deployment, measured },
+      this.#backups.verified(this.#row),
+    );
+  }
+
+  #settleSmallFolders(): void {
+    if (this.#unsettled === null) return;
+    const decided = [...this.#covered, ...Object.keys(this.settings.exclude)];
+    this.#scan = settleSmallFolders({ ...this.#scan, ...this.#unsettled }, this.#unsettledOffers, decided);
   }
 
   #evidence(covers: AddSettings['covers']): CheckEvidence {

@@ -15,6 +15,7 @@ import type { HostSpec } from '../../sandbox/throwaway-host.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { isOnCluster } from '../../../contract/system.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { resolveServerPart } from '../../data-folder/open/server-parts.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -125,7 +126,8 @@ export function listChoices(folder: DataFolder): SystemChoice[] {
 export function selectSystems(folder: DataFolder, request: IncidentRequest): SelectedSystem[] {
   const graph = readGraph(folder);
   const select = (name: string): SelectedSystem => selectSystem(folder, request, name, graph);
-  const selected = [...new Set(request.systems)].map(select);
+  const names = request.systems.map((name) => (graph.has(name) ? name : resolveServerPart(folder.library, name)));
+  const selected = [...new Set(names)].map(select);
   for (const [system, same] of Map.groupBy(selected, (one) => one.system))
     if (same.length > 1)
       throw new EngineError('usage', `${systemName(system)} is selected more than once.`, {

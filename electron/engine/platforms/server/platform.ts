@@ -15,7 +15,7 @@ import { listServerInstances } from './instances.ts';
 import { serverSource } from './read/server-source.ts';
 import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
 import { SERVER } from './rebuild/tasks.ts';
-import { ITEM_ID } from './server-item.ts';
+import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
 
@@ -38,7 +38,7 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
     onHost: {
       verbs: WHOLE_SERVER_VERBS,
       find: discoverServer,
-      items: (_, deployment) => deployment?.workloads.map(({ name }) => ITEM_ID.unit(name)) ?? [],
+      items: () => [WHOLE_SERVER],
     },
   },
   planning: {

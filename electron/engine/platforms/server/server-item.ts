@@ -23,6 +23,12 @@ export const ITEM_ID = {
   port: (port: number, protocol: string): string => `port:${port}${protocol === 'tcp' ? '' : `/${protocol}`}`,
 };
 
+/** In a list of ids, it stands for every unit, cron file and database of the host. */
+export const WHOLE_SERVER = 'server:all';
+
+/** A unit that systemd-run has created has no file to store. */
+const OF_WHOLE_SERVER = /^(?:unit:(?!run-\w+\.)|cron:|database:)/u;
+
 /**
  * Returns the owner of each item that has one: its own, or that of the item that it is part of.
  * @param claims The ids that each owner names.
@@ -33,8 +39,9 @@ export function findOwners<Owner>(
 ): Map<string, Owner> {
   const named = new Map([...claims].flatMap(([owner, ids]) => ids.map((id) => [id, owner] as const)));
   const owners = new Map<string, Owner>();
-  for (const { id, part_of: whole } of items) {
-    const owner = named.get(id) ?? named.get(whole ?? id);
+  for (const { id, part_of: whole, is_os: isOs } of items) {
+    const server = !isOs && OF_WHOLE_SERVER.test(whole ?? id) ? named.get(WHOLE_SERVER) : undefined;
+    const owner = named.get(id) ?? named.get(whole ?? id) ?? server;
     if (owner !== undefined) owners.set(id, owner);
   }
   return owners;

@@ -8,6 +8,7 @@ import { parentOf } from '../../../backups/streamed/entry-tree.ts';
 import type { Provider } from '../../links/provides.ts';
 import type { UnrestoredFolder } from '../../store/unrestored-files.ts';
 import { selectsEverything } from './select-files.ts';
+import { filterOfServer } from './server-files.ts';
 
 const ENGINE_STATE =
   /(?:^|\/)(?:var\/lib|\.local\/share)\/(?:docker|containerd|containers)\/(?!(?:storage\/)?volumes\/[^/]+\/_data\/)/u;
@@ -98,7 +99,8 @@ function filterOfSystems(
   const isFile = filterOf([...files, ...trees]);
   const isTree = filterOf(trees);
   const inTrees = new Set([...folders.keys()].filter((folder) => prefixesOf(folder).some(isTree)));
-  return (name) => inTrees.has(parentOf(name)) || isFile(name);
+  const ofServers = systems.map(filterOfServer);
+  return (name) => inTrees.has(parentOf(name)) || isFile(name) || ofServers.some((isOfServer) => isOfServer(name));
 }
 
 /** Names the topmost folders of which nothing comes back. If those are too many, their parents stand for them. */

@@ -19,6 +19,7 @@ import { selectsEverything } from './select-files.ts';
 import { type PathFilter, pathsRestoredBy } from '../../../backups/core/restore-scope.ts';
 import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
 import { BACKUP_WORD } from '../../../backups/names/part-names.ts';
+import { filterOfServer } from './server-files.ts';
 
 export interface KnownData {
   deployment: Deployment;
@@ -87,6 +88,7 @@ async function isDumpOfOtherData(
   content: OpenedContent,
   { deployment, excluded, production }: KnownData,
 ): Promise<boolean> {
+  if (filterOfServer(deployment)(content.origin.path)) return false;
   const own = deployment.data.filter(({ kind }) => kind === 'database');
   const ids = [...own.map(({ id }) => id), ...excluded.filter((id) => id.startsWith('database:'))];
   const names = ids.map((id) => id.replace(/^.*[:/]/u, ''));
