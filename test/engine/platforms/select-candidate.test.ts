@@ -28,3 +28,12 @@ it('does not mistake the proxy for the system if the account cannot access the c
   for (const wanted of [[], ['shop']]) expect(() => selectCandidate(found, wanted, 'shop')).toThrow(denied);
   expect(selectCandidate(found, ['nginx'], 'shop')?.name).toBe('nginx');
 });
+
+it('selects the server system only by its name', () => {
+  const server: Candidate = { ...service('app1'), kind: 'server', settings: { server: 'all', on: 'server' } };
+  const select = (name: string, ...others: string[]) =>
+    selectCandidate({ candidates: [...others.map(service), server], problems: [] }, [], name)?.name;
+  expect(select('app1', 'wiki', 'blog')).toBe('app1');
+  expect(select('app1', 'wiki')).toBe('wiki');
+  expect(select('shop')).toBeUndefined();
+});

@@ -61,7 +61,8 @@ export class OfficeAdmin {
   async add({ url }: Host): Promise<string> {
     // Without --no-nightly, the confirmation would install a scheduled job on this machine.
     const args = ['system', 'add', '--all', '--from', url, '--backups', repositoryOf(this.lab), '--no-nightly'];
-    const terminal = spawnInTerminal([...args, '--data-dir', this.cli.data], {
+    // Storing the server itself takes minutes, and has its own journey.
+    const terminal = spawnInTerminal([...args, '--without-server', '--data-dir', this.cli.data], {
       env: this.#env,
       cwd: this.cli.folder,
       patienceMs: 900_000,

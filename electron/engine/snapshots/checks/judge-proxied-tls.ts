@@ -4,11 +4,12 @@ import { isIP } from 'node:net';
 import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
 import { systemName } from '../../../contract/wording.ts';
-import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { runtimeFacts, modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { failed, notChecked, passed, type Statement } from './statement.ts';
 import { isRestored } from './judge-coverage.ts';
 import { judgeTls, type TlsRequest } from './judge-tls.ts';
 import { isIngressController } from '../links/cluster-links.ts';
+import { isLoopback } from '../sources/socket-address.ts';
 
 const ROUTE_KIND = /Ingress|Route|Gateway|Virtual|Proxy|Mapping/u;
 
@@ -24,9 +25,14 @@ export function whyWithoutTls(deployment: Deployment): string | null {
     const isPublished = workloads.some(({ role, ports }) => role !== 'database' && ports.length > 0);
     return isServed || isPublished ? null : 'No Ingress or load balancer serves a website of this system.';
   }
-  if (workloads.length === 0 || proxiedUrlsOf(deployment).length > 0) return null;
-  const hasNoSite = workloads.every(({ role }) => role === 'job' || (role === 'database' && links !== undefined));
-  return hasNoSite ? 'This system has no website.' : null;
+  return proxiedUrlsOf(deployment).length === 0 && hasNoSite(deployment) ? 'This system has no website.' : null;
+}
+
+function hasNoSite(deployment: Deployment): boolean {
+  const { workloads, links } = deployment;
+  const serving = workloads.filter(({ role }) => role !== 'job' && (role !== 'database' || links === undefined));
+  if (!modelOf(deployment).isWholeServer) return workloads.length > 0 && serving.length === 0;
+  return serving.flatMap(({ ports }) => ports).every(({ address }) => isLoopback(address));
 }
 
 export const proxiedTlsNames = (deployment: Deployment): string[] =>
