@@ -56,11 +56,16 @@ async function checkAll(
 ): Promise<IncidentCheck> {
   const { systems } = await withMovedHosts(folder, await planIncident(folder, request, listings));
   const inLane = createTurns();
-  const checked = await Promise.all(
-    (request.mode === 'live' ? systems : []).map((planned, index) =>
-      inLane(String(index % AT_ONCE), () => checkSystem(folder, planned, systems, listings)),
-    ),
-  );
+  const checks = new Map<string | undefined, Promise<Checked>>();
+  for (const [index, planned] of (request.mode === 'live' ? systems : []).entries()) {
+    const ofServer = checks.get(planned.server);
+    const check = async (): Promise<Checked> => {
+      const server = isMergeable(await ofServer) ? planned.server : undefined;
+      return checkSystem(folder, { ...planned, server }, systems, listings);
+    };
+    checks.set(planned.system, inLane(String(index % AT_ONCE), check));
+  }
+  const checked = await Promise.all(checks.values());
   const backups = await Promise.all(checked.map(({ planned }) => checkBackups(folder, planned, listings)));
   const keys = checked.flatMap(({ rebuild, targets }) =>
     [rebuild, ...targets.flatMap(({ findings }) => findings)].flatMap((one) => one?.host_key ?? []),
@@ -73,6 +78,10 @@ async function checkAll(
     backups: backups.flat(),
   };
 }
+
+/** A target with another release, or one that is in use, gets a warning and none of the server's software. */
+const isMergeable = (server: Checked | undefined): boolean =>
+  server?.rebuild?.findings.some(({ about, outcome }) => about === 'software' && outcome === 'warn') === false;
 
 async function checkSystem(
   folder: DataFolder,

@@ -26,7 +26,7 @@ export interface SelectedSystem {
   target: string | null;
   depends_on: string[];
   /** The selected server system of its host. It is rebuilt first, whether or not it is a dependency. */
-  server?: string;
+  server?: string | undefined;
   /** Set if the system has several runbooks that fit, or if a rehearsal needs a dependency whose runbook is invalid. */
   problem: EngineError | null;
   /** It was not asked for, but a rehearsal starts it for another system. */
