@@ -81,7 +81,7 @@ export function sampleWorkload(name: string, image: SnapshotImage, more: Partial
   };
 }
 
-export interface SampleReading extends Reading {
+export interface SampleReading extends Reading, Pick<SnapshotSource, 'fetchFiles'> {
   images: readonly SampleImage[];
 }
 
@@ -155,6 +155,7 @@ export async function sampleReading(options: SampleOptions = {}): Promise<Sample
 export function standInSource(reading: SampleReading): SnapshotSource {
   return {
     read: async () => reading,
+    ...(reading.fetchFiles && { fetchFiles: reading.fetchFiles }),
     async *fetchImages(wanted) {
       yield await imageArchive(reading.images.filter(({ id }) => wanted.some((image) => image.id === id)));
     },

@@ -19,6 +19,7 @@ import { sampleKubernetesReading } from '../../support/kubernetes-snapshots.ts';
 import { type SampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { sourceFolder } from '../../support/source-folder.ts';
 import { sampleShop, sampleShopFiles } from '../rebuild/sample-shop.ts';
+import { sampleServer } from '../../support/sample-server.ts';
 
 interface Sample {
   reading: SampleReading;
@@ -62,6 +63,7 @@ const SAMPLES: Record<SourceKind, Sample> = {
   },
   systemd: { reading: asServices(shop), settings: { systemd: ['shop.service'], on: 'site' }, site: SERVER },
   jobs: { reading: asJobs(asServices(shop)), settings: { jobs: 'all', on: 'site' }, site: SERVER },
+  server: { reading: sampleServer(), settings: { server: 'all', on: 'site' }, site: SERVER },
   kubernetes: {
     reading: await sampleKubernetesReading(),
     settings: { kubernetes: 'shop', on: 'site' },
@@ -102,7 +104,7 @@ describe.each(SourceKind.options)('the platform %s', (kind) => {
       expect(platformOf(subject)).toBe(platform);
       expect(modelOf(subject)).toBe(platform.model);
     }
-    expect(platform.model.nameOf(settings)).toContain(kind === 'jobs' ? 'jobs' : 'shop');
+    expect(platform.model.nameOf(settings)).toContain(kind === 'jobs' || kind === 'server' ? kind : 'shop');
   });
 
   it('can be discovered', () => {
