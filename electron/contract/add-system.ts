@@ -9,6 +9,7 @@ import { formatBytes, joinWithAnd, pluralize } from './wording.ts';
 import { CheckKind, checkProblem, CheckSettings, isSameCheck } from './check-settings.ts';
 import { ProposedTemplate, TemplateAnswers } from './adopted-example.ts';
 import { Example } from './demo.ts';
+import { SoftwareKind } from './software.ts';
 
 const Text = z.string().trim().max(1000);
 /** In bytes, or null if it is unknown. */
@@ -121,7 +122,9 @@ export const SystemProposal = z.object({
   /** For example "Compose project shop". */
   title: z.string(),
   /** What the services run. A systemd service has programs, which are stored like images. */
-  software: z.enum(['image', 'program']),
+  software: SoftwareKind,
+  /** The number of packages of a whole server. */
+  packages: z.int().optional(),
   /** An SSH address or a kubectl context. Null if a local file was read. */
   host: z.string().nullable(),
   services: z.array(
@@ -291,7 +294,7 @@ export function describeCopy(
 ): { amount: string; what: string; bytes: number } {
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
   const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values(), ...proposal.other_images];
-  const images = pluralize(sizes.length, proposal.software, `${proposal.software}s`);
+  const images = pluralize(proposal.packages ?? sizes.length, proposal.software, `${proposal.software}s`);
   const files = pluralize(proposal.files, 'config file', 'config files');
   const secrets = pluralize(proposal.secrets.length, 'secret', 'secrets');
   const certificates = pluralize(proposal.certificates.length, 'certificate', 'certificates');

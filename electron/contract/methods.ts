@@ -35,6 +35,7 @@ import { RECOVERY_PLAN_METHODS } from './recovery-plan.ts';
 import { SYSTEM_METHODS } from './system-view.ts';
 import { IMAGE_SERVER_METHODS } from './image-server.ts';
 import { SETTINGS_METHODS } from './system-settings.ts';
+import { SoftwareKind } from './software.ts';
 
 const RunbookRow = z.object({
   parts: z.array(z.object({ id: z.string(), title: z.string() })).optional(),
@@ -251,7 +252,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({
     event: z.literal('system.refreshing'),
     system: z.string(),
-    software: z.enum(['image', 'program']),
+    software: SoftwareKind,
     done: z.number(),
     total: z.number(),
   }),

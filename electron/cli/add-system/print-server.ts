@@ -95,7 +95,7 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   terminal.line(
     '',
     `Recovery time and recovery point objectives: ${describeObjectives(proposal)}.`,
-    `${amount} images and config will be copied to this laptop (${describeFreeSpace(free, bytes)}).`,
+    `${amount} software and config will be copied to this laptop (${describeFreeSpace(free, bytes)}).`,
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...new Set(selected.flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? [])),
     `The system files and runbooks will be saved in ${[...folders].join(', ')}.`,

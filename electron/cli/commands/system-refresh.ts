@@ -22,13 +22,14 @@ import { requireOwnSystem } from '../system-argument.ts';
 import type { Terminal } from '../terminal.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { readSuspicions } from '../../engine/data-folder/open/read-suspicions.ts';
-import { modelOf } from '../../engine/runbooks/system-file/platforms/models.ts';
+import { modelOf, runtimeFacts } from '../../engine/runbooks/system-file/platforms/models.ts';
 import { refreshInventories } from '../../engine/features/servers/refresh-inventory.ts';
 import {
   describeUnencryptedData,
   ERASE_KITS,
   findUnencryptedData,
 } from '../../engine/snapshots/store/unencrypted-data.ts';
+import { nameCopied } from '../../contract/software.ts';
 
 const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -147,8 +148,9 @@ export function snapshotsCommand(): CliCommand {
 
 function contentsOf({ runtime, images, files, secrets }: Snapshot): string {
   const { software } = modelOf({ runtime });
+  const { storedPackages } = runtimeFacts({ runtime });
   return [
-    pluralize(images.length, software, `${software}s`),
+    pluralize((storedPackages ?? images).length, software, `${software}s`),
     pluralize(files.filter(({ kind }) => kind === 'file').length, 'file', 'files'),
     pluralize(secrets.length, 'secret', 'secrets'),
   ].join(', ');
@@ -159,7 +161,7 @@ function copyProgress(terminal: Terminal): (progress: CopyProgress) => void {
   return ({ software, done, total }) => {
     if (Date.now() - printedAt < PROGRESS_MS) return;
     printedAt = Date.now();
-    terminal.progress(`Copying ${software}s: ${formatBytes(done)} of at most ${formatBytes(total)}`);
+    terminal.progress(`Copying ${nameCopied(software)}: ${formatBytes(done)} of at most ${formatBytes(total)}`);
   };
 }
 

@@ -169,7 +169,7 @@ function listConfigFolders({ deployment: { workloads, data }, files }: Reading):
 function titleOf(settings: SnapshotSettings): string {
   const name = modelOf(settings).nameOf(settings);
   const label = SOURCE_LABELS[sourceKindOf(settings)];
-  return name === HOST_JOBS ? label : `${label} ${name}`;
+  return name === HOST_JOBS || 'server' in settings ? label : `${label} ${name}`;
 }
 
 function describeServer(
@@ -197,6 +197,7 @@ export function describeScan(scan: Scan, offers: Offers) {
     source: sourceKindOf(settings),
     title: titleOf(settings),
     software: modelOf(deployment).software,
+    packages: runtimeFacts(deployment).storedPackages?.length,
     host: runtimeFacts(deployment).cluster?.context ?? deployment.host?.address ?? null,
     services: deployment.workloads.map(({ name, role, image }) => {
       const stored = deployment.images.find(({ id }) => id === image?.id);

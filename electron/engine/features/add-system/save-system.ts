@@ -35,6 +35,7 @@ import { CheckNotes } from '../../snapshots/checks/check-notes.ts';
 import type { ServerSurvey } from '../../snapshots/sources/survey-server.ts';
 import { listExclusions } from '../../snapshots/links/link-systems.ts';
 import { requireFit } from '../system-plan/adopt/fit-template.ts';
+import { nameCopied } from '../../../contract/software.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
@@ -80,7 +81,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   (await readSnapshotKey(folder))?.fill(0);
   report(work, 'Storing the snapshot');
   const onProgress = (bytes: { done: number; total: number }): void =>
-    report(work, `Copying the ${modelOf(reading.deployment).software}s`, bytes);
+    report(work, `Copying the ${nameCopied(modelOf(reading.deployment).software)}`, bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, {
     system,
     source,

@@ -73,11 +73,13 @@ function describeImages({ images, runtime }: Snapshot): string {
   const noun = modelOf({ runtime }).software;
   const size = formatBytes(images.reduce((sum, image) => sum + image.size, 0));
   const platforms = [...new Set(images.map(({ platform }) => platform))].join(', ');
+  const { packages = [], storedPackages } = runtimeFacts({ runtime });
+  if (storedPackages !== undefined)
+    return `${pluralize(storedPackages.length, noun, `${noun}s`)} and the settings verified (${size}, ${platforms}).`;
   const stored =
     images.length === 0
       ? `No ${noun}s to store.`
       : `${pluralize(images.length, noun, `${noun}s`)} verified (${size}, ${platforms}).`;
-  const { packages = [] } = runtimeFacts({ runtime });
   if (packages.length === 0) return stored;
   return `${stored} A new host needs ${pluralize(packages.length, 'package that is', 'packages that are')} not stored.`;
 }

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { Snapshot, SnapshotImage, StoredImage } from '../../../contract/snapshot.ts';
+import { type Snapshot, type SnapshotImage, type StoredImage, hasLayers } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
@@ -44,6 +44,9 @@ interface VerifyOptions {
 
 export const imageLabel = ({ names, id }: Pick<SnapshotImage, 'names' | 'id'>): string =>
   names[0] ?? hexOf(id).slice(0, 12);
+
+const titleOf = (image: SnapshotImage): string =>
+  hasLayers(image) ? `The copy of the server's ${image.kind}` : `Image ${imageLabel(image)}`;
 
 export class ImageStore {
   readonly folder: string;
@@ -100,7 +103,7 @@ export class ImageStore {
   #badBlob(image: SnapshotImage, { config }: OciManifest, blob: Blob): ImageProblem {
     const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
     const part = blob === config ? 'config' : 'layer';
-    return { image, text: `Image ${imageLabel(image)} has a ${state} ${part} (${hexOf(blob.digest).slice(0, 12)}).` };
+    return { image, text: `${titleOf(image)} has a ${state} ${part} (${hexOf(blob.digest).slice(0, 12)}).` };
   }
 
   async verify(snapshot: HasImages, options: VerifyOptions = {}): Promise<ImageProblem[]> {
@@ -223,15 +226,16 @@ export class ImageStore {
 
 const absentImage = (image: SnapshotImage): ImageProblem => ({
   image,
-  text: `Image ${imageLabel(image)} is not on this laptop.`,
+  text: `${titleOf(image)} is not on this laptop.`,
 });
 
 export const howToRepair = (system: string): string =>
   `Import a recovery kit that has an intact copy or, if production is still running, run: blackstart system refresh ${system}`;
 
 function missingImage({ images, system }: HasImages, id: string): EngineError {
-  const label = imageLabel(images.find((image) => image.id === id) ?? { id, names: [] });
-  return new EngineError('bad', `Image ${label} is missing or incomplete on this laptop.`, {
+  const image = images.find((one) => one.id === id);
+  const title = image === undefined ? `Image ${imageLabel({ id, names: [] })}` : titleOf(image);
+  return new EngineError('bad', `${title} is missing or incomplete on this laptop.`, {
     hint: howToRepair(system),
   });
 }

@@ -35,9 +35,10 @@ import { withoutImages } from './omitted-images.ts';
 import { layersIn } from './stored-layers.ts';
 import { findKnownLayers, keyOfLayer, importLayers } from './import-layers.ts';
 import { sizeOfLayers } from './layer-images.ts';
+import type { SoftwareKind } from '../../../contract/software.ts';
 
 export interface CopyProgress {
-  software: 'image' | 'program';
+  software: SoftwareKind;
   done: number;
   /** As production reports it. Shared layers count once for each image. */
   total: number;

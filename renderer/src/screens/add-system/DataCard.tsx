@@ -27,7 +27,7 @@ export function DataCard({ onData, ...form }: FormProps & { onData(action: DataA
   const uncovered = uncoveredData(proposal, settings);
   const isSearched = hasSearched(proposal) && !hasLockedBackup(proposal);
   return (
-    <Card title={DATA.title}>
+    <Card title={proposal.source === 'server' ? DATA.titleOfServer : DATA.title}>
       {data.length === 0 ? (
         <p className="body t2">{DATA.none}</p>
       ) : (

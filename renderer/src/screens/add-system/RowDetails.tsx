@@ -43,8 +43,9 @@ export function RowDetails({ kubeconfig, token, heading, onData, ...form }: Prop
 }
 
 function ServicesCard({ proposal, settings, edit }: FormProps) {
+  const hasImages = proposal.source !== 'server';
   // In a cluster, the name of an image includes its source, and its size is not known yet.
-  const isOnHost = proposal.source !== 'kubernetes';
+  const hasSizes = hasImages && proposal.source !== 'kubernetes';
   const include = (name: string, isOn: boolean): void => {
     const others = Object.entries(settings.exclude).filter(([one]) => one !== name);
     edit({ ...settings, exclude: Object.fromEntries(isOn ? others : [...others, [name, NOT_PART_OF_SYSTEM]]) });
@@ -63,8 +64,8 @@ function ServicesCard({ proposal, settings, edit }: FormProps) {
                   {name}
                 </label>
               </td>
-              <td className="mono s12 anywhere">{image?.name}</td>
-              {isOnHost && <td className="t3">{image?.source}</td>}
+              {hasImages && <td className="mono s12 anywhere">{image?.name}</td>}
+              {hasSizes && <td className="t3">{image?.source}</td>}
               <td>
                 <label className="tick t2">
                   <input
@@ -77,7 +78,7 @@ function ServicesCard({ proposal, settings, edit }: FormProps) {
                   {SERVICES.paused}
                 </label>
               </td>
-              {isOnHost && <td className="num nw">{image?.size != null && formatBytes(image.size)}</td>}
+              {hasSizes && <td className="num nw">{image?.size != null && formatBytes(image.size)}</td>}
             </tr>
           );
         })}

@@ -127,16 +127,18 @@ export const NIGHTLY = {
 
 export const SERVICES = {
   title: ({ source }: SystemProposal) => (source === 'kubernetes' ? 'Workloads' : 'Services'),
-  columns: ({ source, software }: SystemProposal) =>
-    source === 'kubernetes'
-      ? ['Workload', 'Running image', 'After a rebuild']
-      : ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
+  columns: ({ source, software }: SystemProposal) => {
+    if (source === 'kubernetes') return ['Workload', 'Running image', 'After a rebuild'];
+    if (source === 'server') return ['Service', 'After a rebuild'];
+    return ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }];
+  },
   paused: 'Paused',
   pause: (name: string) => `Keep ${name} paused after a rebuild`,
 };
 
 export const DATA = {
   title: 'Databases and volumes',
+  titleOfServer: 'Databases and folders',
   columns: ['Name', 'Type', 'Backup', { numeric: 'Size' }, { hidden: 'Actions' }],
   none: 'No data was found.',
   backups: 'Backups',

@@ -19,6 +19,7 @@ import { summarizeComparisons } from '../../../../electron/contract/comparison-v
 import { effectOf, type ProductionComparison } from '../../../../electron/contract/production-comparison.ts';
 import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
+import { nameCopied, type SoftwareKind } from '../../../../electron/contract/software.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -111,10 +112,10 @@ export const SNAPSHOT = {
     `Taken ${formatAgo(taken_at, now)}. ${confirmed_at === null ? 'Read from a file, so drift is not checked' : `Matched production ${formatAgo(confirmed_at, now)}`}.`,
   refresh: 'Refresh snapshot',
   stop: 'Stop refresh',
-  refreshing: (progress: { software: string; done: number; total: number } | null) =>
+  refreshing: (progress: { software: SoftwareKind; done: number; total: number } | null) =>
     progress === null
       ? 'Reading production…'
-      : `Copying ${progress.software}s: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
+      : `Copying ${nameCopied(progress.software)}: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
   viewChanges: 'View changes',
   titles: {
     certificates: 'Certificates in snapshot',

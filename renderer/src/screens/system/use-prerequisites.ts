@@ -5,6 +5,7 @@ import type { RefreshResult } from '../../../../electron/contract/snapshot.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { type Action, useAction, useEngine, useEngineEvents } from '../../engine-context.ts';
 import type { ReadinessQuery } from '../readiness/use-readiness.ts';
+import type { SoftwareKind } from '../../../../electron/contract/software.ts';
 
 export interface PrerequisiteActions {
   check: Action<[prerequisite: Prerequisite]>;
@@ -13,7 +14,7 @@ export interface PrerequisiteActions {
   /** The actions of findings that run on this page. */
   fixes: Partial<Record<Fix['action'], () => void>>;
   /** Bytes of images, once the refresh has started to copy them. */
-  progress: { software: string; done: number; total: number } | null;
+  progress: { software: SoftwareKind; done: number; total: number } | null;
   refreshed: RefreshResult | null;
 }
 

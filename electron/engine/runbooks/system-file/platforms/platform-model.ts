@@ -11,6 +11,7 @@ import type {
 } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings, SourceKind } from '../../../../contract/system.ts';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
+import type { SoftwareKind } from '../../../../contract/software.ts';
 
 export type Runtime = Deployment['runtime'];
 export type RuntimeOf<Kind extends SourceKind> = Extract<Runtime, { kind: Kind }>;
@@ -61,7 +62,7 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   /** What a rehearsal runs in: a throwaway host with a container engine, systemd or neither, or a sandbox cluster. */
   sandbox: 'containers' | 'systemd' | 'plain' | 'namespace';
   /** What users call the entries of a snapshot's `images`. */
-  software: 'image' | 'program';
+  software: SoftwareKind;
   /** False if workloads use the host's accounts, packages and names, which they share with other systems. */
   hasContainers: boolean;
   /** True if a rebuild creates each data folder with the numeric owner that it has in production. */

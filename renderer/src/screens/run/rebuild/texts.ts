@@ -18,7 +18,7 @@ export const HANDOVER = {
 /** What a rehearsal has shown if the step ran as written. */
 const FACTS: Readonly<Partial<Record<RebuildVerb, string>>> = {
   'check-target': 'The snapshot is intact, and the snapshot key decrypts it.',
-  'load-images': 'The images or programs load from this laptop, without a registry.',
+  'load-images': 'The software loads from this laptop, without a registry.',
   install: 'The config, secrets and certificates install on an empty host.',
   'verify-data': 'No conflict was found between the restored data and the stored keys and passwords.',
   start: 'The application starts without network access.',

@@ -11,7 +11,7 @@ export const describeRelease = (release: string): string => capitalize(release.r
 export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   ...HOST_MODEL,
   sandbox: 'systemd',
-  software: 'program',
+  software: 'package',
   hasContainers: false,
   keepsOwners: false,
   hasAliases: false,
