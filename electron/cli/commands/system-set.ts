@@ -62,7 +62,7 @@ export function systemSetCommand(): CliCommand {
     .repeatableOption('--location <backup=path>', 'new location of a backup; a folder keeps the file pattern')
     .repeatableOption('--second-location <backup=path>', 'location to use if the first is unreachable or empty')
     .option('--backup-for <data[=path]>', "test a backup, and restore this data from it (default: the system's own)")
-    .option('--data <paths>', 'comma-separated data folders of a systemd service that were not found')
+    .option('--data <paths>', 'comma-separated data folders of a server or a systemd service')
     .option('--choice <id>', 'the backup to use if --backup-for finds no clear match')
     .option('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')

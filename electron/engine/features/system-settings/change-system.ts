@@ -104,22 +104,34 @@ function requireValid(stored: StoredSystem, edit: SystemEdit): void {
     );
   if (key != null && 'secret' in key) requireKnown('secret', [key.secret], settings.secrets);
   if (edit.check_token !== undefined) requireMaskable(edit.check_token);
-  if (edit.data_folders !== undefined) requireDataFolders(settings, edit.data_folders);
+  if (edit.data_folders !== undefined) requireDataFolders(stored, settings, edit.data_folders);
   const problem = healthProblem(settings, edit);
   if (problem !== null) throw invalid('The health check is invalid.', problem);
 }
 
-function requireDataFolders(settings: SystemSettings, paths: readonly string[]): void {
+/** Only a whole server owns all of such a folder. */
+const SHARED_DATA = /^\/(?:home(?:\/[^/]+)?|opt|root|srv|var\/www)$/u;
+
+function requireDataFolders(
+  { definition: { snapshot } }: StoredSystem,
+  settings: SystemSettings,
+  paths: readonly string[],
+): void {
   if (settings.data_folders === undefined)
     throw invalid(
-      'Data folders can only be named for a systemd service.',
+      'Data folders can only be named for a server or a systemd service.',
       'For a container, mount the folder instead.',
     );
-  const wrong = paths.find((path) => !path.startsWith('/') || !canBeData(posix.resolve(path)));
+  const isServer = snapshot !== undefined && 'server' in snapshot;
+  const named = isServer ? settings.data_folders : [];
+  const isAllowed = (path: string): boolean =>
+    canBeData(path) || named.includes(path) || (isServer && SHARED_DATA.test(path));
+  const example = isServer ? '/var/lib/samba instead of /var/lib' : '/home/kim/Maildir instead of /home';
+  const wrong = paths.find((path) => !path.startsWith('/') || !isAllowed(posix.resolve(path)));
   if (wrong !== undefined)
     throw invalid(
       `The path ${wrong} cannot be a data folder.`,
-      'Enter the absolute path of a folder that a restore may replace, such as /home/kim/Maildir instead of /home.',
+      `Enter the absolute path of a folder that a restore may replace, such as ${example}.`,
     );
 }
 

@@ -25,7 +25,8 @@ export function viewSettings(stored: StoredSystem): SystemSettings {
   return {
     backups: Object.entries(definition.backups ?? {}).map(([name, backup]) => ({ name, ...locationsOf(backup) })),
     ...(scan === null ? { data: [], services: [], paused: [], secrets: [] } : viewScan(scan)),
-    ...(snapshot !== undefined && 'systemd' in snapshot && { data_folders: snapshot.data ?? [] }),
+    ...(snapshot !== undefined &&
+      ('systemd' in snapshot || 'server' in snapshot) && { data_folders: snapshot.data ?? [] }),
     exclusions: viewExclusions(stored),
     master_key: definition.master_key ?? null,
     ...viewCheck(definition),

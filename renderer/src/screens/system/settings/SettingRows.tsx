@@ -116,13 +116,14 @@ export function DataRow({ view: { comparisons }, settings }: Props) {
   return <SettingRow name={ROWS.data} lines={lines} empty={BACKUPS.allExcluded} forms={{ [BACKUPS.select]: form }} />;
 }
 
-export function DataFoldersRow({ settings: { data_folders: folders } }: Pick<Props, 'settings'>) {
+export function DataFoldersRow({ view, settings: { data_folders: folders } }: Props) {
   if (folders === undefined) return null;
-  const fields = [{ name: 'paths', ...EDIT.dataFolders, value: folders.join(', ') }];
+  const kind = view.row.source === 'server' ? 'serverFolders' : 'dataFolders';
+  const fields = [{ name: 'paths', ...EDIT[kind], value: folders.join(', ') }];
   const form: Form = (props) => (
     <TextsForm {...props} fields={fields} toEdit={({ paths = '' }) => ({ data_folders: splitPaths(paths) })} />
   );
-  return <SettingRow name={ROWS.dataFolders} lines={folders} forms={editWith(form)} />;
+  return <SettingRow name={ROWS[kind]} lines={[folders.join(', ')]} forms={editWith(form)} />;
 }
 
 export function DependenciesRow({ row, systems }: { row: SystemRow; systems: readonly SystemRow[] }) {

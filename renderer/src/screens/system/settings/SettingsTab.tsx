@@ -71,7 +71,7 @@ export function SettingsTab({ view, systems, fix, onChanged }: Props) {
           <>
             <BackupsRow settings={settings} />
             <DataRow view={view} settings={settings} />
-            <DataFoldersRow settings={settings} />
+            <DataFoldersRow view={view} settings={settings} />
             <DependenciesRow row={view.row} systems={systems} />
             {source !== null && <MasterKeyRow settings={settings} />}
             <HealthCheckRow settings={settings} />

@@ -11,6 +11,7 @@ export const ROWS = {
   backups: 'Backups',
   data: 'Data',
   dataFolders: 'Extra data folders',
+  serverFolders: 'Data folders',
   masterKey: 'Master key',
   check: 'Health check',
   extraCheck: 'Extra health check',
@@ -132,6 +133,10 @@ export const EDIT = {
   dataFolders: {
     label: 'Folders',
     hint: 'Paths on the server that Blackstart did not find, separated by commas, such as /var/mail.',
+  },
+  serverFolders: {
+    label: 'Folders',
+    hint: 'These come from a backup even if they are small enough for the snapshot. Separate them with commas.',
   },
   paused: 'These services stay stopped after a rebuild until you release them. Timers are always paused.',
   exclude:
