@@ -33,6 +33,7 @@ import { describeLaptopNeeds } from '../contract/disk-space.ts';
 import { printRequirements } from './print-requirements.ts';
 import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.ts';
 import { formatColumns } from './format-columns.ts';
+import { printStorage } from './print-storage.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -145,6 +146,13 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
     );
 }
 
+/** Only a whole server needs this code. */
+async function loadStorage({ dataDir }: SystemsReader, named: NamedSystem, system: JudgedHome['systems'][number]) {
+  if (system.source !== 'server') return undefined;
+  const { viewStorage } = await import('../engine/features/status/storage/view-storage.ts');
+  return viewStorage(dataDir, validRunbooksOf(named), system);
+}
+
 /** @throws EngineError `refused` if none of the system's runbooks is valid */
 export async function printSystem(output: Output, folder: SystemsReader, named: NamedSystem): Promise<ExitStatus> {
   const { terminal } = output;
@@ -165,9 +173,11 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     system.disk_space,
     system.loadComparisons().rebuild,
   );
+  const storage = await loadStorage(folder, named, system);
   terminal.document({
     system: toSystemJson(system),
     requirements: provided?.requirements,
+    storage,
     is_example: named.isExample,
     runbooks,
     open_runs: open,
@@ -177,7 +187,8 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   printRow(terminal, system, system.findings);
   if (system.disk_space !== undefined) terminal.line(`  Laptop disk:   ${describeLaptopNeeds(system.disk_space)}`);
   printFindings(output, findingsFor('status', system.findings), home);
-  if (provided !== null) printRequirements(terminal, provided.site, provided.requirements);
+  if (storage !== undefined) printStorage(terminal, storage);
+  else if (provided !== null) printRequirements(terminal, provided.site, provided.requirements);
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
   for (const entry of named.entries)
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);

@@ -9,6 +9,7 @@ import { Prerequisite } from './prerequisites.ts';
 import { RefreshResult, SnapshotCertificate, SnapshotChange, SnapshotFile, SnapshotImage } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
 import { FindingDecision } from './findings.ts';
+import { StorageView } from './storage-view.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightlyRunState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
@@ -75,6 +76,8 @@ export const SystemView = z.object({
   /** The required checks that failed or must run. `shared_by` has all runbooks for which the same result counts. */
   open_checks: z.array(z.object({ runbook: z.string(), shared_by: z.array(z.string()), check: CheckResult })),
   snapshot: SnapshotView.nullable(),
+  /** Only a whole server has it. */
+  storage: StorageView.optional(),
   comparisons: SystemComparisons,
   has_system_file: z.boolean(),
   /** Null if it is rehearsed on this laptop. Absent if it cannot be rehearsed on a server. */

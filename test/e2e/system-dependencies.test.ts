@@ -1,4 +1,4 @@
-/** Dependencies and single points of failure on a system's page, and dependencies in the add form. */
+/** Dependencies, single points of failure and storage on a system's page, and dependencies in the add form. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -9,11 +9,13 @@ import { DEPENDENCIES, EDIT } from '../../renderer/src/screens/system/settings/t
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
 import { launchConsole } from '../support/electron.ts';
-import { write } from '../support/fill-in.ts';
+import { write, press } from '../support/fill-in.ts';
 import { goTo, goToTab } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 import { FINDINGS } from '../../renderer/src/components/texts.ts';
+import { addSampleServer } from '../support/sample-server.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 it('edits dependencies, refuses a cycle, and lists each single point of failure once', async () => {
   const cli = commandFolder();
@@ -69,5 +71,43 @@ it('edits dependencies, refuses a cycle, and lists each single point of failure 
   await page.getByRole('button', { name: SOURCE.scan }).click();
   await choice('Login').check();
   await look('add');
+  expect(opened.complaints).toEqual([]);
+});
+
+it("shows where a server's storage comes back from, and decides what is in no backup, by keyboard", async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  await addSampleServer(cli);
+  await cli.run('ready', 'office-rebuild', '--only', 'snapshot-backups', '--only', 'snapshot-images');
+  const opened = await launchConsole({ dataDir: cli.data, env: { DOCKER_HOST: 'unix:///nonexistent' } });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  const dialog = page.getByRole('dialog');
+  const pressButton = (name: string) => press(page, page.getByRole('button', { name, exact: true }));
+  const look = async (name: string): Promise<void> => {
+    await takePictures(opened, join(ROOT, 'screenshots', 'storage'), name);
+    await expectAccessible(page, name);
+  };
+
+  await pressButton('Office');
+  await page.getByText('A recovery would lose 2.1 GB of the 61.2 GB on this server.').waitFor();
+  await look('page');
+  for (const path of ['/srv/scans', '/mnt/media']) expect(await page.getByText(path).count()).toBe(1);
+  await pressButton('Browse: Not needed');
+  await dialog.getByText('/var/log').waitFor();
+  await look('browse');
+  await write(page, dialog.getByLabel('Filter'), 'boot');
+  await dialog.getByText('/var/log').waitFor({ state: 'detached' });
+  await page.keyboard.press('Escape');
+  await pressButton('Select backup: /srv/scans');
+  expect(await dialog.getByRole('combobox').first().inputValue()).toBe('folder:/srv/scans');
+  await page.keyboard.press('Escape');
+  await pressButton('Exclude: /srv/scans');
+  await write(page, dialog.getByLabel('Reason'), 'The originals are on paper');
+  await write(page, dialog.getByLabel('Your name'), 'Kim');
+  await enterToHide(page, dialog);
+  await page.getByRole('region', { name: 'Storage' }).getByText('/srv/scans (The originals are on paper)').waitFor();
+  await page.locator('[role=status]:focus').waitFor();
+  await look('excluded');
   expect(opened.complaints).toEqual([]);
 });

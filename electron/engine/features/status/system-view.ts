@@ -28,6 +28,7 @@ import { type JudgedSystem, withoutInputs } from './system-row.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { addressOfSandbox } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
+import { viewStorage } from './storage/view-storage.ts';
 
 export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
   const row = withoutInputs(judged);
@@ -60,6 +61,7 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
       settings === undefined
         ? null
         : viewSnapshot(folder.dataDir, row.system, row.disk_space, usesVelero(definition ?? {}), comparisons.rebuild),
+    storage: viewStorage(folder.dataDir, runbooks, judged),
     comparisons,
     has_system_file: definition !== undefined,
     not_needed,

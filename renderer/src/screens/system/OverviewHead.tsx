@@ -47,7 +47,7 @@ export function OverviewHead({ system, runbooks, row, view, readiness, actions, 
   return (
     <PageHead
       title={row === undefined ? name : SYSTEM.headline(name, row)}
-      detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : describeVerdict(row)}
+      detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : describeVerdict(row, view)}
     >
       {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
       {row !== undefined && <MarkUpButton row={row} />}
@@ -75,9 +75,9 @@ export function OverviewHead({ system, runbooks, row, view, readiness, actions, 
 }
 
 /** The findings are listed right below, so only the rest of the reason is shown. */
-function describeVerdict({ because, findings }: SystemRow): string | undefined {
+function describeVerdict({ because, findings }: SystemRow, view: SystemView | null): string | undefined {
   const rest = findings.reduce((text, finding) => text.replace(describeFinding(finding), ''), because);
-  return rest.trim() || undefined;
+  return `${view?.storage?.headline ?? ''} ${rest.trim()}`.trim() || undefined;
 }
 
 /** Opens the start form for the system's runbook. If the system has several runbooks, the user selects one. */

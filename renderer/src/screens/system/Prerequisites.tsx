@@ -20,6 +20,7 @@ import {
 import { summariseChecks } from '../readiness/texts.ts';
 import type { SnapshotPart } from './SnapshotDialog.tsx';
 import { PREREQUISITES } from './texts.ts';
+import { STORAGE } from './storage/texts.ts';
 
 interface Props {
   view: SystemView;
@@ -31,16 +32,25 @@ interface Props {
 const LABELS = { ...PREREQUISITE_LABELS, other: PREREQUISITES.other };
 const PARTS = { backups: null, keys: null, tls: 'certificates', images: 'images', config: 'files' } as const;
 
+/** The storage table of a server already lists its packages. */
+const partOf = ({ storage }: SystemView, prerequisite: Prerequisite) =>
+  storage !== undefined && prerequisite === 'images' ? null : PARTS[prerequisite];
+
+function withoutRepeated({ row, storage }: SystemView, summary: string): string {
+  const repeated = row.findings.filter(({ id }) => storage?.findings.includes(id) === true);
+  return repeated.reduce((rest, { text }) => rest.replace(text, STORAGE.uncovered), summary);
+}
+
 /** A row offers the stored files once they have been checked, and the check otherwise. */
 function Status({ prerequisite, view, checks, onCheck, onShow }: Props & { prerequisite: Prerequisite }) {
   const { state, summary } = view.row.prerequisites[prerequisite];
-  const part = view.snapshot === null || state === 'not-checked' ? null : PARTS[prerequisite];
+  const part = view.snapshot === null || state === 'not-checked' ? null : partOf(view, prerequisite);
   const check = PREREQUISITES.check[prerequisite];
   const isAbsent = part === 'certificates' && state === 'not-needed' && view.snapshot?.certificates.length === 0;
   return (
     <>
       <StatusWord state={PREREQUISITE_LOOKS[state]} />
-      <p>{summary}</p>
+      <p>{withoutRepeated(view, summary)}</p>
       {part !== null && !isAbsent && <Button onPress={() => onShow(part)}>{PREREQUISITES.show[part]}</Button>}
       {part === null && view.checks.some((one) => one.prerequisite === prerequisite) && (
         <Button

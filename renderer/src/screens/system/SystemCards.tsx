@@ -67,8 +67,12 @@ export function DiskSpaceCard({ view }: { view: SystemView }) {
   return (
     <SmallCard title={DISK_SPACE.title}>
       <dl className="targets">
-        <dt>{DISK_SPACE.target}</dt>
-        <dd>{formatBytes(disk.target_bytes)}</dd>
+        {view.storage === undefined && (
+          <>
+            <dt>{DISK_SPACE.target}</dt>
+            <dd>{formatBytes(disk.target_bytes)}</dd>
+          </>
+        )}
         <dt>{DISK_SPACE.recovery}</dt>
         <dd>{formatBytes(disk.recovery_bytes)}</dd>
         {server == null && (

@@ -16,12 +16,13 @@ import type { PrerequisiteActions } from './use-prerequisites.ts';
 import { describeRefresh } from '../../../../electron/contract/snapshot-changes.ts';
 import { AllChecks, ChecksHead, type ChecksProps } from '../readiness/Checks.tsx';
 import { useCachedSecrets } from '../readiness/CachedSecretsLine.tsx';
-import { type Finding, findingsFor } from '../../../../electron/contract/findings.ts';
+import { type Finding, findingsFor, isOpen } from '../../../../electron/contract/findings.ts';
 import { Card } from '../../components/Card.tsx';
 import { FindingList, FixButton } from '../../components/FindingList.tsx';
 import { FINDINGS } from '../../components/texts.ts';
 import { RequirementsCard } from './RequirementsCard.tsx';
 import { toSentence } from '../../../../electron/contract/wording.ts';
+import { StorageCards } from './storage/StorageCards.tsx';
 
 function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
   if (refresh.busy)
@@ -101,6 +102,23 @@ interface OverviewProps {
   onChanged(): void;
 }
 
+/** What the storage table cannot show comes before it if it stops a recovery. */
+function FindingsAndStorage({ view, actions, onChanged }: Pick<OverviewProps, 'view' | 'actions' | 'onChanged'>) {
+  const { row, storage } = view;
+  const findings = row.findings.filter(({ id }) => storage?.findings.includes(id) !== true);
+  const card = <FindingsCard findings={findings} fixes={actions.fixes} onChanged={onChanged} />;
+  if (storage === undefined) return card;
+  const isUrgent = findings.some((finding) => finding.level === 'not-ready' && isOpen(finding));
+  return (
+    <>
+      {isUrgent && card}
+      <StorageCards view={view} storage={storage} onChanged={onChanged}>
+        {!isUrgent && card}
+      </StorageCards>
+    </>
+  );
+}
+
 export function SystemOverview({ view, checks: given, isAssessed, actions, onChanged }: OverviewProps) {
   const checks = { ...given, held: useCachedSecrets(given.runbook) };
   const [shown, setShown] = useState<SnapshotPart | null>(null);
@@ -112,7 +130,7 @@ export function SystemOverview({ view, checks: given, isAssessed, actions, onCha
         <div className="stack" role="status">
           <RefreshStatus {...actions} />
         </div>
-        {isAssessed && <FindingsCard findings={view.row.findings} fixes={actions.fixes} onChanged={onChanged} />}
+        {isAssessed && <FindingsAndStorage view={view} actions={actions} onChanged={onChanged} />}
         <ChecksHead {...checks} />
         {isAssessed ? (
           <Prerequisites view={view} checks={checks} onCheck={actions.check.run} onShow={setShown} />
@@ -121,7 +139,7 @@ export function SystemOverview({ view, checks: given, isAssessed, actions, onCha
         )}
         <RequirementsCard
           site={view.row.source === 'kubernetes' ? 'cluster' : 'server'}
-          rows={view.snapshot?.requirements}
+          rows={view.storage === undefined ? view.snapshot?.requirements : []}
         />
         {keys.result !== null && <PaperAloneCard paper={keys.result} findings={view.row.findings} />}
       </div>
