@@ -127,6 +127,8 @@ export const NightlySetup = NightlySettings.extend({
   webhook: NightlySecret,
   passphrase: NightlySecret,
   installs_keys: z.boolean(),
+  /** The key of a whole server can read every file, so it needs its own consent. */
+  installs_server_keys: z.boolean(),
   role: z.enum(['none', 'read', 'exec']),
   lingers: z.boolean(),
   by: z.string(),
@@ -142,6 +144,7 @@ export const NightlyView = z.object({
   passphrase: z.enum(['not-needed', 'missing', 'saved']),
   /** The systems that are still read with the user's own login. */
   without_key: z.array(z.string()),
+  without_server_key: z.array(z.string()),
   without_role: z.array(z.string()),
   /** The scheduler is systemd, and only runs the job while the user is logged in. */
   needs_login: z.boolean(),

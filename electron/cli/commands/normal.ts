@@ -17,6 +17,8 @@ import { isInteractiveSession } from '../terminal.ts';
 import { agrees, needsConsent, YES_OPTION } from '../consent.ts';
 import { MOVE_CAUTION } from '../../contract/image-server.ts';
 import { moveServedImages } from '../../engine/features/return-to-normal/move-served-images.ts';
+import { listOwnSystemFiles, listWholeServers } from '../../engine/data-folder/open/own-system-files.ts';
+import { describeServerKeys } from '../../contract/server-key.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
 const NO_LIST = 'No recovery has left anything to do.';
@@ -121,11 +123,13 @@ function refreshCommand(): CliCommand {
     .option(...BY_OPTION)
     .example('blackstart normal refresh')
     .handle(async (session, options: Options) => {
-      const { journal } = session.reader();
+      const { journal, library } = session.reader();
       const { incident } = requireList(journal, options);
       const { needs_key: keys = [] } = findItem(journal, incident, 'refresh').item;
       if (keys.length > 0) {
         session.terminal.progress(`This installs read-only access for ${nameSystems(keys)} on the new site.`);
+        const servers = listWholeServers(listOwnSystemFiles(library)).filter((system) => keys.includes(system));
+        if (servers.length > 0) session.terminal.progress(describeServerKeys(servers));
         if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
       }
       const folder = keys.length > 0 ? await session.signing() : session.writer();

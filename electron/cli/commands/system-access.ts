@@ -7,7 +7,11 @@ import { requireOwnSystem } from '../system-argument.ts';
 import type { ReadOnlyKey } from '../../engine/snapshots/sources/read-only-key.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { listOwnSystemFiles, type OwnSystemFile } from '../../engine/data-folder/open/own-system-files.ts';
+import {
+  listOwnSystemFiles,
+  type OwnSystemFile,
+  listWholeServers,
+} from '../../engine/data-folder/open/own-system-files.ts';
 import {
   contextOfSystem,
   installReadOnlyAccess,
@@ -21,11 +25,14 @@ import type { Session } from '../session.ts';
 import { isCluster, parseClusterAddress } from '../../contract/cluster-address.ts';
 import { siteOfSystem } from '../../engine/runbooks/system-file/site-of.ts';
 import type { RunbookLibrary } from '../../engine/data-folder/open/runbook-library.ts';
+import { describeServerKeys } from '../../contract/server-key.ts';
+import { agrees } from '../consent.ts';
 
 interface Options {
   all?: boolean;
   install?: boolean;
   exec?: boolean;
+  yes?: boolean;
   by?: string;
 }
 
@@ -36,6 +43,7 @@ export function accessCommand(): CliCommand {
     .option('--all', 'every system that is read over SSH; requires --install')
     .option('--install', 'install the key or the role in production, test it, and update the system file')
     .option('--exec', 'let the Kubernetes role run commands in pods, so that claims and databases are compared')
+    .option('-y, --yes', 'install the key of a whole server, which can read every file, without asking')
     .option(...BY_OPTION)
     .note(
       'Without --install, prints the forced command for the key, or the manifest of the role, to stdout, and the installation steps to stderr. Nothing is changed in production.\nFor a host, run it again if the system mounts new paths, or if a refresh reports that the script is outdated.',
@@ -50,7 +58,7 @@ export function accessCommand(): CliCommand {
           hint: 'For every system on a server, run: blackstart system access --all --install',
         });
       const role = { allowsExec: options.exec, listsCluster: isCluster(name ?? null) };
-      if (options.install === true) return install(session, name, role, actorName(options.by));
+      if (options.install === true) return install(session, name, role, options);
       if (name !== undefined) return printAccess(session, name, role);
       throw new EngineError('usage', 'The option --all requires --install.', {
         hint: 'To review a script or a role first, name one system, or a cluster as kubernetes://CONTEXT.',
@@ -76,8 +84,20 @@ function selectSystems(library: RunbookLibrary, name: string): OwnSystemFile[] {
   );
 }
 
-async function install(session: Session, name: string | undefined, role: RoleOptions, by: string): Promise<ExitStatus> {
+async function agreesToServerKeys(session: Session, servers: readonly string[], options: Options): Promise<boolean> {
+  if (servers.length === 0) return false;
+  session.terminal.progress(describeServerKeys(servers));
+  return agrees(session, options, 'Allow access to every file?');
+}
+
+async function install(
+  session: Session,
+  name: string | undefined,
+  role: RoleOptions,
+  options: Options,
+): Promise<ExitStatus> {
   const { terminal } = session;
+  const by = actorName(options.by);
   session.shareFolder();
   const folder = await session.signing();
   const files =
@@ -90,8 +110,9 @@ async function install(session: Session, name: string | undefined, role: RoleOpt
     });
   const systems = files.map(({ definition }) => definition.system);
   if (files.some((file) => contextOfSystem(file) !== null)) terminal.progress(...describeRole(role));
+  const allowsServerKeys = await agreesToServerKeys(session, listWholeServers(files), options);
   const results = await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
-    installReadOnlyAccess(folder, { ...role, systems, by, signal }),
+    installReadOnlyAccess(folder, { ...role, systems, allowsServerKeys, by, signal }),
   );
   terminal.document({ systems: results });
   for (const { system, host, problem } of results)
@@ -142,10 +163,14 @@ async function printAccess({ terminal, reader, dataDir, io }: Session, name: str
   );
 }
 
-const stepsForKey = (access: ReadOnlyKey, name: string): string[] => [
+const describeScope = (access: ReadOnlyKey, name: string): string[] => [
   `The key can read the settings of ${name}, including its secrets, images and data, and these paths:`,
   ...access.paths.map((path) => `  ${path}`),
   'It can also list the names of all containers, ports, services and cron files on the server.',
+];
+
+const stepsForKey = (access: ReadOnlyKey, name: string): string[] => [
+  ...(access.paths.includes('/') ? [describeServerKeys([name])] : describeScope(access, name)),
   'To have Blackstart do the following steps, add --install.',
   '',
   `1. Install the script on the host as ${access.script_path}, owned by root and with mode 755.`,

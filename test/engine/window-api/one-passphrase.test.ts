@@ -85,7 +85,14 @@ describe.runIf(process.platform === 'linux')('the nightly form', () => {
   const URL = 'https://alerts.invalid/a-secret-topic';
   const save = async (change: Partial<NightlySetup>) => {
     const { settings } = await call('timer.view', {});
-    const kept = { webhook: 'keep', passphrase: 'keep', installs_keys: true, role: 'none', lingers: false } as const;
+    const kept = {
+      webhook: 'keep',
+      passphrase: 'keep',
+      installs_keys: true,
+      installs_server_keys: false,
+      role: 'none',
+      lingers: false,
+    } as const;
     return call('timer.set', { ...settings, ...kept, by: KIM.name, ...change });
   };
   const valueOf = (flag: string): string => valuesOfFlag(readTimer({ dataDir: here.data }), flag)[0] ?? '';

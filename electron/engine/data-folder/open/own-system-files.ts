@@ -28,3 +28,8 @@ export function listOwnSystemFiles(library: Pick<RunbookLibrary, 'list'>): OwnSy
     return [{ path: join(dirname(path), system.file), definition: system.definition, runbooks }];
   });
 }
+
+export const listWholeServers = (files: readonly OwnSystemFile[]): string[] =>
+  files.flatMap(({ definition: { system, snapshot } }) =>
+    snapshot !== undefined && 'server' in snapshot ? system : [],
+  );

@@ -8,7 +8,7 @@ import { readCredentialsState } from '../../audit-log/credentials/credentials-st
 import { isJobKey, readJobCopy } from '../../audit-log/credentials/job-copy.ts';
 import { isFile, tryReadText } from '../../base/files/file-access.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
+import { listOwnSystemFiles, listWholeServers } from '../../data-folder/open/own-system-files.ts';
 import { readTimer, valuesOfFlag } from '../../data-folder/open/read-timer.ts';
 import { LAPTOP_SITE, siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { warnOfLingering } from './lingering.ts';
@@ -30,13 +30,19 @@ export function listUncopied({ journal }: DataFolder, system: TimerSystem): Cred
   });
 }
 
-export function listWithoutAccess({ library }: DataFolder): Pick<NightlyView, 'without_key' | 'without_role'> {
-  const lacking = listOwnSystemFiles(library).flatMap(({ definition: { system, snapshot }, runbooks }) => {
+export function listWithoutAccess({
+  library,
+}: DataFolder): Pick<NightlyView, 'without_key' | 'without_server_key' | 'without_role'> {
+  const files = listOwnSystemFiles(library);
+  const servers = listWholeServers(files);
+  const lacking = files.flatMap(({ definition: { system, snapshot }, runbooks }) => {
     const site = siteOfSystem(runbooks) ?? LAPTOP_SITE;
     return snapshot === undefined || snapshot.identity !== undefined || site === LAPTOP_SITE ? [] : { system, site };
   });
+  const onHosts = lacking.filter(({ site }) => !isCluster(site)).map(({ system }) => system);
   return {
-    without_key: lacking.filter(({ site }) => !isCluster(site)).map(({ system }) => system),
+    without_key: onHosts.filter((system) => !servers.includes(system)),
+    without_server_key: onHosts.filter((system) => servers.includes(system)),
     without_role: lacking.filter(({ site }) => isCluster(site)).map(({ system }) => system),
   };
 }

@@ -25,7 +25,7 @@ function listFiles({ library }: DataFolder, sites: readonly NewSite[]): OwnSyste
   );
 }
 
-/** It first installs a read-only key for each system that had one on the old site. */
+/** It first installs a read-only key for each system that had one on the old site. The caller has asked for consent. */
 export async function refreshNewSite(
   folder: DataFolder,
   { incident, by, signal, onSystem, onCheck }: SiteRequest & { by: string; onCheck?: (system: string) => void },
@@ -35,7 +35,8 @@ export async function refreshNewSite(
   // A system file that the run has not updated still names the old site, which may be compromised.
   const sites = findItem(folder.journal, incident, 'refresh').sites.filter(({ moved }) => moved !== null);
   const systems = sites.filter(lacksKey).map(({ system }) => system);
-  const installed = systems.length === 0 ? [] : await installReadOnlyAccess(folder, { systems, by, signal });
+  const installed =
+    systems.length === 0 ? [] : await installReadOnlyAccess(folder, { systems, allowsServerKeys: true, by, signal });
   for (const site of sites) {
     const text = installed.find(({ system }) => system === site.system)?.problem;
     if (text != null) recordEvidence(folder, site, { item: KEY_ITEM, state: 'failed', text });

@@ -7,7 +7,7 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { listOwnSystemFiles, type OwnSystemFile, listWholeServers } from '../../data-folder/open/own-system-files.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import { prepareReadOnlyAccess } from '../../platforms/read-only-access.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -39,6 +39,8 @@ export interface RoleOptions {
 
 interface InstallRequest extends RoleOptions {
   systems: readonly string[];
+  /** A person has agreed to keys that can read every file. */
+  allowsServerKeys: boolean;
   by: string;
   signal: AbortSignal;
 }
@@ -92,6 +94,13 @@ async function installKey(access: HostAccess, key: ReadOnlyKey, signal: AbortSig
     });
 }
 
+function requireConsent(file: OwnSystemFile, { allowsServerKeys }: InstallRequest): void {
+  if (allowsServerKeys || listWholeServers([file]).length === 0) return;
+  throw new EngineError('waiting', 'Its key was not installed, because access to every file was not confirmed.', {
+    hint: `To confirm, run: blackstart system access ${file.definition.system} --install --yes`,
+  });
+}
+
 async function installFor(folder: DataFolder, file: OwnSystemFile, request: InstallRequest): Promise<void> {
   const { by, signal } = request;
   const { path, definition } = file;
@@ -99,6 +108,7 @@ async function installFor(folder: DataFolder, file: OwnSystemFile, request: Inst
   const login = sshLoginOf(folder, file);
   const context = contextOfSystem(file);
   if (settings === undefined || (login ?? context) === null) throw needsNoKey(system);
+  requireConsent(file, request);
   // A kubeconfig that the system file names may be the user's own, and must not be overwritten.
   const snapshot = context === null ? settings : { ...settings, identity: undefined };
   const key = await prepareAccess(folder, { ...file, definition: { ...definition, snapshot } }, request, signal);

@@ -117,10 +117,16 @@ async function copyFromKeyring(folder: DataFolder, system: TimerSystem, by: stri
   }
 }
 
-async function installAccess(folder: DataFolder, { installs_keys, role, by }: NightlySetup, signal: AbortSignal) {
-  const { without_key, without_role } = listWithoutAccess(folder);
+async function installAccess(folder: DataFolder, setup: NightlySetup, signal: AbortSignal) {
+  const { installs_keys, installs_server_keys, role, by } = setup;
+  const { without_key, without_server_key, without_role } = listWithoutAccess(folder);
   const results = await installReadOnlyAccess(folder, {
-    systems: [...(installs_keys ? without_key : []), ...(role === 'none' ? [] : without_role)],
+    systems: [
+      ...(installs_keys ? without_key : []),
+      ...(installs_server_keys ? without_server_key : []),
+      ...(role === 'none' ? [] : without_role),
+    ],
+    allowsServerKeys: installs_server_keys,
     allowsExec: role === 'exec',
     listsCluster: without_role.length > 1,
     by,

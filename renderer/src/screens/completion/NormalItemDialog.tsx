@@ -1,5 +1,5 @@
 /** Shows an item of the list "Return to normal", and carries it out or marks it as done. */
-import { useState } from 'react';
+import { useState, use } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
 import type { NormalItem, ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
@@ -18,6 +18,8 @@ import { DnsRecords } from '../run/rebuild/Handover.tsx';
 import { NORMAL } from './texts.ts';
 import { MOVE_CAUTION } from '../../../../electron/contract/image-server.ts';
 import { describeFinding, keyOf, nameOwners } from '../../../../electron/contract/findings.ts';
+import { HomeContext } from '../../app/home-context.ts';
+import { describeServerKeys } from '../../../../electron/contract/server-key.ts';
 
 export interface NormalListProps {
   list: ReturnToNormal;
@@ -29,6 +31,17 @@ export interface NormalListProps {
 interface ItemProps extends NormalListProps {
   item: NormalItem;
   onClose(): void;
+}
+
+function KeysToInstall({ systems }: { systems: readonly string[] }) {
+  const rows = use(HomeContext)?.systems ?? [];
+  const servers = systems.filter((name) => rows.some(({ system, source }) => system === name && source === 'server'));
+  return (
+    <>
+      <p>{NORMAL.installsKeys(systems)}</p>
+      {servers.length > 0 && <Notice tone="amber">{describeServerKeys(servers)}</Notice>}
+    </>
+  );
 }
 
 function Details({ item, summary, runs }: ItemProps) {
@@ -62,7 +75,7 @@ function Details({ item, summary, runs }: ItemProps) {
         </details>
       )}
       {dns !== undefined && <DnsRecords dns={dns} isPending={state !== 'done'} />}
-      {keys.length > 0 && state !== 'done' && <p>{NORMAL.installsKeys(keys)}</p>}
+      {keys.length > 0 && state !== 'done' && <KeysToInstall systems={keys} />}
       {rotation !== undefined && (
         <ul className="bullets stack tight anywhere" aria-label={ROTATION_TEXTS.title}>
           {[...describeRotation(rotation), ROTATION_TEXTS.inData].map((line) => (

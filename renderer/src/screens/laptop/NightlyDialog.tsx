@@ -15,6 +15,7 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { type Laptop, useLaptopPassphrase } from '../../components/use-laptop-passphrase.tsx';
 import { useAction, useCall, useEngine, useQuery } from '../../engine-context.ts';
 import { NIGHTLY } from './texts.ts';
+import { describeServerKeys } from '../../../../electron/contract/server-key.ts';
 
 const SERVICES = [
   { value: '' as const, label: NIGHTLY.byAddress },
@@ -30,12 +31,25 @@ export function NightlyDialog({ onClose }: { onClose(): void }) {
   return <NightlyForm view={timer.result} laptop={{ store: store.result, ...people.result }} onClose={onClose} />;
 }
 
+function ServerKeysField({ systems, ...field }: { systems: string[]; value: boolean; onChange(isOn: boolean): void }) {
+  if (systems.length === 0) return null;
+  return (
+    <>
+      <CheckField label={NIGHTLY.installServerKeys(systems)} {...field} />
+      <p className="s13 t2">
+        {describeServerKeys(systems)} {NIGHTLY.withoutServerKey}
+      </p>
+    </>
+  );
+}
+
 function NightlyForm({ view, laptop, onClose }: { view: NightlyView; laptop: Laptop; onClose(): void }) {
   const { client } = useEngine();
   const [by] = useYourName();
   const { form, field } = useForm<Omit<NightlySetup, 'webhook' | 'passphrase' | 'by'>>({
     ...view.settings,
     installs_keys: true,
+    installs_server_keys: false,
     role: 'none',
     lingers: false,
   });
@@ -106,6 +120,7 @@ function NightlyForm({ view, laptop, onClose }: { view: NightlyView; laptop: Lap
       {view.without_key.length > 0 && (
         <CheckField label={NIGHTLY.installKeys(view.without_key)} {...field('installs_keys')} />
       )}
+      <ServerKeysField systems={view.without_server_key} {...field('installs_server_keys')} />
       {view.without_role.length > 0 && (
         <SelectField
           label={NIGHTLY.role(view.without_role)}

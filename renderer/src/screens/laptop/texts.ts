@@ -19,6 +19,9 @@ export const NIGHTLY = {
   nobody: 'Nobody is notified of a failure without a webhook or an email address.',
   installKeys: (systems: string[]) =>
     `Install a read-only SSH key and its script in production, for ${joinWithAnd(systems.map(systemName))}`,
+  installServerKeys: (systems: string[]) =>
+    `Install an SSH key that can read every file, for ${joinWithAnd(systems.map(systemName))}`,
+  withoutServerKey: 'Without it, the nightly run uses your own SSH login.',
   role: (systems: string[]) => `Cluster access for ${joinWithAnd(systems.map(systemName))}`,
   roles: [
     { value: 'none', label: 'Use my kubeconfig' },
