@@ -13,7 +13,7 @@ import type { Procedure } from './procedure.ts';
 import { type Rebuild, requireSnapshot } from './recorder.ts';
 import type { SiteSteps } from './site-steps.ts';
 import { type StepList, type PrintedStep, printedStep, continuedTitle } from './printed-step.ts';
-import { platformKindOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { platformKindOf, runtimeFacts, modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { ComposeSteps } from './platforms/compose/steps.ts';
 import { SystemdSteps } from './platforms/systemd/steps.ts';
 import type { SourceKind } from '../../../contract/system.ts';
@@ -80,7 +80,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       return list.steps;
     case 'hand-over':
       // Jobs have neither data nor a host name.
-      return runtimeFacts(rebuild.snapshot).jobs === undefined ? [verifyManually(rebuild), changeDns(rebuild)] : [];
+      return modelOf(rebuild.snapshot).hasOnlyJobs ? [] : [verifyManually(rebuild), changeDns(rebuild)];
     case 'update-system-file':
       return releaseSteps(site, list.steps[0]?.where ?? null);
   }

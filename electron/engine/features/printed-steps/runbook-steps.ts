@@ -24,7 +24,7 @@ import {
   type PrintedStep,
   printedStep,
 } from './printed-step.ts';
-import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 /** These conditions of a rebuild have a fixed value without Blackstart, whose check refuses an occupied target. */
 const FIXED_CONDITIONS = new Map([
@@ -36,7 +36,7 @@ const FIXED_CONDITIONS = new Map([
 
 function fixedValueOf(condition: string, { facts: { snapshot } }: Procedure): boolean | undefined {
   // Jobs have no data that a person could log in to and confirm.
-  const hasOnlyJobs = snapshot !== null && runtimeFacts(snapshot).jobs !== undefined;
+  const hasOnlyJobs = snapshot !== null && modelOf(snapshot).hasOnlyJobs === true;
   return condition === 'lacks_baseline' && hasOnlyJobs ? false : FIXED_CONDITIONS.get(condition);
 }
 

@@ -1,0 +1,120 @@
+// @integration
+// @needs age
+/** Tests the status, settings, key consent and kit of a stored server. Nothing connects to a host. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { z } from 'zod';
+import type { Snapshot } from '../../electron/contract/snapshot.ts';
+import { StorageView } from '../../electron/contract/storage-view.ts';
+import { listWithoutAccess } from '../../electron/engine/features/nightly/view-nightly.ts';
+import { listStoredLayers } from '../../electron/engine/snapshots/store/layer-images.ts';
+import { removeSnapshots } from '../../electron/engine/snapshots/store/retention.ts';
+import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
+import { flatSteps, stepsIn } from '../support/printed-steps.ts';
+import { addSampleServer, sampleServer, SERVER_FILES, SHADOW } from '../support/sample-server.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { bareLaptop, freshLaptop, pack } from '../support/second-laptop.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { SAMPLE_KEY, storeSnapshot } from '../support/snapshots.ts';
+import { openFolder } from '../support/till.ts';
+
+useCheapScryptStandIn();
+
+const IDENTITY = SERVER_FILES['/var/lib/vpn/identity'];
+const first = bareLaptop();
+const kit = join(first.folder, 'kit');
+const keyFile = first.write('key', SAMPLE_KEY);
+const TRUST = ['--trust', join(kit, 'signer.vkey')];
+let snapshot: Snapshot;
+
+const layersIn = (folder: string) => listStoredLayers(new SnapshotStore(folder).images, snapshot);
+
+beforeAll(async () => {
+  snapshot = await addSampleServer(first);
+  await first.run('credentials', 'set', 'blackstart/snapshot-key', '--value-file', keyFile);
+  await pack(first, kit);
+}, 120_000);
+afterAll(() => first.remove());
+
+it('prints where everything comes back from, and does not call an untested backup good', async () => {
+  await first.run('ready', 'office-rebuild', '--only', 'snapshot-backups', '--only', 'snapshot-images');
+  const { stdout } = await first.run('status', 'office');
+  console.log(stdout);
+  expect(stdout).toMatch(/lose 2.1 GB of the 61.2 GB on this server.\n +In no backup +2.1 GB +\/srv\/scans\n/u);
+  expect(stdout).toContain('2 packages and the settings verified');
+  expect(stdout).toContain('A new server: Debian 12 on amd64');
+  const { storage } = z.object({ storage: StorageView }).parse((await first.run('status', 'office', '--json')).json());
+  expect(storage.rows[1]).toMatchObject({ group: 'unverified', bytes: 38.2e9, detail: '/home and database wiki' });
+  expect(storage.findings).toHaveLength(2);
+});
+
+it('takes /home as a data folder, but not /etc', async () => {
+  const set = (paths: string) => first.run('system', 'set', 'office', '--data', paths);
+  expect(await set('/home,/var/www')).toMatchObject({ status: 0 });
+  expect((await set('/etc')).stderr).toContain('cannot be a data folder');
+});
+
+it('installs no key that reads every file without consent', async () => {
+  const { status, stdout, stderr } = await first.run('system', 'access', '--all', '--install');
+  expect(status).toBe(1);
+  expect(stderr).toContain('can read every file');
+  expect(stdout).toContain('system access office --install --yes');
+  expect(listWithoutAccess(openFolder(first))).toMatchObject({ without_key: [], without_server_key: ['office'] });
+});
+
+it('carries every layer to a second laptop, whose retention keeps the shared ones', async () => {
+  expect([IDENTITY, SHADOW.trim()].flatMap((secret) => filesWith(kit, secret))).toEqual([]);
+  const second = freshLaptop();
+  expect(await second.run('kit', 'setup', kit, ...TRUST)).toMatchObject({ status: 0 });
+  expect(await second.run('kit', 'open', '--secret-file', keyFile)).toMatchObject({ status: 0 });
+  const store = new SnapshotStore(second.data);
+  expect(await store.images.verify(snapshot)).toEqual([]);
+  const layers = layersIn(second.data);
+  const { decrypt = expect.fail() } = await store.open(snapshot, SAMPLE_KEY);
+  expect(await text(await decrypt([readFileSync(layers.at(-1)?.path ?? '')]))).toContain(IDENTITY);
+
+  const updated = sampleServer({ ...SERVER_FILES, '/usr/sbin/nginx': 'a newer web server' });
+  const later = await storeSnapshot(second.data, updated, { system: 'office', now: Date.now() + 60_000 });
+  removeSnapshots(store, 'office', [snapshot.id]);
+  expect(await store.images.verify(later)).toEqual([]);
+  expect(layers.filter(({ path }) => !existsSync(path)).map(({ name }) => name)).toEqual(['nginx']);
+});
+
+/** The laptop's home folder stands in for /root on the new server. */
+function unpack(): string {
+  const script = `. "$R"/functions.sh; on() { shift; "\${@/#?root/$HOME}"; }; unpack_server`;
+  const env = {
+    PATH: process.env['PATH'],
+    HOME: first.home,
+    KIT: kit,
+    KEY: keyFile,
+    R: join(kit, 'rebuild/office/office-rebuild'),
+  };
+  return execFileSync('bash', ['-c', script], { env, encoding: 'utf8', stdio: 'pipe' });
+}
+
+it('prints the merge as the only gap, and unpacks the layers with stock tools', () => {
+  const steps = flatSteps(stepsIn(join(first.folder, 'office'), first.data).procedures[0]);
+  console.log(
+    steps.map((s) => [s.title, ...s.text, ...s.commands].join('\n  ')).join('\n'),
+    readFileSync(join(kit, 'rebuild/office/office-rebuild/start-database.sh'), 'utf8').slice(-1200),
+  );
+  expect(steps.filter(({ isGap }) => isGap).map((step) => step.text.join())).toEqual([
+    expect.stringContaining('Only Blackstart can merge'),
+  ]);
+  expect(steps.map(({ title }) => title)).toContain('Change the DNS records');
+  expect(unpack()).toBe('Unpacked.\n');
+  for (const [path, content] of Object.entries({ ...SERVER_FILES, '/etc/shadow': SHADOW }))
+    expect(readFileSync(join(first.home, 'production', path), 'utf8')).toBe(content);
+});
+
+it('reports a layer that the kit or the laptop has lost', async () => {
+  expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 0 });
+  for (const folder of [kit, first.data]) rmSync(layersIn(folder).at(-1)?.path ?? '');
+  expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 1 });
+  expect(unpack).toThrow('age');
+  expect(JSON.stringify(await pack(first, kit))).toContain("The copy of the server's settings has a missing layer");
+});
