@@ -89,6 +89,8 @@ export const ProposedData = z.object({
   stored_in: z.array(z.object({ id: z.string(), name: z.string() })).optional(),
   /** The name of the backup that the system's runbook already restores it from. */
   restored_from: z.string().nullable(),
+  /** What else is lost if it has no backup. */
+  warning: z.string().optional(),
   /** Set for a database outside the cluster. */
   server: OutsideServer.optional(),
   /** Best first. */

@@ -55,7 +55,8 @@ export async function askOpenQuestions(dialog: Dialog, draft: Draft): Promise<vo
 }
 
 export function askCover(dialog: Dialog, draft: Draft, item: ProposedData): Promise<void> {
-  const { id, choices, server } = item;
+  const { id, choices, server, warning } = item;
+  if (warning !== undefined) dialog.say(warning);
   if (server !== undefined) dialog.say("For its provider's snapshot, enter snapshot:NAME.");
   for (const [index, { title, evidence }] of choices.entries()) dialog.say(`  ${index + 1}  ${title} ${evidence}`);
   const ways = `${choices.length > 0 ? 'a number, ' : ''}the path of its backup, or a reason to exclude it`;

@@ -39,6 +39,7 @@ import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.
 import { listCheckKinds } from './health-check.ts';
 import { HOST_JOBS } from '../../runbooks/system-file/platforms/jobs/model.ts';
 import { findUnconfinable } from '../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { warnOfCertificates } from '../../snapshots/checks/certificate-holders.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -216,6 +217,7 @@ export function describeScan(scan: Scan, offers: Offers) {
       type: typeOf(deployment, item),
       size: item.size,
       services: item.workloads,
+      warning: warnOfCertificates(deployment, item),
       stored_in: holdersOf(deployment, item).map(({ id, name }) => ({ id, name })),
       ...describeServer(scan, item),
       restored_from: restoredFrom(restores, deployment, item) ?? null,

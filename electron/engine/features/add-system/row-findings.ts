@@ -26,13 +26,14 @@ function listOfData(row: SelectedRow, details: Details): Undecided[] {
   const about = (item: string) => ({ level: 'not-ready', decision: { kind: 'data', row: row.id, item } }) as const;
   const uncovered = hasSearched(proposal) ? uncoveredData(proposal, settings) : [];
   return [
-    ...uncovered.map(({ id, type, name, size, choices }): Undecided => {
+    ...uncovered.map(({ id, type, name, size, choices, warning = '' }): Undecided => {
       const label = `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
       if (hasLockedBackup(proposal)) {
         const text = `${label} may be in a backup that is still locked.`;
         return { ...about(id), code: 'not-checked', level: 'not-checked', title: 'backup locked', text };
       }
-      const text = `${label} ${choices.length === 0 ? 'is in' : 'clearly matches'} none of the backups.`;
+      const text =
+        `${label} ${choices.length === 0 ? 'is in' : 'clearly matches'} none of the backups. ${warning}`.trim();
       return { ...about(id), code: 'backup-missing', title: 'data not backed up', text };
     }),
     ...listIncomplete(row, details).map(({ id, text }): Undecided => ({
@@ -66,6 +67,9 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
   const { system } = addition;
   const notes = (code: FindingCode, texts: readonly string[]): Finding[] =>
     texts.map((text) => createFinding(system, { code, level: 'note', text, is_shared: true }));
+  const ofExcluded = proposal.data.flatMap(({ id, type, name, warning }) =>
+    warning !== undefined && Object.hasOwn(settings.exclude, id) ? `${type} ${name} is excluded. ${warning}` : [],
+  );
   const folders = proposal.config_folders.join(', ');
   const ofFolders = `Mounted folders stored as config: ${folders}. A rebuild restores them from the snapshot, not from a backup.`;
   return [
@@ -73,6 +77,7 @@ function listNotes({ addition }: SelectedRow, { proposal, settings }: Details, {
     ...notes('outside-address', describeAddresses(links.get(system)?.outside_addresses)),
     ...notes('prerequisite', addition.notes()),
     ...notes('prerequisite', folders === '' ? [] : [ofFolders]),
+    ...notes('prerequisite', ofExcluded),
     ...findingsOfExclusions(system, settings.exclude),
   ];
 }

@@ -9,6 +9,7 @@ import { failed, notChecked, passed, type Statement } from './statement.ts';
 import { isRestored } from './judge-coverage.ts';
 import { judgeTls, type TlsRequest } from './judge-tls.ts';
 import { isIngressController } from '../links/cluster-links.ts';
+import { locateAuthorities } from './certificate-holders.ts';
 
 const ROUTE_KIND = /Ingress|Route|Gateway|Virtual|Proxy|Mapping/u;
 
@@ -72,18 +73,13 @@ export async function judgeDefaultCertificate(
 
 /** A proxy issues new certificates after a rebuild. Its clients only trust them if it has kept its root. */
 export function judgeAuthorities(snapshot: Snapshot, targets: TlsRequest['targets']): Statement[] {
-  return (snapshot.links?.proxies ?? []).flatMap(({ workload, authority }) => {
-    if (authority === undefined) return [];
-    const mounts = snapshot.workloads.find(({ name }) => name === workload)?.mounts ?? [];
-    const mount = mounts.findLast(({ target }) => authority.path.startsWith(`${target}/`));
-    const path = mount === undefined ? authority.path : mount.source + authority.path.slice(mount.target.length);
+  return locateAuthorities(snapshot).map(({ workload, inner, path, holder }) => {
     if (snapshot.files.some((file) => file.path === path))
       return passed(`The local CA of ${workload} is in the snapshot.`);
-    const holder = snapshot.data.find(({ name }) => path.startsWith(`${name}/`));
     if (holder === undefined)
       return notChecked(
         'no-proof',
-        `The local CA of ${workload} is not in a named volume or a folder. Mount one for ${authority.path}.`,
+        `The local CA of ${workload} is not in a named volume or a folder. Mount one for ${inner}.`,
       );
     const where = `The local CA of ${workload} is in the ${holder.kind} ${holder.name}`;
     return isRestored(snapshot, targets, holder)

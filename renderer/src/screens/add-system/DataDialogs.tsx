@@ -23,6 +23,7 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 import type { DataQuestion, FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
+import { Notice } from '../../components/StatusLabels.tsx';
 
 interface DialogProps {
   onStarted(): void;
@@ -112,7 +113,7 @@ function SelectBackupDialog(props: ItemProps) {
   );
 }
 
-type ExcludeProps = FormProps & DialogProps & { item: Pick<ProposedData, 'id' | 'name'>; hint?: string };
+type ExcludeProps = FormProps & DialogProps & { item: Pick<ProposedData, 'id' | 'name' | 'warning'>; hint?: string };
 
 function ExcludeDialog({ item, hint = DATA.reason.hint, settings, edit, onClose }: ExcludeProps) {
   return (
@@ -124,7 +125,9 @@ function ExcludeDialog({ item, hint = DATA.reason.hint, settings, edit, onClose 
       initialReason={settings.exclude[item.id]}
       onConfirm={({ reason }) => edit(withCover(settings, item.id, { reason }))}
       onClose={onClose}
-    />
+    >
+      {item.warning !== undefined && <Notice tone="amber">{item.warning}</Notice>}
+    </ConfirmDialog>
   );
 }
 
