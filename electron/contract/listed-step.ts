@@ -7,6 +7,7 @@ import { Id } from './scalars.ts';
 export const StandardStep = z.enum([
   ...RebuildVerb.options,
   'install-programs',
+  'install-packages',
   'push-first-images',
   'push-images',
   'prepare-database',

@@ -40,11 +40,18 @@ beforeAll(async () => {
 afterAll(() => first.remove());
 
 it('prints where everything comes back from, and does not call an untested backup good', async () => {
-  await first.run('ready', 'office-rebuild', '--only', 'snapshot-backups', '--only', 'snapshot-images');
+  const checked = await first.run(
+    'ready',
+    'office-rebuild',
+    '--only',
+    'snapshot-backups',
+    '--only',
+    'snapshot-images',
+    '--json',
+  );
+  expect(checked.stdout).toContain('2 packages and the settings verified');
   const { stdout } = await first.run('status', 'office');
-  console.log(stdout);
   expect(stdout).toMatch(/lose 2.1 GB of the 61.2 GB on this server.\n +In no backup +2.1 GB +\/srv\/scans\n/u);
-  expect(stdout).toContain('2 packages and the settings verified');
   expect(stdout).toContain('A new server: Debian 12 on amd64');
   const { storage } = z.object({ storage: StorageView }).parse((await first.run('status', 'office', '--json')).json());
   expect(storage.rows[1]).toMatchObject({ group: 'unverified', bytes: 38.2e9, detail: '/home and database wiki' });
@@ -98,10 +105,6 @@ function unpack(): string {
 
 it('prints the merge as the only gap, and unpacks the layers with stock tools', () => {
   const steps = flatSteps(stepsIn(join(first.folder, 'office'), first.data).procedures[0]);
-  console.log(
-    steps.map((s) => [s.title, ...s.text, ...s.commands].join('\n  ')).join('\n'),
-    readFileSync(join(kit, 'rebuild/office/office-rebuild/start-database.sh'), 'utf8').slice(-1200),
-  );
   expect(steps.filter(({ isGap }) => isGap).map((step) => step.text.join())).toEqual([
     expect.stringContaining('Only Blackstart can merge'),
   ]);

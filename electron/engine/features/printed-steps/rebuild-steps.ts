@@ -51,7 +51,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       const loads = procedure.runbook.steps.filter(isLoad);
       if (step !== loads[0]) return [];
       site.load(list);
-      return loads.length === 1 ? list.steps : retitled(list, 'Load the images');
+      return withLoadTitle(site, list, loads.length);
     }
     case 'install':
       site.install(list);
@@ -88,6 +88,11 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
 
 const retitled = ({ steps }: StepList, title: string): PrintedStep[] =>
   steps.map((one, index) => ({ ...one, title: index === 0 ? title : continuedTitle(title) }));
+
+function withLoadTitle({ loadTitle }: SiteSteps, list: StepList, loads: number): PrintedStep[] {
+  if (loadTitle !== undefined) return retitled(list, loadTitle);
+  return loads === 1 ? list.steps : retitled(list, 'Load the images');
+}
 
 export function describeOldSite({ runbook, resolver, values }: Procedure): string[] {
   const { snapshot: settings, places } = runbook.system?.definition ?? {};

@@ -43,7 +43,11 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
   },
   planning: {
     ...SYSTEMD_PLANNING,
-    prepare: (...given) => ({ ...SYSTEMD_PLANNING.prepare(...given), title: 'Install the software' }),
+    prepare: (...given) => ({
+      ...SYSTEMD_PLANNING.prepare(...given),
+      title: 'Install the software',
+      steps: ['install-packages'],
+    }),
     // A folder such as /home has many owners, and each follows its name.
     filesTarget: (plan, item) => SYSTEMD_PLANNING.filesTarget(plan, { ...item, owner: null }),
   },

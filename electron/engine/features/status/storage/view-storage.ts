@@ -109,7 +109,9 @@ function findRepeated(
 function withVerification(entries: GroupedEntry[], system: JudgedSystem, repeated: readonly Finding[]): GroupedEntry[] {
   const isDoubt = (finding: Finding): boolean =>
     finding.prerequisite === 'backups' && isOpen(finding) && !repeated.includes(finding);
-  if (system.lost_s !== null && !system.findings.some(isDoubt)) return entries;
+  const isTested =
+    system.inputs.backupProblem === null && ['ok', 'failed'].includes(system.prerequisites.backups.state);
+  if (isTested && !system.findings.some(isDoubt)) return entries;
   return entries.map((entry) => (entry.group === 'backed-up' ? { ...entry, group: 'unverified' } : entry));
 }
 

@@ -34,6 +34,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   'load-database-images': automated('load-database-images', 'Load the database image'),
   'load-images': automated('load-images', 'Load the images'),
   'install-programs': automated('load-images', 'Create the accounts and install the programs'),
+  'install-packages': automated('load-images', 'Merge the accounts and install the packages'),
   'push-first-images': automated('load-database-images', 'Push the images that the restore needs'),
   'push-images': automated('load-images', 'Push the other images'),
   install: automated('install', 'Install the config, secrets and certificates'),

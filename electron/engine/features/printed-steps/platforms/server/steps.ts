@@ -56,6 +56,8 @@ function formatLayers({ procedure, snapshot }: Rebuild): string {
 }
 
 export class ServerSteps extends SystemdSteps {
+  readonly loadTitle = 'Unpack the packages and settings';
+
   constructor(rebuild: Rebuild) {
     super(rebuild, { ...systemdScripts(rebuild), target: serverTarget }, NO_TEXTS);
   }
