@@ -109,5 +109,10 @@ it("shows where a server's storage comes back from, and decides what is in no ba
   await page.getByRole('region', { name: 'Storage' }).getByText('/srv/scans (The originals are on paper)').waitFor();
   await page.locator('[role=status]:focus').waitFor();
   await look('excluded');
+
+  await goTo(page, 'Systems');
+  await pressButton('Set up nightly tests…');
+  expect(await dialog.getByRole('checkbox', { name: /every file/u }).isChecked()).toBe(false);
+  await look('nightly');
   expect(opened.complaints).toEqual([]);
 });

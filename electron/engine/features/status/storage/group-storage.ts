@@ -16,6 +16,8 @@ export type GroupedEntry = StorageEntry & { group: StorageGroup };
 type Placement = Omit<GroupedEntry, 'name' | 'bytes' | 'files'>;
 type Facts = Coverage & { uncovered: readonly DataItem[] };
 
+const EMPTY_FOLDER_BYTES = 4096;
+
 /** The sizes of single databases are unknown, so their folder counts as lost only if none of them has a backup. */
 const FOLDER_ORDER: readonly StorageGroup[] = ['backed-up', 'no-backup', 'excluded'];
 
@@ -41,7 +43,7 @@ function placeUnstored({ exclude }: Facts, id: string): Placement {
   return { id, group: 'no-backup', note: 'Too large for the snapshot. Use a folder that is backed up.' };
 }
 
-function placePart(facts: Facts, { class: kind, path }: StoragePart): Placement {
+function placePart(facts: Facts, { class: kind, path, bytes, files }: StoragePart): Placement {
   const { data, database_servers: servers } = facts.snapshot;
   switch (kind) {
     case 'data': {
@@ -53,6 +55,7 @@ function placePart(facts: Facts, { class: kind, path }: StoragePart): Placement 
     case 'unstored':
       return placeUnstored(facts, `files:${path}`);
     case 'other-system':
+      if (files === null && bytes <= EMPTY_FOLDER_BYTES) return { group: 'not-needed', note: 'Empty' };
       return { group: 'other-systems', note: '' };
     case 'own':
       return { group: 'not-needed', note: 'The new server keeps its own' };

@@ -13,9 +13,16 @@ import type { JudgedSystem } from '../system-row.ts';
 /** The other rows already have these requirements, and a bare server has free ports. */
 const COVERED = ['Processor', 'Software', 'Network storage', 'Free ports'];
 
-function describeNewServer({ release }: WholeServer, { disk_space: disk }: JudgedSystem): string {
+function describeNewServer(
+  { release }: WholeServer,
+  { storage }: Snapshot,
+  { disk_space: disk }: JudgedSystem,
+): string {
+  // The container systems come back on the same server.
+  const ofOthers = storage?.parts.reduce((sum, part) => sum + (part.class === 'other-system' ? part.bytes : 0), 0) ?? 0;
   const space =
-    disk && `, ${disk.is_lower_bound ? 'at least' : 'about'} ${formatBytes(disk.target_bytes)} of free disk space,`;
+    disk &&
+    `, ${disk.is_lower_bound ? 'at least' : 'about'} ${formatBytes(disk.target_bytes + ofOthers)} of free disk space,`;
   return `${describeRelease(release)}${space ?? ''} and an SSH login. The rebuild needs no internet.`;
 }
 
@@ -54,7 +61,7 @@ export function listServerNeeds(
     system.loadComparisons().rebuild,
   );
   return [
-    { label: 'A new server', value: describeNewServer(server, system) },
+    { label: 'A new server', value: describeNewServer(server, snapshot, system) },
     ...others.filter(({ label }) => !COVERED.includes(label)),
     ...listBackups(definition),
     ...mounts,

@@ -44,8 +44,8 @@ export function describeLoss(entries: readonly GroupedEntry[], { gaps }: Pick<De
   if (databases > 0) return `A recovery would lose ${counted} on this server.`;
   if (gaps.some(({ prerequisite, severity }) => prerequisite === 'backups' && severity === 'unknown'))
     return `Blackstart found ${total}, but could not read everything.`;
-  const exception = entries.some(({ group }) => group === 'excluded') ? ', or is excluded' : '';
-  return `Of the ${total}, all data outside containers has a backup selected${exception}.`;
+  const exception = entries.some(({ group }) => group === 'excluded') ? ' or an exclusion' : '';
+  return `All data outside containers has a backup${exception} assigned.`;
 }
 
 function describeSettings({ accounts, firewalls, jobs }: WholeServer): string {

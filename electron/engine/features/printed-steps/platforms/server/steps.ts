@@ -2,7 +2,6 @@
 import { releasedUnits, unitsOf } from '../../../../platforms/systemd/rebuild/units.ts';
 import { kitSnapshotPath } from '../../../../runbooks/kit/kit-layout.ts';
 import { runtimeFacts } from '../../../../runbooks/system-file/platforms/models.ts';
-import { serverTarget } from '../../../../runbooks/system-file/platforms/server/server-target.ts';
 import { listStoredLayers } from '../../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { SEALED_FILES } from '../../../../snapshots/store/paths.ts';
@@ -59,7 +58,7 @@ export class ServerSteps extends SystemdSteps {
   readonly loadTitle = 'Unpack the packages and settings';
 
   constructor(rebuild: Rebuild) {
-    super(rebuild, { ...systemdScripts(rebuild), target: serverTarget }, NO_TEXTS);
+    super(rebuild, systemdScripts(rebuild), NO_TEXTS);
   }
 
   override check(list: StepList): void {
