@@ -108,7 +108,7 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('host'),
     system: Id,
-    runs: z.enum(['containers', 'systemd', 'plain']),
+    runs: z.enum(['containers', 'systemd', 'plain', 'server']),
     /** The SSH command that starts a shell on the sandbox server. By default, the host is created on this laptop. */
     on: z.array(z.string()).optional(),
   }),

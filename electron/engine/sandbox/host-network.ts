@@ -6,6 +6,7 @@ import { scriptFile } from '../base/shell/script-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import type { Machine } from './machine.ts';
 import type { Guest } from './rebuild-host.ts';
+import { LOCAL_RESOLVER } from './scripts/host-scripts.ts';
 import type { ThrowawayHost } from './throwaway-host.ts';
 
 const RESOLVER = scriptFile(new URL('./scripts/resolver.sh', import.meta.url));
@@ -35,6 +36,7 @@ export async function configureNetwork(
   const workloads = plan.guests.flatMap(({ snapshots }) => snapshots).flatMap((snapshot) => snapshot.workloads);
   const servesDns = workloads.some(({ ports }) => ports.some(({ port }) => port === DNS_PORT));
   if (servesDns || !plan.guests.some(({ runs }) => runs === 'containers')) return null;
+  if (plan.guests.some(({ runs }) => runs === 'server')) await machine.shell(host, RESOLVER, LOCAL_RESOLVER);
   const resolver = await machine.shell(host, RESOLVER, SANDBOX_ADDRESS);
   return resolver.status === 0 ? null : `Program perl on ${machine.name}.`;
 }

@@ -2,8 +2,9 @@
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { askProgram, type ProgramAnswer } from '../base/tool/start-attached.ts';
+import type { ToolInput } from '../base/tool/tool.ts';
 import { type ConnectToHost, createConnector } from './connect-to-host.ts';
-import { type Laptop, SandboxServer } from './sandbox-server.ts';
+import { type Laptop, runOnLaptop, SandboxServer } from './sandbox-server.ts';
 import {
   enterHost,
   enterNetwork,
@@ -13,6 +14,8 @@ import {
   startLocalHost,
   type ThrowawayHost,
 } from './throwaway-host.ts';
+
+const FEED_MS = 60 * 60_000;
 
 export class Machine {
   readonly laptop: Laptop;
@@ -36,6 +39,14 @@ export class Machine {
     if (this.server === null) return askProgram(argv, this.laptop.env);
     const { ok, stdout, stderr } = await this.server.ask(...argv.slice(1));
     return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
+  }
+
+  /** Runs `sh` with these arguments and this input in the host. */
+  async feed(host: ThrowawayHost, args: readonly string[], stdin: ToolInput): Promise<ProgramAnswer> {
+    const argv = [...enterHost(host), 'sh', ...args];
+    const stages = [this.server?.shell(argv.slice(1)) ?? argv];
+    const { ok, reason, stdout, stderr } = await runOnLaptop(this.laptop, { stages, stdin, timeoutMs: FEED_MS });
+    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text || (reason ?? '') };
   }
 
   connectorOf(host: ThrowawayHost, project?: string): ConnectToHost {

@@ -13,6 +13,21 @@ export interface StoragePlan {
   inMemory: { path: string; size: number }[];
 }
 
+interface Stored extends Pick<Snapshot, 'data' | 'files'> {
+  databaseFolders?: string[];
+}
+
+/**
+ * A server's data folders can be far larger than the memory. Its few settings in them, such as the SSH keys in /home,
+ * go to disk with the restored backup.
+ */
+export function storedByServer({
+  data,
+  database_servers: servers,
+}: Pick<Snapshot, 'data' | 'database_servers'>): Stored {
+  return { data, files: [], databaseFolders: servers.flatMap(({ data_directory: folder }) => folder ?? []) };
+}
+
 const isInAny = (folders: readonly string[], inner: string): boolean =>
   folders.some((path) => contains({ path }, inner));
 
@@ -22,7 +37,7 @@ const isInAny = (folders: readonly string[], inner: string): boolean =>
  * @param snapshots Oldest first. A rehearsal may select any of them.
  * @param isLaptop A sandbox server keeps all data on its disk, so that a folder of any size can be rehearsed.
  */
-export function planStorage(snapshots: readonly Pick<Snapshot, 'data' | 'files'>[], isLaptop: boolean): StoragePlan {
+export function planStorage(snapshots: readonly Stored[], isLaptop: boolean): StoragePlan {
   const data = snapshots.flatMap((one) => one.data);
   const files = [
     ...new Set(snapshots.flatMap((one) => one.files.flatMap(({ kind, path }) => (kind === 'file' ? path : [])))),
@@ -33,6 +48,7 @@ export function planStorage(snapshots: readonly Pick<Snapshot, 'data' | 'files'>
   const parents = files.filter((file) => !isInAny(withFiles, file)).map((file) => posix.dirname(file));
   const memory = [...new Set([...kept, ...parents])].filter((path) => isInAny(ON_DISK, path));
   const folders = data.map((item) => (item.kind === 'folder' ? (item.path ?? '') : deviceOf(item)));
+  folders.push(...snapshots.flatMap(({ databaseFolders = [] }) => databaseFolders));
   const disk = [...new Set(folders)].filter((path) => path !== '' && !isInAny(kept, path));
   return {
     // A parent is mounted first, or it would hide the mounts inside it.

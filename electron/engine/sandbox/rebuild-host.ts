@@ -1,14 +1,17 @@
 /** Starts the throwaway host for the systems of one server, and makes sure that a failure on it is not due to the machine. */
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { lastWords } from '../base/tool/last-words.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { isSameHost } from '../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
 import type { ConnectToHost } from './connect-to-host.ts';
 import { Machine } from './machine.ts';
-import { findMemoryShortage, FREE_MEMORY, planStorage } from './plan-storage.ts';
+import { findMemoryShortage, FREE_MEMORY, planStorage, storedByServer } from './plan-storage.ts';
 import type { Laptop } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
+import { bootStoredSoftware } from './stored-software.ts';
 import { type HostPlan, type HostSpec, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import { howToChooseSandbox } from '../../contract/setup-commands.ts';
@@ -65,13 +68,15 @@ export async function startHost(machine: Machine, request: HostRequest): Promise
   if (host === null) return { host, lacking };
   const admitted = [...neighbours];
   const trials = new Map<Guest['runs'], string | null>();
+  const hasOwnSoftware = guests.some((guest) => guest.runs === 'server' && !lacking.has(guest));
   const prepare = async (guest: Guest): Promise<string | null> => {
     if (isTrial) {
       const mismatch =
         findOtherProcessor(machine, host, guest) ?? (await findShortage(machine, host, [...admitted, guest]));
       if (mismatch !== null) return mismatch;
-      if (!trials.has(guest.runs)) trials.set(guest.runs, await tryPrograms(machine, host, guest.runs));
     }
+    if (hasOwnSoftware) return null;
+    if (isTrial && !trials.has(guest.runs)) trials.set(guest.runs, await tryPrograms(machine, host, guest.runs));
     return trials.get(guest.runs) ?? prepareStandIns(machine, host, guest);
   };
   try {
@@ -89,30 +94,66 @@ export async function startHost(machine: Machine, request: HostRequest): Promise
   return { host: null, lacking };
 }
 
-const LEFT_OUT: readonly Guest['runs'][][] = [[], ['systemd'], ['containers'], ['systemd', 'containers']];
+const LEFT_OUT: readonly Guest['runs'][][] = [
+  [],
+  ['server'],
+  ['server', 'systemd'],
+  ['server', 'containers'],
+  ['server', 'systemd', 'containers'],
+];
 
 /** A machine that cannot run systemd may still run the containers, and the reverse. */
 async function bootForMost(machine: Machine, { guests, network }: HostRequest): Promise<StartedHost> {
   const lacking = new Map<Guest, string>();
+  const attempts = new Set<string>();
   for (const kinds of LEFT_OUT) {
     const tried = guests.filter(({ runs }) => !kinds.includes(runs));
-    const isNew = kinds.every((kind) => guests.some(({ runs }) => runs === kind));
-    if (!isNew || tried.length === 0) continue;
+    const key = tried.map(({ runs }) => runs).join();
+    if (attempts.has(key) || tried.length === 0) continue;
+    attempts.add(key);
     try {
-      const host = await machine.start({ ...planHost(machine, tried), network });
+      const host = await boot(machine, tried, network);
       for (const guest of tried) lacking.delete(guest);
       return { host, lacking };
     } catch (thrown) {
       if (!(thrown instanceof MissingPrerequisiteError)) throw thrown;
-      for (const guest of tried) lacking.set(guest, thrown.message);
+      for (const guest of tried) lacking.set(guest, suggestServer(machine, guest, guests, thrown.message));
     }
   }
   return { host: null, lacking };
 }
 
+async function boot(machine: Machine, guests: readonly Guest[], network: string | undefined): Promise<ThrowawayHost> {
+  const server = guests.find(({ runs }) => runs === 'server');
+  if (server === undefined) return machine.start({ ...planHost(machine, guests), network });
+  const host = await machine.start({ kind: 'server', mounts: [], network });
+  try {
+    const mismatch = findOtherProcessor(machine, host, server);
+    if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
+    await bootStoredSoftware(machine, host, server.snapshots.at(-1), storageOf(machine, guests).mounts);
+    return host;
+  } catch (thrown) {
+    await host.stop();
+    throw thrown;
+  }
+}
+
+/** Containers need no engine on the machine if their server is rehearsed too. */
+function suggestServer({ laptop }: Machine, guest: Guest, guests: readonly Guest[], need: string): string {
+  if (!need.startsWith('A container engine') || guests.some(({ runs }) => runs === 'server')) return need;
+  const catalog = new SnapshotCatalog(laptop.dataDir);
+  const own = guest.snapshots.at(-1)?.host ?? null;
+  const server = catalog
+    .systems()
+    .flatMap((system) => catalog.latest(system) ?? [])
+    .find((snapshot) => modelOf(snapshot).sandbox === 'server' && isSameHost(snapshot.host, own));
+  if (server === undefined) return need;
+  return `${need} To use production's own engine instead, run: blackstart rehearse ${server.system} ${guest.system}`;
+}
+
 const storageOf = ({ server }: Machine, guests: readonly Guest[]) =>
   planStorage(
-    guests.flatMap(({ snapshots }) => snapshots),
+    guests.flatMap(({ runs, snapshots }) => snapshots.map((one) => (runs === 'server' ? storedByServer(one) : one))),
     server === null,
   );
 

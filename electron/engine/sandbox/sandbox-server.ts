@@ -27,6 +27,21 @@ export interface Laptop {
   listNewSites?: () => { system: string; address: string }[];
 }
 
+export function runOnLaptop(
+  { runTool, dataDir, env }: Laptop,
+  request: Pick<ToolRequest, 'stages' | 'stdin' | 'onOutput' | 'timeoutMs'>,
+): Promise<ToolOutcome> {
+  return runTool({
+    ...request,
+    cwd: dataDir,
+    env,
+    marker: `sandbox/${randomUUID()}`,
+    okExitCodes: [0],
+    redactor: createRedactor([]),
+    output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
+  });
+}
+
 export class SandboxServer {
   readonly name: string;
   readonly #ssh: readonly string[];
@@ -45,21 +60,9 @@ export class SandboxServer {
     return this.#ssh.with(-1, line);
   }
 
-  #run(request: Pick<ToolRequest, 'stages' | 'onOutput' | 'timeoutMs'>): Promise<ToolOutcome> {
-    return this.#laptop.runTool({
-      ...request,
-      cwd: this.#laptop.dataDir,
-      env: this.#laptop.env,
-      marker: `sandbox/${randomUUID()}`,
-      okExitCodes: [0],
-      redactor: createRedactor([]),
-      output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
-    });
-  }
-
   /** Runs `sh` with these arguments. */
   ask(...args: string[]): Promise<ToolOutcome> {
-    return this.#run({ stages: [this.shell(args)], timeoutMs: 120_000 });
+    return runOnLaptop(this.#laptop, { stages: [this.shell(args)], timeoutMs: 120_000 });
   }
 
   /** @throws EngineError, which is a `HostKeyError` if the server's key must be accepted first. */
@@ -104,7 +107,10 @@ export class SandboxServer {
       const held = createTemporaryFolder(join(this.#laptop.dataDir, 'scratch'));
       const release = (): void => rmSync(held, { recursive: true, force: true });
       const stages = [['sh', '-c', HOLD, held], this.shell(['-c', START_REMOTE_HOST, 'sh', ...hostArgs(plan)])];
-      const ended = this.#run({ stages, onOutput: (bytes) => onOutput(Buffer.from(bytes).toString('utf8')) });
+      const ended = runOnLaptop(this.#laptop, {
+        stages,
+        onOutput: (bytes) => onOutput(Buffer.from(bytes).toString('utf8')),
+      });
       return { ended: ended.then(({ reason }) => onOutput(`\n${reason ?? ''}`)).finally(release), release };
     };
     return awaitHost(keeper, this.name, async (path) => !(await this.ask('-c', '[ ! -e "$0" ]', path)).ok);

@@ -12,7 +12,7 @@ import type { ServerFamily } from '../servers/describe-image.ts';
 import { describeImageUse, type ProductionImage } from '../servers/production-image.ts';
 import { toDisplayName } from './count-tables.ts';
 import { loadImage } from './load-image.ts';
-import { type ServerChoice, ServerMismatch } from './server-choice.ts';
+import { type ServerChoice, RehearsalNeeded, ServerMismatch } from './server-choice.ts';
 
 /** The reasons that another server may not have. */
 const SERVER_REASON = /^(?:(?:extension|locale|plugin|tool)-missing|server-\w+|version|unsupported)$/u;
@@ -31,7 +31,28 @@ export async function restoreOnMatchingServer<Restored extends RestoredBackup>(
   need: ServerNeed,
   restore: Restore<Restored>,
 ): Promise<Restored> {
-  const images = selectImages(context.productionImages?.() ?? [], need);
+  const offered = context.productionImages?.() ?? [];
+  const images = selectImages(
+    offered.filter((one) => 'archive' in one),
+    need,
+  );
+  const isPackaged = offered.some((one) => !('archive' in one) && one.engine === need.family);
+  const restoring = restoreOnBestServer(context, need, images, restore);
+  if (!isPackaged) return restoring;
+  const result = await orServerProblem(context, restoring);
+  if (!(result instanceof Error)) return result;
+  const { summary, evidence } = verdictFromError(result, context.signal);
+  const { reason = 'fault' } = evidence;
+  const lacksServer = reason === 'not-found' || SERVER_REASON.test(reason);
+  throw lacksServer ? new RehearsalNeeded(reason, summary, evidence) : result;
+}
+
+async function restoreOnBestServer<Restored extends RestoredBackup>(
+  context: BackupContext,
+  need: ServerNeed,
+  images: readonly ProductionImage[],
+  restore: Restore<Restored>,
+): Promise<Restored> {
   const [likeliest] = images;
   if (likeliest === undefined) return restore({});
   const hasEngine = listLocalEngines(context).length > 0;

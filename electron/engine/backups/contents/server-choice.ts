@@ -15,6 +15,9 @@ export class ServerMismatch extends InconclusiveError {
   }
 }
 
+/** This laptop has no server for the backup, but a rehearsal runs production's own. */
+export class RehearsalNeeded extends InconclusiveError {}
+
 /** Ends the attempt early, so that a large backup is not loaded twice. */
 export function requireMatch({ mustMatch }: ServerChoice, isMatching: boolean): void {
   if (mustMatch === true && !isMatching) throw new ServerMismatch();

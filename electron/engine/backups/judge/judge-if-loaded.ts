@@ -1,8 +1,8 @@
-/** Evaluates a backup whose dumps were read in full, but did not fit into a server on this laptop. */
+/** Evaluates a backup whose dumps were read in full, but could not be loaded into a server on this laptop. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { type Demands, judge } from './judge.ts';
-import { NOT_LOADED } from '../read/read-dump.ts';
+import { isNotLoadedWarning } from '../read/read-dump.ts';
 
 /** Returns nothing if the backup has another problem, such as its age or queries that could not run. */
 export function judgeIfLoaded(tree: BackupNode, demands: Demands): BackupFacts {
@@ -14,7 +14,7 @@ function asLoaded(node: BackupNode): BackupNode {
   if (node.state !== 'opened') return node;
   const { restored } = node.levels;
   if (node.facts.not_loaded === true && restored?.ok === null) {
-    const warning = restored.warning === NOT_LOADED ? undefined : restored.warning;
+    const warning = isNotLoadedWarning(restored.warning) ? undefined : restored.warning;
     return { ...node, levels: { ...node.levels, restored: { ...restored, warning } } };
   }
   if (node.content === null) return node;

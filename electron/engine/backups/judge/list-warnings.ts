@@ -1,7 +1,7 @@
 /** Lists every warning about a backup. A summary only quotes those of one part, and is truncated. */
 import { PROOF_LEVELS } from '../core/ladder.ts';
 import { isSuperseded } from '../parts/find-parts.ts';
-import { NOT_LOADED } from '../read/read-dump.ts';
+import { isNotLoadedWarning } from '../read/read-dump.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { judgeMainFiles } from './judge-main-files.ts';
 import { judgeNode } from './judge-node.ts';
@@ -32,7 +32,7 @@ function warningsOf(node: BackupNode): BackupWarning[] {
   const ofLevels = PROOF_LEVELS.flatMap((level) => {
     const { warning, ok } = levels[level] ?? {};
     if (warning === undefined) return [];
-    if (warning === NOT_LOADED) return { ...warnOfTest(warning), subject: NOT_LOADED_SUBJECT };
+    if (isNotLoadedWarning(warning)) return { ...warnOfTest(warning), subject: NOT_LOADED_SUBJECT };
     // A weak checksum that matches says nothing against the data.
     return level === 'intact' && ok === true ? warnOfTest(warning) : warnOfData(warning);
   });

@@ -1,4 +1,4 @@
-/** Describes a dump that was too large to load, from the rows that were counted while it was read. */
+/** Describes a dump that this laptop could not load, from the rows that were counted while it was read. */
 import { type Content, summarizeTables } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { type DumpSummary, isCountedExactly, UNNAMED } from '../core/dump-summary.ts';
@@ -7,7 +7,7 @@ import type { ContentCounts, NodeContent } from '../tree/node.ts';
 const QUERIES_NOT_RUN = {
   reason: 'no-space',
   message:
-    'The dump was read in full, but its checks were not run, because this laptop lacks the disk space to load it. Free up space and try again.',
+    'The dump was read in full, but its checks were not run, because this laptop lacks the disk space or the database server to load it. Provide that, and try again.',
 };
 
 export function unloadedContent(name: string, counts: ContentCounts, hasQueries: boolean): NodeContent {

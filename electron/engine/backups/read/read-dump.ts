@@ -1,4 +1,5 @@
 /** Reads a dump without a temporary server: into the target of a restore, or only to count its rows. */
+import { RehearsalNeeded } from '../contents/server-choice.ts';
 import type { BackupInput } from '../core/backup-input.ts';
 import { FaultError, prefixFault } from '../core/fault.ts';
 import { type BackupInspection, DumpRejected } from '../core/inspection.ts';
@@ -12,8 +13,16 @@ import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { hasRoom } from '../core/with-free-space.ts';
 
-export const NOT_LOADED =
-  'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server';
+/** Keyed by what this laptop lacks. */
+const NOT_LOADED = {
+  space:
+    'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server',
+  server:
+    "The dump was read in full but not loaded, because this laptop lacks its database server. A rehearsal loads it with production's own software",
+};
+type LoadObstacle = keyof typeof NOT_LOADED;
+
+export const isNotLoadedWarning = (warning = ''): boolean => Object.values(NOT_LOADED).includes(warning);
 
 export interface DumpTask extends ReadTask {
   input: BackupInput;
@@ -26,6 +35,7 @@ export interface CountedDump {
   inspection: BackupInspection;
   dump: DumpSummary;
   warnings: readonly string[];
+  obstacle: LoadObstacle;
 }
 
 /** Returns false if the dump must be exported from a temporary server instead. */
@@ -45,34 +55,37 @@ export async function readIntoTarget(task: DumpTask): Promise<boolean> {
 }
 
 /** Only applies to a restore test. A disk that is full even without the dump is reported as such. */
-export const isTooLargeToLoad = ({ context, reading }: ReadTask, thrown: unknown): boolean =>
-  context.sendDump === undefined &&
-  reading.levels.restored === undefined &&
-  verdictFromReadError(thrown, context).evidence.reason === 'no-space' &&
-  hasRoom(context, 0);
+export function findLoadObstacle({ context, reading }: ReadTask, thrown: unknown): LoadObstacle | null {
+  if (context.sendDump !== undefined || reading.levels.restored !== undefined) return null;
+  if (thrown instanceof RehearsalNeeded) return 'server';
+  return verdictFromReadError(thrown, context).evidence.reason === 'no-space' && hasRoom(context, 0) ? 'space' : null;
+}
 
 /**
- * Verifies and counts a dump that does not fit on this laptop.
+ * Verifies and counts a dump that this laptop cannot load.
  * @returns null if the dump has a fault, and undefined if the format has no such pass
  */
-export function countDump(task: DumpTask): Promise<CountedDump | null | undefined> {
+export function countDump(task: DumpTask, obstacle: LoadObstacle): Promise<CountedDump | null | undefined> {
   const { input, spec, context } = task;
   context.progress('counting the rows in the dump');
   return attemptPass(task, async () =>
     FORMATS[spec.engine].transfer?.(input, context, async (open) => {
       const pass = await open({ kind: 'none' });
       await drain(pass.data);
-      return { inspection: pass.inspection(), dump: pass.findings(), warnings: pass.warnings?.() ?? [] };
+      return { inspection: pass.inspection(), dump: pass.findings(), warnings: pass.warnings?.() ?? [], obstacle };
     }),
   );
 }
 
-export async function useCountedDump(task: DumpTask, { inspection, dump, warnings }: CountedDump): Promise<void> {
+export async function useCountedDump(
+  task: DumpTask,
+  { inspection, dump, warnings, obstacle }: CountedDump,
+): Promise<void> {
   const { input, reading } = task;
   if (!(await task.note(inspection))) return;
   // Too few rows are no fault of the backup if the count is uncertain.
   reading.note({ not_loaded: true, ...(isCountedExactly(dump) ? {} : { databases_not_restored: 1 }) });
-  const warning = [NOT_LOADED, ...warnings].join('. ');
+  const warning = [NOT_LOADED[obstacle], ...warnings].join('. ');
   reading.set('restored', { ...levelUnverified('restore', 'read in full, but not loaded'), warning });
   await task.use({ input, restored: null, dump });
 }

@@ -22,7 +22,7 @@ import { type BackupInput, folderOfInput, pathOfInput } from '../core/backup-inp
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { withVerifiedStream } from './with-verified-stream.ts';
-import { countDump, type DumpTask, isTooLargeToLoad, readIntoTarget, useCountedDump } from './read-dump.ts';
+import { countDump, type DumpTask, findLoadObstacle, readIntoTarget, useCountedDump } from './read-dump.ts';
 import { readerOfStoredFolder } from './read-stored-folder.ts';
 import type { BackupContext } from '../core/context.ts';
 
@@ -223,8 +223,7 @@ async function inspect(task: LocalTask): Promise<void> {
   if (reading.wants('restored') && (await readIntoTarget(asDumpTask(task)))) return;
   const preview = reading.wants('restored') ? await reader.preview?.(input, context) : null;
   const [attempt] = await Promise.allSettled([readInspected(task, preview ?? (await inspectInFull(task)))]);
-  const isTooLarge = attempt.status === 'rejected' && isTooLargeToLoad(task, attempt.reason);
-  if (isTooLarge && (await readWithoutLoading(task))) return;
+  if (attempt.status === 'rejected' && (await readWithoutLoading(task, attempt.reason))) return;
   const { restored } = reading.levels;
   if (preview != null && (restored === undefined || restored.ok === false)) {
     context.signal.throwIfAborted();
@@ -235,9 +234,11 @@ async function inspect(task: LocalTask): Promise<void> {
   if (attempt.status === 'rejected') throw attempt.reason;
 }
 
-/** Returns false if the format cannot be counted without a server. */
-async function readWithoutLoading(task: LocalTask): Promise<boolean> {
-  const counted = await countDump(asDumpTask(task));
+/** Returns false if the load has failed for another reason, or the format cannot be counted without a server. */
+async function readWithoutLoading(task: LocalTask, thrown: unknown): Promise<boolean> {
+  const obstacle = findLoadObstacle(task, thrown);
+  if (obstacle === null) return false;
+  const counted = await countDump(asDumpTask(task), obstacle);
   if (counted == null) return counted === null;
   const [source] = task.sources;
   await source?.verify();

@@ -16,7 +16,10 @@ export interface ProductionImage {
   archive(tag: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
 }
 
+/** A server among the stored packages of a whole server. It only runs in a rehearsal. */
+export type PackagedServer = Pick<ProductionImage, 'engine' | 'version'>;
+
 /** Lists the most likely image first. It is only called when a restore needs a server. */
-export type ProductionImages = () => readonly ProductionImage[];
+export type ProductionImages = () => readonly (ProductionImage | PackagedServer)[];
 
 export const describeImageUse = (name: string): string => `Tested in production's image ${name}.`;

@@ -14,7 +14,7 @@ import {
   type ServiceFault,
   type ServicePair,
 } from './judge-state.ts';
-import { findOutsideHost, lacksInternet, lastMessage } from './log-evidence.ts';
+import { findMissingHardware, findOutsideHost, lacksInternet, lastMessage } from './log-evidence.ts';
 import { isMeasuredService, type MeasuredServices } from './measured.ts';
 import { compareJob } from './compare-job.ts';
 import { ROOT_HINT } from '../root-hint.ts';
@@ -68,7 +68,7 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
     if (failsOnBothSides(pair))
       return notCompared(failed, 'It was not stable in production either. Fix it there, then refresh the system.');
     if (isCutOff(pair, occasion)) return reportCutOff(failed, pair);
-    const devices = occasion.subject === 'rehearsal' ? devicesOf(occasion.deployment, production.name) : [];
+    const devices = listUnprovided(pair, occasion);
     if (devices.length > 0) {
       const row = notCompared(failed, `It uses ${devices.join(', ')}, which a rehearsal cannot provide.`);
       return { ...row, raises: { code: 'not-started', level: 'at-risk' } };
@@ -84,6 +84,12 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
   if (found.ports === null && (production.ports ?? []).length > 0)
     return notCompared(cells, `Its ports could not be read. ${ROOT_HINT}`);
   return matching(cells);
+}
+
+/** A container declares its devices. Only its log shows those of a unit. */
+function listUnprovided({ production, found }: ServicePair, { subject, deployment }: Occasion): string[] {
+  if (subject !== 'rehearsal') return [];
+  return production.name.endsWith('.service') ? findMissingHardware(found) : devicesOf(deployment, production.name);
 }
 
 function reportCutOff(cells: Cells, { found }: ServicePair): ComparisonRow {

@@ -14,6 +14,11 @@ const NOT_PUBLIC = /\.(?:internal|local|localhost|lan|podman|[cm]?js|ts|py|go|rb
 const LOCAL_PEER =
   /(?:(?:ENOTFOUND|EAI_AGAIN|resolve host:|UnknownHostException:|getaddrinfo for|tcp: lookup) |(?:host|name|address|upstream|resolve) ['"])[\w-]+(?![\w.-])|(?:ENETUNREACH|dial tcp) (?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./u;
 
+/** A sandbox has the excepted devices. */
+const DEVICE = /(?<![\w/])\/dev\/(?!(?:null|zero|full|u?random|tty|pts|shm|fd|log|std\w+)\b)[\w/-]+/u;
+const NO_DEVICE = /no such (?:file|device)|not permitted|does not exist|not found/iu;
+const NO_MODULE = /modprobe: (?:FATAL: Module|ERROR: could not insert) '?([\w-]+)/u;
+
 /** An earlier line does not count: many services log a failed update check, and then fail for another reason. */
 export const lastMessage = (log: readonly string[] = []): string =>
   log.findLast((line) => !AFTER_ERROR.test(line)) ?? '';
@@ -23,6 +28,14 @@ export const findOutsideHost = ({ log }: MeasuredService): string | undefined =>
   lastMessage(log)
     .match(HOST_NAME)
     ?.findLast((name) => !NOT_PUBLIC.test(name));
+
+/** Returns the device or kernel module for whose lack the service has ended. */
+export function findMissingHardware({ log }: Pick<MeasuredService, 'log'>): string[] {
+  const line = lastMessage(log);
+  const name = NO_MODULE.exec(line)?.[1];
+  if (name !== undefined) return [`the kernel module ${name}`];
+  return NO_DEVICE.test(line) ? [...(DEVICE.exec(line) ?? [])] : [];
+}
 
 export function lacksInternet(
   production: MeasuredService,

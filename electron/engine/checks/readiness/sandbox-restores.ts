@@ -1,4 +1,4 @@
-/** A full rehearsal in a sandbox completes the test of a Velero backup, or of a dump that is too large for this laptop. */
+/** A full rehearsal in a sandbox completes the test of a Velero backup, or of a dump that this laptop cannot load. */
 import { z } from 'zod';
 import { factsOf, NOT_LOADED_SUBJECT } from '../../../contract/backup-facts.ts';
 import { RestoredCopy } from '../../../contract/copies.ts';

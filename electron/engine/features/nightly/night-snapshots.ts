@@ -35,7 +35,7 @@ import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
-import { hasSandbox } from '../system-plan/sandbox-target.ts';
+import { loadsDumpsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
@@ -94,7 +94,7 @@ export function findDueRehearsal(
     waiveDifferences(folder.readiness.view(runbook)).state === 'NOT_READY'
   )
     return null;
-  if (hasSandbox(runbook.system?.definition) && folder.readiness.view(runbook).checks.some(awaitsSandbox))
+  if (loadsDumpsInRehearsal(runbook.system?.definition) && folder.readiness.view(runbook).checks.some(awaitsSandbox))
     return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);

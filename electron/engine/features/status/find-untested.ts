@@ -32,10 +32,19 @@ function findWrongClock({ dependsOnClock }: VerdictFacts): FindingDraft | null {
 
 /** Running the checks again would not help. */
 export function findUnloaded(facts: VerdictFacts): FindingDraft | null {
-  const { system, checks, backups, snapshot, hasSandbox, isInCluster } = facts;
+  const { checks, backups, snapshot, hasSandbox, isInCluster } = facts;
   const check = checks.find((result) => awaitsSandbox(result) && !needsVelero(result));
   if (check === undefined || snapshot === undefined || (isInCluster === true && hasSandbox !== true)) return null;
   if (backups.problem?.state === 'warning' || facts.sandboxObstacle != null) return null;
+  return describeUnloaded(facts);
+}
+
+function describeUnloaded({ system, hasSandbox, bootsOwnSoftware }: VerdictFacts): FindingDraft {
+  if (bootsOwnSoftware === true) {
+    const text =
+      'The latest dump was read in full, but not loaded. The nightly run verifies each new dump in a rehearsal.';
+    return untested(text, actionFor(system, 'rehearse'), 'at-risk');
+  }
   const remedy =
     hasSandbox === true
       ? 'The nightly run verifies each new dump in a rehearsal, which uploads all data to the sandbox.'

@@ -39,7 +39,7 @@ import {
 import { isRebuild } from '../../../contract/step.ts';
 import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
-import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import type { SystemComparisons } from '../../../contract/production-comparison.ts';
 import { hasFailedComparison, isComplete } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
@@ -164,6 +164,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     stored: [...facts.storedFindings(system, runbooks), ...findExceededRto(system, figures)],
     shortages,
     hasSandbox: hasSandbox(definition),
+    bootsOwnSoftware: bootsOwnSoftware(definition),
     system,
     required,
     backups,

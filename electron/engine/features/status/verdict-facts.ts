@@ -23,6 +23,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   /** Why no sandbox cluster can run the system. */
   sandboxObstacle?: string | null;
   hasSandbox?: boolean;
+  /** Its rehearsal runs production's database servers. */
+  bootsOwnSoftware?: boolean;
   shortages?: Shortages | undefined;
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[] | undefined;

@@ -1,6 +1,7 @@
 /** Reads and sets the cluster or server that rehearses a rebuild. */
 import type { TargetOf, SystemFile } from '../../../contract/system.ts';
 import { formatHostAddress } from '../../../contract/host-address.ts';
+import { bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 
 type System = Pick<SystemFile, 'snapshot' | 'rehearsal'>;
 
@@ -33,3 +34,6 @@ export function withSandbox(
   if (sandboxOf(system) === null) return rehearsal;
   return { ...rehearsal, places: without(places, on), values: without(values, 'registry') };
 }
+
+/** Whether a rehearsal can load a dump that a restore test on this laptop cannot. */
+export const loadsDumpsInRehearsal: typeof hasSandbox = (system) => hasSandbox(system) || bootsOwnSoftware(system);

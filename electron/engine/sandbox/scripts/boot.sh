@@ -1,6 +1,6 @@
 #!/bin/sh
-# `boot KIND` is the host's first process. It reads SANDBOX_ADDRESS. It reports its process id and start time on
-# descriptor 3, but only once the laptop's files are out of reach.
+# `boot KIND` is the host's first process. It follows mask-units.sh, and reads SANDBOX_ADDRESS.
+# It reports its process id and start time on descriptor 3, but only once the laptop's files are out of reach.
 set -e
 kind=$1
 read -r row </proc/self/stat
@@ -37,23 +37,19 @@ cd /
 umount -l /mnt
 mount --make-rshared /
 rm /run/boot
+! runs server || mkfifo /run/unpacked
 echo "$pid $started" >&3
 exec 3>&- >/dev/null 2>&1
 
-list_boot_units() (
-  cd /lib/systemd/system
-  # shellcheck disable=SC2010 # Unit names contain no white space.
-  ls sysinit.target.wants sockets.target.wants multi-user.target.wants timers.target.wants | grep '\.[a-z]*$'
-)
-
-if runs systemd; then
-  mkdir -p /etc/systemd/system
-  for unit in $(list_boot_units); do
-    case $unit in
-      systemd-journald.s* | systemd-journald-dev-log.socket | systemd-tmpfiles-setup.service | dbus.*) ;;
-      *) ln -sf /dev/null /etc/systemd/system/"$unit" ;;
-    esac
-  done
+masks=/etc
+if runs server; then
+  # unpack.sh replaces the root meanwhile. Its /etc is left to production's settings.
+  read -r _ </run/unpacked
+  hash -r
+  masks=/run
+fi
+if boots_systemd; then
+  mask_units $masks sysinit sockets multi-user timers
   exec env -i container=blackstart /lib/systemd/systemd --system --unit=multi-user.target
 fi
 exec env -i /bin/sh -c 'while :; do sleep 86400 & wait; done'

@@ -156,7 +156,7 @@ done
 if [ "$kind" != command ]; then
   # The host keeps its own /usr/local, which the laptop's /usr would hide.
   mount --bind root/usr/local root/mnt
-  if [ "$kind" = containers ] || ! overlay_usr; then
+  if [ "$kind" = containers ] || runs server || ! overlay_usr; then
     share ro /usr /usr
   fi
   mount --bind root/mnt root/usr/local
@@ -202,7 +202,7 @@ join_new_cgroup() {
   echo $$ >"$1/cgroup.procs"
 }
 
-if runs systemd; then
+if boots_systemd; then
   group=$(findmnt -nfo TARGET -t cgroup2)$(sed -n 's/^0:://p' /proc/self/cgroup)/blackstart-$$
   join_new_cgroup "$group" || fail 'A systemd user session with cgroup v2. Log in, or run: loginctl enable-linger'
   chown "$first:$first" "$group" "$group/cgroup.procs" "$group/cgroup.subtree_control" "$group/cgroup.threads"

@@ -17,6 +17,11 @@ const START_DOCKER = scriptFile(new URL('./start-docker.sh', import.meta.url));
 const SWITCH = scriptFile(new URL('./switch.sh', import.meta.url));
 const KIND = scriptFile(new URL('./kind.sh', import.meta.url));
 const SERVICES = scriptFile(new URL('./services.sh', import.meta.url));
+const MASK_UNITS = scriptFile(new URL('./mask-units.sh', import.meta.url));
+const ADAPT = scriptFile(new URL('./adapt-settings.sh', import.meta.url));
+
+/** A server's firewall may drop its containers' DNS queries. Docker asks a loopback address from the host instead. */
+export const LOCAL_RESOLVER = '127.0.0.153';
 
 const withKind = (script: string): string => `${KIND}\n${script}`;
 const withFunctions = (script: string): string => `${ID_FUNCTIONS}\n${script}`;
@@ -33,12 +38,21 @@ const FILES = {
   remove: REMOVE_HOST,
   enter: ENTER,
   build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(withKind(BUILD))),
-  boot: withVariables({ SANDBOX_ADDRESS }, withKind(BOOT)),
+  boot: withVariables({ SANDBOX_ADDRESS }, withKind(`${MASK_UNITS}\n${BOOT}`)),
   'find-engine': withFunctions(FIND_ENGINE),
   'install-engine': withVariables({ RUNC, START_DOCKER }, withFunctions(INSTALL_ENGINE)),
   'try-engine': TRY_ENGINE,
   services: withVariables({ DATA_DISK }, withKind(SERVICES)),
 };
+
+export const START_SERVICES = FILES.services;
+
+const ADAPT_SETTINGS = withVariables({ DATA_DISK, INSTALL_ENGINE: FILES['install-engine'] }, `${MASK_UNITS}\n${ADAPT}`);
+
+export const UNPACK = withVariables(
+  { DATA_DISK, ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS, LOCAL_RESOLVER, ADAPT_SETTINGS },
+  scriptFile(new URL('./unpack.sh', import.meta.url)),
+);
 
 /** Takes an empty folder, then the arguments of `keep`. */
 export const START_HOST = [

@@ -3,7 +3,8 @@
 # ends. That also happens if Blackstart is killed or the SSH connection is lost. It follows id-functions.sh.
 #
 # KIND is `command`, or any of `containers`, `systemd` and `plain`, joined by `+`. The kind `network` only starts a
-# private network. NETWORK is the folder of one that the host joins, or empty.
+# private network. NETWORK is the folder of one that the host joins, or empty. A host of the kind `server` is ready for
+# unpack.sh, and has no services yet.
 folder=$(dirname "$0")
 kind=$1
 network=$2
@@ -76,9 +77,11 @@ if runs containers; then
   [ -n "$engines" ] || fail 'A container engine on HERE. Install Docker Engine or Podman.'
 fi
 
-scope=
 if runs systemd; then
   [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || fail 'Program systemd on HERE.'
+fi
+scope=
+if boots_systemd; then
   scope='systemd-run --scope --quiet --property=Delegate=yes'
   if [ "$(id -u)" != 0 ]; then
     XDG_RUNTIME_DIR=/run/user/$(id -u)
@@ -106,7 +109,9 @@ start_host() {
     sh "$network/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
       >log 2>&1 || fail_with_log 'The kernel modules bridge and veth on HERE.'
   fi
-  [ "$kind" != network ] || return 0
+  case $kind in
+    network | server) return 0 ;;
+  esac
   sh ./enter -- sh -s "$kind" "$@" <services >log 2>&1
   case $? in
     0) ;;

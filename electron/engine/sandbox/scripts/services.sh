@@ -32,6 +32,17 @@ hold_secrets_in_memory() {
   mount -t tmpfs -o mode=700 secrets "$1"
 }
 
+hold_docker_secrets() {
+  hold_secrets_in_memory /var/lib/docker/containers
+  hold_secrets_in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
+}
+
+hold_podman_secrets() {
+  for name in libpod overlay-containers vfs-containers; do
+    hold_secrets_in_memory /var/lib/containers/storage/$name
+  done
+}
+
 # A daemon opens its socket before it has started, and may close it again before it logs why it failed.
 await_engine() {
   await test -S /run/docker.sock || return
@@ -52,8 +63,16 @@ explain_engine() {
     echo 'It exited without an error message'
 }
 
+# A server's /usr gets a layer in memory with its settings.
+is_in_memory() {
+  case $kind$1 in
+    server/usr/*) ;;
+    *) [ "$(stat -f -c %T "$1")" = tmpfs ] ;;
+  esac
+}
+
 while [ $# -gt 0 ]; do
-  if [ "$1" = disk ] && mkdir -p "$3" && [ "$(stat -f -c %T "$3")" = tmpfs ]; then
+  if [ "$1" = disk ] && mkdir -p "$3" && is_in_memory "$3"; then
     data=$(mktemp -d "$DATA_DISK/XXXXXX")
     chmod 755 "$data"
     mount --bind "$data" "$3"
@@ -78,20 +97,22 @@ start_engine() {
   daemon=$(systemctl show --property=MainPID --value docker.service)
 }
 
-if runs systemd; then
+if boots_systemd; then
   await systemctl is-active multi-user.target ||
     fail "A systemd that starts in a user namespace. Error: $(systemctl is-system-running 2>&1)"
+fi
+# A server brings its own engine, and its rebuild starts it.
+if runs server; then
+  hold_docker_secrets
+  hold_podman_secrets
 fi
 runs containers || exit 0
 
 if [ -e /etc/docker/daemon.json ]; then
-  hold_secrets_in_memory /var/lib/docker/containers
-  hold_secrets_in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
+  hold_docker_secrets
   start_engine start-docker
 else
-  for name in libpod overlay-containers vfs-containers; do
-    hold_secrets_in_memory /var/lib/containers/storage/$name
-  done
+  hold_podman_secrets
   start_engine podman system service --time=0 unix:///run/docker.sock
 fi
 if ! await_engine; then

@@ -1,16 +1,19 @@
 /** Offers the images of a system's database servers to its restore tests. */
 import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import type { Deployment, Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
-import type { ProductionImage, ProductionImages } from '../../backups/servers/production-image.ts';
+import type { PackagedServer, ProductionImage, ProductionImages } from '../../backups/servers/production-image.ts';
 import type { ImageBlobs } from './images.ts';
 import { SnapshotStore } from './store.ts';
 
 type OpenImage = (image: SnapshotImage, signal: AbortSignal) => ImageBlobs | Promise<ImageBlobs>;
 
 /** `server` is the id of the database server. */
-export function databaseImagesOf(deployment: Deployment, open: OpenImage): (ProductionImage & { server: string })[] {
-  return deployment.database_servers.flatMap(({ id: server, engine: product, version }) => {
+type Offered = (ProductionImage | PackagedServer) & { server: string };
+
+export function databaseImagesOf(deployment: Deployment, open: OpenImage): Offered[] {
+  return deployment.database_servers.flatMap(({ id: server, engine: product, version }): Offered[] => {
     const { engine } = SERVER_PRODUCTS[product];
+    if (deployment.images.some(({ kind }) => kind === 'packages')) return [{ server, engine, version }];
     const used = deployment.workloads.find(({ name }) => name === server)?.image;
     const image = deployment.images.find(({ id, kind }) => id === used?.id && kind === 'image');
     if (used == null || image === undefined) return [];
@@ -44,7 +47,7 @@ export function imagesOfSnapshot(dataDir: string, { system, id }: Pick<Snapshot,
   };
 }
 
-const storedImagesOf = (store: SnapshotStore, snapshot: Snapshot): ReturnType<typeof databaseImagesOf> =>
+const storedImagesOf = (store: SnapshotStore, snapshot: Snapshot): Offered[] =>
   databaseImagesOf(snapshot, ({ id }) => store.images.blobsOf(snapshot, id));
 
 /** Drops the last number, so "16.4" gives "16" and "10.11.6-MariaDB" gives "10.11". */

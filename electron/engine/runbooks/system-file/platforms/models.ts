@@ -30,3 +30,7 @@ export function modelOf(subject: OnPlatform | undefined): PlatformModel | undefi
 
 export const runtimeFacts = (deployment: { runtime: Runtime }): RuntimeFacts =>
   modelOf(deployment).factsOf(deployment.runtime);
+
+/** Whether the system's rehearsal runs production's stored software instead of this laptop's. */
+export const bootsOwnSoftware = (system: { snapshot?: SnapshotSettings | undefined } | undefined): boolean =>
+  modelOf(system?.snapshot)?.sandbox === 'server';

@@ -32,7 +32,7 @@ export interface RuntimeFacts {
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */
   packages?: SystemdServices['packages'];
-  storedPackages?: SystemdServices['packages'];
+  storedPackages?: RuntimeOf<'server'>['packages'];
   /** The accounts and groups that a rebuild creates on the host. */
   accounts?: SystemdServices['accounts'];
   groups?: SystemdServices['groups'];
@@ -58,8 +58,11 @@ export interface RuntimeFacts {
 export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSettings, Own extends Runtime = Runtime> {
   /** What `snapshot.on` names. It decides the form of a target's address, and how a site is fenced. */
   site: 'server' | 'cluster';
-  /** What a rehearsal runs in: a throwaway host with a container engine, systemd or neither, or a sandbox cluster. */
-  sandbox: 'containers' | 'systemd' | 'plain' | 'namespace';
+  /**
+   * What a rehearsal runs in: a throwaway host with a container engine, systemd or neither, one that boots the server's
+   * stored software, or a sandbox cluster.
+   */
+  sandbox: 'containers' | 'systemd' | 'plain' | 'server' | 'namespace';
   /** What users call the entries of a snapshot's `images`. */
   software: 'image' | 'program';
   /** False if workloads use the host's accounts, packages and names, which they share with other systems. */

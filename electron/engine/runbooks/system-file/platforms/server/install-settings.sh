@@ -47,6 +47,7 @@ for path in /etc/*/*-enabled/* /etc/ssh/sshd_config.d/*; do
   fi
 done
 
+[ ! -e /run/blackstart-sandbox ] || sh /run/blackstart-sandbox
 move_tree "$settings" /
 
 while read -r owner mode path; do

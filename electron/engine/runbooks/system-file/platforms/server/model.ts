@@ -10,7 +10,7 @@ export const describeRelease = (release: string): string => capitalize(release.r
 
 export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   ...HOST_MODEL,
-  sandbox: 'systemd',
+  sandbox: 'server',
   software: 'program',
   hasContainers: false,
   keepsOwners: false,
