@@ -38,9 +38,20 @@ export async function restoreOnMatchingServer<Restored extends RestoredBackup>(
   );
   const isPackaged = offered.some((one) => !('archive' in one) && one.engine === need.family);
   const restoring = restoreOnBestServer(context, need, images, restore);
-  if (!isPackaged) return restoring;
+  return isPackaged && context.sendDump === undefined ? orRehearsal(context, restoring) : restoring;
+}
+
+/** @throws RehearsalNeeded if this laptop lacks the server, or a part of it */
+async function orRehearsal<Restored extends RestoredBackup>(
+  context: BackupContext,
+  restoring: Promise<Restored>,
+): Promise<Restored> {
   const result = await orServerProblem(context, restoring);
-  if (!(result instanceof Error)) return result;
+  if (!(result instanceof Error)) {
+    if (result.unproven?.reason !== 'extension-missing') return result;
+    await result.stop();
+    throw new RehearsalNeeded(result.unproven.reason, result.unproven.message);
+  }
   const { summary, evidence } = verdictFromError(result, context.signal);
   const { reason = 'fault' } = evidence;
   const lacksServer = reason === 'not-found' || SERVER_REASON.test(reason);
