@@ -1,4 +1,5 @@
 /** Compares a target with what a snapshot needs on every platform: processor, programs, disk space and ports. */
+import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import type { DiskUse, RebuildFinding } from '../../contract/rebuild.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import { imageLabel } from '../snapshots/store/images.ts';
@@ -27,8 +28,9 @@ const PACKAGES: Readonly<Record<string, string>> = {
   useradd: 'passwd',
 };
 
-export function judgePrograms({ facts }: Inspected, { works }: Pick<SystemFile, 'works'>): RebuildFinding[] {
-  const needsCurl = works !== undefined && 'http' in works;
+export function judgePrograms({ snapshot, facts }: Inspected, { works }: Pick<SystemFile, 'works'>): RebuildFinding[] {
+  const { storedPackages = [] } = runtimeFacts(snapshot);
+  const needsCurl = works !== undefined && 'http' in works && !storedPackages.some(({ name }) => name === 'curl');
   return facts
     .all('missing')
     .filter(([program]) => program !== 'curl' || needsCurl)

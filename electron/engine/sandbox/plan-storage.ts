@@ -1,6 +1,6 @@
 /** Decides what a throwaway host keeps on disk. A snapshot's files may hold secrets, so they stay in memory. */
 import { posix } from 'node:path';
-import type { Snapshot } from '../../contract/snapshot.ts';
+import type { DatabaseServer, Snapshot } from '../../contract/snapshot.ts';
 import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
 import { ON_DISK } from './scripts/disk-folders.ts';
@@ -13,6 +13,10 @@ export interface StoragePlan {
   inMemory: { path: string; size: number }[];
 }
 
+interface ServerData extends Pick<Snapshot, 'data'> {
+  database_servers: Pick<DatabaseServer, 'data_directory'>[];
+}
+
 interface Stored extends Pick<Snapshot, 'data' | 'files'> {
   databaseFolders?: string[];
 }
@@ -21,10 +25,7 @@ interface Stored extends Pick<Snapshot, 'data' | 'files'> {
  * A server's data folders can be far larger than the memory. Its few settings in them, such as the SSH keys in /home,
  * go to disk with the restored backup.
  */
-export function storedByServer({
-  data,
-  database_servers: servers,
-}: Pick<Snapshot, 'data' | 'database_servers'>): Stored {
+export function storedByServer({ data, database_servers: servers }: ServerData): Stored {
   return { data, files: [], databaseFolders: servers.flatMap(({ data_directory: folder }) => folder ?? []) };
 }
 

@@ -114,6 +114,18 @@ describe('services', () => {
     ]);
   });
 
+  it.each([
+    ['Cannot open /dev/ttyUSB0: No such file or directory', 'not-compared'],
+    ['modprobe: FATAL: Module nfsd not found in directory /lib/modules/6.1.0', 'not-compared'],
+    ['/home/dev/app: No such file or directory', 'different'],
+    ['/dev/shm/cache: No such file or directory', 'different'],
+  ])('judges a unit that ends with "%s" as %s in a rehearsal', (line, result) => {
+    const unit = { name: 'meter.service' };
+    const failed = { ...unit, ...EXITED, log: [line] };
+    expect(resultsOf(unit, failed, REHEARSAL)).toBe(result);
+    expect(resultsOf(unit, failed, { ...REHEARSAL, subject: 'live' })).toBe('different');
+  });
+
   it('does not excuse a failure with an outage during the measurement', () => {
     for (const outage of [EXITED, looping(90)])
       expect(resultsOf(outage, looping(4), REHEARSAL, [{}])).toBe('different');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DataItem } from '../../../electron/contract/snapshot.ts';
-import { findMemoryShortage, planStorage } from '../../../electron/engine/sandbox/plan-storage.ts';
+import { findMemoryShortage, planStorage, storedByServer } from '../../../electron/engine/sandbox/plan-storage.ts';
 
 const item = (kind: DataItem['kind'], path: string): DataItem => ({
   id: `${kind}:${path}`,
@@ -34,6 +34,21 @@ it("keeps every folder with a snapshot's file off the laptop's disk", () => {
     `memory ${VOLUME}`,
   ]);
   expect(mountsOn(false)).toContain('disk /srv/app');
+});
+
+it("keeps a server's data on disk, although it contains settings", () => {
+  const server = {
+    data: [item('folder', '/home')],
+    files: [file('/home/kim/.ssh/authorized_keys')],
+    database_servers: [{ data_directory: '/srv/database' }],
+  };
+  expect(planStorage([storedByServer(server)], true)).toEqual({
+    mounts: [
+      ['disk', '-', '/home'],
+      ['disk', '-', '/srv/database'],
+    ],
+    inMemory: [],
+  });
 });
 
 it('says how much memory such folders need', () => {

@@ -14,6 +14,9 @@ import type { Host } from '../../support/hosts/host.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 
 export const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R kim /home/kim/.ssh; usermod -p '*' kim`;
+/** The test hosts have no PAM module for systemd. */
+export const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
+printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
 
 export async function sandboxOn(
   lab: HostLab,

@@ -15,16 +15,13 @@ import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.t
 import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
 import { OFFICE_HOST } from '../../support/hosts/projects/office.ts';
 import { ALLOW_SANDBOX } from '../../support/hosts/allow-sandbox.ts';
-import { ADD_USER, leftOn, sandboxOn } from './sandbox-on.ts';
+import { ADD_USER, leftOn, sandboxOn, START_SESSION } from './sandbox-on.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
   web: { image: IMAGE, user: '999', command: [httpd, -f, -p, '8080', -h, /etc], ports: ['443:8080'], environment: [KEY=canary] }
   tool: { image: IMAGE, command: [sleep, '600'], cap_add: [ALL], volumes: ['/:/host', 'files:/files'] }
 volumes: { files: {} }`;
-/** The test hosts have no PAM module for systemd. */
-const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
-printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
 /** The sandbox prefers Docker, so it must fall back to Podman. */
 const BROKEN_DOCKER_STAND_IN = 'for name in docker dockerd containerd; do cp /bin/false /usr/local/bin/$name; done';
 /** A server that tells each client its address. */

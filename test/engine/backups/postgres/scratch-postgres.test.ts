@@ -139,7 +139,7 @@ describe('a restore', () => {
   });
 
   it('that needs a missing extension does not blame the backup', async () => {
-    const source = await startSource(bench, 'CREATE EXTENSION hstore; CREATE TABLE t(a hstore)');
+    const source = await startSource(bench, "CREATE EXTENSION hstore; CREATE TABLE t AS SELECT 'a=>1'::hstore AS a");
     writeFileSync(
       join(bench.folder, 'a.sql'),
       source.dump([]).toString().replace('EXISTS hstore', 'EXISTS lantern_fuel'),
@@ -148,6 +148,14 @@ describe('a restore', () => {
     expect(
       await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'a.sql', level: 'restored' }),
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'extension-missing', extension: 'lantern_fuel' } });
+    // The rehearsal of a whole server has production's own extensions.
+    const productionImages = () => [{ engine: 'postgres', version: null }];
+    expect(
+      await bench.probe(
+        { kind: 'backup', engine: 'postgres-plain', at: 'a.sql', level: 'restored' },
+        { productionImages },
+      ),
+    ).toMatchObject({ outcome: 'warn', evidence: { not_loaded: true, if_loaded: 'pass' } });
   });
 
   it('queries the database that a --create dump creates', async () => {
