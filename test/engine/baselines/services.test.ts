@@ -122,8 +122,10 @@ describe('services', () => {
   ])('judges a unit that ends with "%s" as %s in a rehearsal', (line, result) => {
     const unit = { name: 'meter.service' };
     const failed = { ...unit, ...EXITED, log: [line] };
-    expect(resultsOf(unit, failed, REHEARSAL)).toBe(result);
-    expect(resultsOf(unit, failed, { ...REHEARSAL, subject: 'live' })).toBe('different');
+    const workloads = deployment.workloads.map((workload) => ({ ...workload, ...unit }));
+    const occasion = { ...REHEARSAL, deployment: { ...deployment, workloads } };
+    expect(resultsOf(unit, failed, occasion)).toBe(result);
+    expect(resultsOf(unit, failed, { ...occasion, subject: 'live' })).toBe('different');
   });
 
   it('does not excuse a failure with an outage during the measurement', () => {
