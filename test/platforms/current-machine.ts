@@ -34,6 +34,8 @@ const WRITE_DISK = `mkdir work root; mount -t overlay overlay -o "lowerdir=$0,up
 mount -t proc proc root/proc; chroot root sh -ec "$1"; umount root/proc
 cp root/boot/vmlinuz-* kernel; mke2fs -q -t ext4 -d root disk 8G`;
 
+const FIND_CARD = 'modprobe virtio_net; udevadm settle; card=$(basename /sys/class/net/e*)';
+
 export type CurrentMachine = VirtualLaptop & { address: string; reboot(): Promise<void> };
 
 /**
@@ -59,7 +61,7 @@ async function bootMachine(lab: HostLab, root: string, files: string, setup: str
   }, tap);
   const start = (): void => {
     machine.boot(new Date());
-    machine.must(`modprobe virtio_net; ip address add ${tap.address}/24 dev eth0; ip link set eth0 up`, 'root');
+    machine.must(`${FIND_CARD}; ip address add ${tap.address}/24 dev $card; ip link set $card up`, 'root');
   };
   const reboot = async (): Promise<void> => {
     await machine.powerOff();

@@ -10,8 +10,8 @@ export const describeRelease = (release: string): string => capitalize(release.r
 
 export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   ...HOST_MODEL,
-  sandbox: 'systemd',
   software: 'package',
+  sandbox: 'server',
   hasContainers: false,
   keepsOwners: false,
   hasAliases: false,
