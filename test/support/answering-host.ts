@@ -18,7 +18,7 @@ export function answeringShell(subject: Subject, answers: Answers): { address: s
     output.write(`${GREETING} ${PROTOCOL} 0 ${subjectDigest(subject)} ${Object.keys(answers).join(' ')}\n`);
     return {
       write(request) {
-        const [, mark, verb = '', argument = ''] = /^([\da-f]{32}) (\w+) \d+\n(.*)/u.exec(request) ?? [];
+        const [, mark, verb = '', argument = ''] = /^([\da-f]{32}) (\w+) \d+\n(.*)/u.exec(String(request)) ?? [];
         const answer = answers[verb];
         if (mark === undefined || answer === undefined) return;
         output.write(`${typeof answer === 'string' ? answer : answer(argument)}\n${mark} 0\n${mark} `);

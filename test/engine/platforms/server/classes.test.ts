@@ -80,7 +80,9 @@ describe('the files of a server', () => {
       );
       expect(paths.filter((path) => clear.includes(path))).toEqual([]);
       expect(parts.reduce((sum, { files }) => sum + (files ?? 0), 0)).toBe(paths.length);
-      expect(parts.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(Object.values(sizes).reduce((a, b) => a + b, 0));
+      expect(parts.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(
+        Object.values<number>(sizes).reduce((a, b) => a + b, 0),
+      );
     });
     fc.assert(accountsForAll, { numRuns: isLongRun ? 20_000 : 500 });
   });
