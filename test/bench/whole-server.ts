@@ -49,7 +49,7 @@ try {
   };
   await host.run(SETUP);
   mkdirSync(join(folder, 'nas'));
-  await runShell(folder, `${COPY_ROOT}; ${BACK_UP}`, [lab.sshConfig, host.url]);
+  runShell(folder, `${COPY_ROOT}; ${BACK_UP}`, [lab.sshConfig, host.url]);
   const extracted = await secondsOf(() => runShell(folder, EXTRACT, []));
   const added = await blackstart(
     ['system', 'add', '--all', '--from', host.url, '--backups', 'nas', '--yes', '--sign'],

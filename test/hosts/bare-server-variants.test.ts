@@ -33,7 +33,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const lockOut = 'add rule inet firm input iifname "wan0" tcp dport 22 reject\n';
     await old.write('/etc/nftables.conf', firewallFor('22, 80') + lockOut);
     await old.run('systemctl reload nftables');
-    await laptop.add(old, '--no-rehearse');
+    await laptop.add(old, '--project', 'depot', '--no-rehearse');
     await old.destroy();
     return async () => {
       await lab.close();

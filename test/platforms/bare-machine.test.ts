@@ -41,7 +41,7 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('a bare virtual machine',
     laptop = laptopFor(lab, 'depot');
     const production = await startSmallServer(lab, laptop.nas);
     await production.write('/etc/nftables.conf', `${firewallFor('22, 80, 8080')}include "/run/lock-out*"\n`);
-    await laptop.add(production, '--no-rehearse');
+    await laptop.add(production, '--project', 'depot', '--no-rehearse');
     await production.destroy();
     const files = join(lab.folder, 'machine');
     cpSync(join(lab.env.HOME, '.ssh/id_ed25519.pub'), join(files, 'root/.ssh/authorized_keys'));

@@ -9,7 +9,7 @@ import { failed, notChecked, passed, type Statement } from './statement.ts';
 import { isRestored } from './judge-coverage.ts';
 import { judgeTls, type TlsRequest } from './judge-tls.ts';
 import { isIngressController } from '../links/cluster-links.ts';
-import { isLoopback } from '../sources/socket-address.ts';
+import { isLoopback } from '../../runbooks/system-file/site-of.ts';
 import { locateAuthorities } from './certificate-holders.ts';
 
 const ROUTE_KIND = /Ingress|Route|Gateway|Virtual|Proxy|Mapping/u;
