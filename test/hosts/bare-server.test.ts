@@ -63,6 +63,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   let old: Host;
   let fresh: Host;
   let strays: string[];
+  const backUp = (): Promise<string> =>
+    old.run('tar -C / -cz home srv/share', { outputFile: join(laptop.nas, 'depot-files.tar.gz') });
   const request = (port: number): Promise<string> =>
     runProgram(['curl', '-fsS', '--noproxy', '*', '--connect-timeout', '3', `http://${fresh.address}:${port}/`]);
   const logIn = (account: string, command: string): Promise<string> =>
@@ -85,7 +87,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     await old.write(`${VOLUME}/index.html`, NOTICE);
     strays = await scatterFiles(old);
     await old.run(`tar -cz -C ${VOLUME} .`, { outputFile: join(laptop.nas, 'board_pages.tar.gz') });
-    await old.run('tar -C / -cz home srv/share', { outputFile: join(laptop.nas, 'depot-files.tar.gz') });
+    await backUp();
     const added = await laptop.run(
       'system',
       'add',
@@ -115,6 +117,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it('is rebuilt on a host with other packages, ids and interface names, despite a lost connection', async () => {
+    // A rebuild takes the snapshot of its backup's time.
+    await backUp();
     await old.destroy();
     fresh = await lab.startHost({ systemd: 'bare', sudoUser: 'cloud' });
     await fresh.run(`${TARGET_PACKAGES}\nip link set eth0 down; ip link set eth0 name ens3 up`);

@@ -14,7 +14,7 @@ export const LAPTOP_SITE: Site = 'this laptop';
 
 type Values = Readonly<Record<string, string>>;
 
-const LOOPBACK = /^(?:localhost|127\.[\d.]+|\[::1\])$/u;
+const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1|\[::1\])$/u;
 /** Matches sftp://USER@HOST:PORT/PATH, and ssh:// as Borg writes it. */
 const SSH_URL = /^(?:sftp|ssh):\/\/([^/]+)/iu;
 /** Matches restic's sftp:USER@HOST:PATH, and Borg's USER@HOST:PATH. */
