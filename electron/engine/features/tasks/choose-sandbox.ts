@@ -6,11 +6,12 @@ import type { TargetOf } from '../../../contract/system.ts';
 import { entriesOfSystem, type OwnEntry, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest, startHost, spaceForGuests } from '../../sandbox/rebuild-host.ts';
-import { hostSpecOf, readGraph } from '../start-incident/select-systems.ts';
+import { hostSpecOf, listChoices, readGraph } from '../start-incident/select-systems.ts';
 import { fillCommand } from '../test-targets/place-access.ts';
 import { editSystemFile } from './edit-system.ts';
 import { dependsOnAll } from '../../../contract/recovery-order.ts';
@@ -81,6 +82,15 @@ function requireAddress(text: string): NonNullable<ReturnType<typeof parseHostAd
 const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
   entriesOfSystem(folder, system).find(({ runbook }) => hostSpecOf(runbook) !== undefined);
 
+/** Returns the systems of each host that has a server system. They run on its software. */
+function listHostedTogether(folder: DataFolder): string[][] {
+  const sited = listChoices(folder).filter(({ site, is_example }) => site !== null && !is_example);
+  const isServer = (system: string): boolean =>
+    bootsOwnSoftware(findRebuildOnServer(folder, system)?.runbook.system?.definition);
+  const hosts = [...Map.groupBy(sited, ({ site }) => site).values()];
+  return hosts.map((own) => own.map(({ system }) => system)).filter((own) => own.some(isServer));
+}
+
 /** A system is rehearsed on the same machine as its dependencies, so those and its dependents move with it. */
 function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry[] {
   const unsuited = systems.find((system) => findRebuildOnServer(folder, system) === undefined);
@@ -89,13 +99,15 @@ function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry
       hint: 'Add a snapshot of its server with "blackstart system add --from". For a cluster, use "blackstart system add --sandbox".',
     });
   const graph = readGraph(folder);
+  const hosts = listHostedTogether(folder);
   const connected = new Set(systems);
   const entries: OwnEntry[] = [];
   for (const system of connected) {
     const entry = findRebuildOnServer(folder, system);
     if (entry === undefined) continue;
     entries.push(entry);
-    for (const dependency of graph.get(system) ?? []) connected.add(dependency);
+    const neighbours = hosts.filter((own) => own.includes(system)).flat();
+    for (const other of [...(graph.get(system) ?? []), ...neighbours]) connected.add(other);
     for (const [other, needs] of graph) if (needs.includes(system)) connected.add(other);
   }
   return entries;
