@@ -29,6 +29,9 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
       input: "CREATE DATABASE stock;\n\\c stock\nCREATE TABLE parts AS SELECT 'Bolt' name;",
     });
     await old.run(`${AS_POSTGRES} pg_dump -Fc stock`, { outputFile: join(laptop.nas, 'stock.dump') });
+    await old.run(
+      'pg_conftool set archive_mode on; pg_conftool set archive_command true; systemctl restart postgresql',
+    );
     // Only a target with this interface is closed to SSH.
     const lockOut = 'add rule inet firm input iifname "wan0" tcp dport 22 reject\n';
     await old.write('/etc/nftables.conf', firewallFor('22, 80') + lockOut);
@@ -46,7 +49,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const run = await laptop.rebuildOn(fresh, '--attack');
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expectMatch(run);
-    expect(await fresh.run(`${AS_POSTGRES} psql -Atc 'TABLE parts' stock`)).toBe('Bolt\n');
+    expect(await fresh.run(`${AS_POSTGRES} psql -Atc 'TABLE parts' -c 'SHOW archive_mode' stock`)).toBe('Bolt\noff\n');
     expect(await fresh.run('passwd --status mara')).toMatch(/^mara L /u);
     await expect(logIn('mara', fresh)).rejects.toThrow('Permission denied');
     const released = await laptop.run('normal', 'release', '--all', '--yes');
@@ -67,6 +70,15 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const different = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
     expect(different?.map(({ item }) => item).join()).toMatch(/nginx/u);
     await used.destroy();
+  });
+
+  it('asks before it replaces the data on a disk that has survived', async () => {
+    const fresh = await lab.startHost({ systemd: 'bare' });
+    await fresh.run('mkdir /srv/share; truncate --size 40M /srv/share/newer');
+    const run = await laptop.rebuildOn(fresh, ...ANYWAY);
+    expect(troubleOf(run)).toMatch(/overwrite: waiting/u);
+    await laptop.run('abort', run.id, '--reason', 'A test', '--by', 'Kim');
+    await fresh.destroy();
   });
 
   it('undoes a firewall that would lock the operator out', async () => {

@@ -122,6 +122,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     await old.destroy();
     fresh = await lab.startHost({ systemd: 'bare', sudoUser: 'cloud' });
     await fresh.run(`${TARGET_PACKAGES}\nip link set eth0 down; ip link set eth0 name ens3 up`);
+    await fresh.run('cat /etc/sudoers.d/cloud >>/etc/sudoers; rm /etc/sudoers.d/cloud');
     await cutConnectionOnce(fresh, 'tar', ['*/software.blackstart-stage*']);
     await laptop.run(...ENROLL);
     const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);

@@ -54,7 +54,7 @@ export const PRODUCTION_PACKAGES = install([
 ]);
 
 /** A mirror has one version of each real package. A lower number makes the merge replace them while they are in use. */
-const OLDER_SYSTEM_STAND_IN = String.raw`sed -Ei '/^Package: (dpkg|libc6|libpam0g|openssh-server|perl-base|tar)$/,/^$/ s/^Version: .*/&~older/' /var/lib/dpkg/status`;
+const OLDER_SYSTEM_STAND_IN = String.raw`sed -Ei '/^Package: (dpkg|libc6|libpam0g|openssh-server|perl-base|sudo|tar)$/,/^$/ s/^Version: .*/&~older/' /var/lib/dpkg/status`;
 
 export const TARGET_PACKAGES = [
   install([

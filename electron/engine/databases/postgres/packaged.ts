@@ -8,6 +8,7 @@ import { textOfSettings, keptLines, replaceSettings } from '../core/settings-fil
 
 /** The database settings that a rebuild takes over from production. */
 export const POSTGRES_OVERRIDES = 'blackstart.conf';
+export const POSTGRES_INCLUSION = `include_if_exists = '${POSTGRES_OVERRIDES}'`;
 const POSTGRES_SETTINGS = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf', 'conf.d', POSTGRES_OVERRIDES];
 
 export const POSTGRES_KEPT =
@@ -56,7 +57,13 @@ export const PACKAGED_POSTGRES: PackagedServer = {
     const path = `${posix.dirname(main.path)}/${POSTGRES_OVERRIDES}`;
     const earlier = files.filter((file) => file.path === path);
     const lines = [...keptLines(earlier.map(textOfSettings), POSTGRES_KEPT), 'archive_mode = off', ''];
-    return [...files.filter((file) => file.path !== path), { ...main, path, content: Buffer.from(lines.join('\n')) }];
+    const inclusion = `\n${POSTGRES_INCLUSION}\n`;
+    const added = Buffer.from(textOfSettings(main).includes(inclusion) ? '' : inclusion);
+    return [
+      ...files.filter((file) => file.path !== path && file !== main),
+      { ...main, content: Buffer.concat([main.content, added]) },
+      { ...main, path, content: Buffer.from(lines.join('\n')) },
+    ];
   },
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),

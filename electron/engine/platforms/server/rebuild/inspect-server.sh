@@ -11,3 +11,9 @@
 ! grep -qs '"id"' /var/lib/containers/storage/*-containers/containers.json || echo containers
 awk -F: '$3 >= 1000 && $3 < 60000 { print "person", $1 }' /etc/passwd
 disk software /usr
+
+# Every new server has a few files in folders such as /root. More may be a disk that has survived.
+# Arguments: INDEX FOLDER BYTES
+inspect_folder() {
+  find "$2/." -type f -printf '%s\n' | awk -v folder="$1" -v left="$3" '(left -= $1) < 0 { print "large", folder; exit }'
+}

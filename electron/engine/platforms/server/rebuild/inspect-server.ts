@@ -1,6 +1,7 @@
 /** Checks that a target has production's release, and whether it is in use. */
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { describeRelease } from '../../../runbooks/system-file/platforms/server/model.ts';
@@ -12,12 +13,19 @@ import { scriptFile } from '../../../base/shell/script-file.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { RebuildTask } from '../../../rebuild/task.ts';
 import { inspectionScript, HostFacts, dataFolders } from '../../../rebuild/host-facts.ts';
+import { SERVER_LIMITS } from '../../../../contract/server-storage.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
 const MAX_PEOPLE = 2;
 
-export const inspectServer = (snapshot: Snapshot): string[] => [...inspectUnits(snapshot), INSPECT];
+export const inspectServer = (snapshot: Snapshot): string[] => [
+  ...inspectUnits(snapshot),
+  INSPECT,
+  ...dataFolders(snapshot).map(
+    ({ name }, index) => `inspect_folder ${index} ${shellWord(name)} ${SERVER_LIMITS.state.bytes}`,
+  ),
+];
 
 /** Returns why the server cannot be merged into the target, or null. */
 function findObstacle(inspected: Inspected): { text: string; fix: string } | null {
@@ -79,10 +87,15 @@ export function judgeServer(inspected: Inspected): PlatformReport {
   const obstacle = findObstacle(inspected);
   if (obstacle !== null) return judgeForJobs(inspected, obstacle);
   const units = judgeUnits(inspected);
+  const large = facts.all('large').flatMap(([index]) => dataFolders(snapshot)[Number(index)] ?? []);
   return {
     ...units,
     findings: [...judgeSystemd(inspected), judgeDpkg(inspected)],
-    present: [...units.present, ...facts.all('merged').map(() => 'an earlier rebuild')],
+    present: [
+      ...units.present,
+      ...large.map(({ name }) => `files in ${name}`),
+      ...facts.all('merged').map(() => 'an earlier rebuild'),
+    ],
     hasOwnFiles: true,
     // Mail servers conflict with each other, so the target's is removed.
     ownPorts: [...units.ownPorts, SMTP],

@@ -24,6 +24,9 @@ while IFS= read -r from && IFS= read -r to && IFS= read -r by; do
   dpkg-divert --quiet --no-rename "$owner" --divert "$to" --add "$from"
 done <plan/new-diversions
 
+# As in an upgrade, an edited configuration file stays. The operator's login may depend on it.
+xargs -r dpkg --verify <plan/replaced | sed -n 's|^..5[^ ]* c /|root/|p' | xargs -r -d '\n' rm -f --
+
 # The list outlives an interruption.
 while IFS= read -r package; do
   cat "/var/lib/dpkg/info/$package.list"

@@ -1,7 +1,7 @@
 /** Rebuilds systemd services. Their packages must be installed first. */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { script } from '../../../../databases/core/load-target.ts';
-import { POSTGRES_OVERRIDES } from '../../../../databases/postgres/packaged.ts';
+import { POSTGRES_INCLUSION } from '../../../../databases/postgres/packaged.ts';
 import { installFiles } from '../../rebuild/install-files.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget } from '../../rebuild/rebuild-target.ts';
 import { keepFiles } from '../../rebuild/keep-files.ts';
@@ -39,7 +39,7 @@ const REMOVE_DEFAULTS = [
 
 const START_SERVER = [
   `[ ! -e "${pauseFile('$1')}" ] || { rm "${pauseFile('$1')}"; systemctl daemon-reload; }`,
-  `line="include_if_exists = '${POSTGRES_OVERRIDES}'"`,
+  `line="${POSTGRES_INCLUSION}"`,
   '[ -z "$2" ] || grep -qxF "$line" "$2" || echo "$line" >> "$2"',
   '[ "$3" != enable ] || systemctl enable -- "$1"',
   'systemctl restart -- "$1"',
