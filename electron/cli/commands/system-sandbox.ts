@@ -38,6 +38,6 @@ export function systemSandboxCommand(): CliCommand {
       const context = contextOf(session, options, new AbortController().signal);
       const { systems, signed, summary } = await saveSandbox(context, choice);
       session.terminal.document({ systems, sandbox: address, signed });
-      session.terminal.line(summary, 'To rehearse now, run:', `  ${session.command(['rehearse', id])}`);
+      session.terminal.line(summary, 'To rehearse now, run:', `  ${session.command(['rehearse', ...systems])}`);
     });
 }
