@@ -31,6 +31,8 @@ configure_docker() {
   configure_engine Docker
   NETWORKS=$networks perl -pi -e 's/^\{/{$ENV{NETWORKS}/' $config
   override docker.service ExecStart= ExecStart=/usr/local/sbin/start-docker KillMode=mixed
+  # A firewall may drop a container's queries to the second resolver, so each unknown name would wait for a timeout.
+  [ ! -s plan/firewalls ] || sed -i 2d /etc/resolv.conf
   # start-docker runs containerd itself.
   override containerd.service Type=simple ExecStartPre= ExecStart= 'ExecStart=/bin/sleep infinity'
 }
