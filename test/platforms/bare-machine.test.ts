@@ -7,6 +7,7 @@ import { canMakeRoots } from '../install/clean-root.ts';
 import { type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { buildPackages, MERGED_PACKAGES, SHOW_PACKAGES, TARGET_PACKAGES } from '../support/hosts/made-up-packages.ts';
+import { RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { firewallFor, SMALL_SERVER, startSmallServer } from '../support/hosts/projects/small-server.ts';
 import { runProgram } from '../support/hosts/shell.ts';
 import { bootBareMachine, type CurrentMachine } from './current-machine.ts';
@@ -60,11 +61,16 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('a bare virtual machine',
     const run = await rebuild();
     expect(troubleOf(run)).toMatch(/install: failed .*has undone both/u);
     await logIn('root', 'rm /run/lock-out');
-    const answers = laptop.write(
-      'retry.yaml',
-      'confirmations: { cutover: {} }\nfailures: { install: [{ do: retry }] }\n',
+    const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);
+    const { status, stdout, stderr } = await laptop.run(
+      'resume',
+      run.id,
+      '--retry',
+      '--operator',
+      'Kim',
+      '--answers',
+      answers,
     );
-    const { status, stdout, stderr } = await laptop.run('resume', run.id, '--answers', answers);
     expect(status, stdout + stderr).toBe(0);
     expect(machine.must(SHOW_PACKAGES, 'root')).toBe(MERGED_PACKAGES);
   });
