@@ -23,7 +23,10 @@ const NGINX_UPDATE = String.raw`cd "$(mktemp -d)"; chmod 755 .; mkdir DEBIAN; cp
 cp /var/lib/dpkg/info/nginx.postinst DEBIAN/postinst
 dpkg-query -s nginx | sed '/^Status:/d; s/^Version: .*/&+1/' >DEBIAN/control; dpkg-deb -Znone --build . /updates/nginx.deb`;
 const UPGRADE = String.raw`cd /updates
-for file in *.deb; do dpkg-deb --field $file; printf 'Filename: ./%s\nSize: %s\n\n' $file $(stat -c %s $file); done >Packages
+for file in *.deb; do
+  dpkg-deb --field $file
+  printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' $file $(stat -c %s $file) "$(sha256sum $file)"
+done >Packages
 echo 'deb [trusted=yes] file:/updates ./' >/etc/apt/sources.list; apt-get update; apt upgrade --yes`;
 /** It also cuts the open connection. Only the machine's own file switches it on. */
 const LOCK_OUT = 'insert rule inet firm input tcp dport 22 reject with tcp reset';
