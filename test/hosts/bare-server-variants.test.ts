@@ -13,6 +13,10 @@ import { useCheapScryptStandIn } from '../support/scrypt.ts';
 useCheapScryptStandIn();
 
 const AS_POSTGRES = 'cd /; runuser -u postgres --';
+const REFUSE_ONCE = `nft 'add table inet once; add chain inet once input { type filter hook input priority -1; }
+add rule inet once input tcp dport 22 ct state new numgen inc mod 1000 2 counter reject with tcp reset'
+setsid -f sh -c 'until nft list table inet once | grep "packets 1"; do sleep 1; done
+  nft delete table inet once; touch /run/refused' </dev/null >/dev/null 2>&1`;
 const ANYWAY = ['--proceed-not-ready', 'It was recovered before'];
 
 describe('a whole server', { timeout: FIRST_START_MS }, () => {
@@ -36,7 +40,11 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const lockOut = 'add rule inet firm input iifname "wan0" tcp dport 22 reject\n';
     await old.write('/etc/nftables.conf', firewallFor('22, 80') + lockOut);
     await old.run('systemctl reload nftables');
+    await old.write('/var/lib/zones/firm.db', `depot A ${old.address}\n`);
+    // As a rate limit would, this refuses the third login. The rule is gone before production is measured.
+    await old.run(REFUSE_ONCE);
     await laptop.add(old, '--project', 'depot', '--no-rehearse');
+    await old.run('test -e /run/refused');
     await old.destroy();
     return async () => {
       await lab.close();
@@ -49,6 +57,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const run = await laptop.rebuildOn(fresh, '--attack');
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expectMatch(run);
+    expect(run.rebuild?.handover?.action_items).toContain("Replace the old server's address in /var/lib/zones/firm.db");
     expect(await fresh.run(`${AS_POSTGRES} psql -Atc 'TABLE parts' -c 'SHOW archive_mode' stock`)).toBe('Bolt\noff\n');
     expect(await fresh.run('passwd --status mara')).toMatch(/^mara L /u);
     await expect(logIn('mara', fresh)).rejects.toThrow('Permission denied');

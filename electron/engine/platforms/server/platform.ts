@@ -18,8 +18,9 @@ import { SERVER } from './rebuild/tasks.ts';
 import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
+import { listOldAddresses } from './rebuild/old-address.ts';
 
-const REBUILD = onHost(SERVER);
+const REBUILD = onHost(SERVER, listOldAddresses);
 
 export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
   ...REBUILD,

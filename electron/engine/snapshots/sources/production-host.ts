@@ -1,5 +1,6 @@
 /** Sends read-only requests to a production host. One login serves any number of them. */
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
@@ -25,6 +26,7 @@ import {
   subjectDigest,
 } from './script/read-script.ts';
 import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
+import { isRateLimited, LIMIT_PERIOD_MS, recordLogin } from './login-limit.ts';
 
 export interface RequestLimits {
   maxBytes?: number;
@@ -83,9 +85,8 @@ export class ProductionHost {
     signal: AbortSignal,
     work: (host: ProductionHost) => Promise<T>,
   ): Promise<T> {
-    const host = new ProductionHost(access, subject, signal);
+    const host = await ProductionHost.#open(access, subject, signal);
     try {
-      await host.#start(subject);
       return await work(host);
     } finally {
       await host.#close();
@@ -103,9 +104,8 @@ export class ProductionHost {
     { verb, args, input, ...limits }: HostRequest & RequestLimits & { input?: Uint8Array },
   ): AsyncGenerator<Uint8Array> {
     const { maxBytes, timeoutMs } = { ...STREAM, ...limits };
-    const host = new ProductionHost(access, subject, signal);
+    const host = await ProductionHost.#open(access, subject, signal);
     try {
-      await host.#start(subject);
       host.#login.write(encodeRequest('-', verb, args));
       if (input !== undefined) host.#login.write(input);
       let size = 0;
@@ -121,6 +121,22 @@ export class ProductionHost {
         });
     } finally {
       await host.#close();
+    }
+  }
+
+  static async #open(access: HostAccess | ShellAccess, subject: Subject, signal: AbortSignal): Promise<ProductionHost> {
+    for (let isRetry = false; ; isRetry = true) {
+      const host = new ProductionHost(access, subject, signal);
+      try {
+        await host.#start(subject);
+        recordLogin(host.address);
+        return host;
+      } catch (thrown) {
+        await host.#close();
+        if (isRetry || !isRateLimited(host.address, (await host.#login.ended).stderr)) throw thrown;
+      }
+      // The next attempt throws the signal's own reason.
+      await sleep(LIMIT_PERIOD_MS, undefined, { signal }).catch(() => {});
     }
   }
 
