@@ -109,6 +109,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
 
   it('copies only the small state that has changed, which is no drift', async () => {
     await old.write('/var/lib/counter/value', '42');
+    // A rebuild takes the snapshot of its backup's time.
+    await backUp();
     const before = old.traffic().sent;
     const refreshed = await laptop.run('system', 'refresh', 'depot', '--json');
     const [result] = z.object({ systems: z.tuple([RefreshResult]) }).parse(refreshed.json()).systems;
@@ -117,8 +119,6 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it('is rebuilt on a host with other packages, ids and interface names, despite a lost connection', async () => {
-    // A rebuild takes the snapshot of its backup's time.
-    await backUp();
     await old.destroy();
     fresh = await lab.startHost({ systemd: 'bare', sudoUser: 'cloud' });
     await fresh.run(`${TARGET_PACKAGES}\nip link set eth0 down; ip link set eth0 name ens3 up`);
