@@ -119,6 +119,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it('is rebuilt on a host with other packages, ids and interface names, despite a lost connection', async () => {
+    await laptop.run('ready', 'depot-rebuild');
     await old.destroy();
     fresh = await lab.startHost({ systemd: 'bare', sudoUser: 'cloud' });
     await fresh.run(`${TARGET_PACKAGES}\nip link set eth0 down; ip link set eth0 name ens3 up`);

@@ -43,6 +43,9 @@ is_admitted() {
 }
 
 if is_admitted; then
+  # A restore of /home has moved it aside.
+  home=$(getent passwd "$account" | cut -d: -f6)
+  [ -d "$home" ] || install -d -m 700 -o "$account" -g "$(id -g "$account")" "$home"
   # shellcheck disable=SC2016 # The account's own shell expands them.
   runuser -u "$account" -- sh -ec '
     umask 077

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
-import { isUserCrontab, withPauses } from '../../jobs/crontab.ts';
+import { withPauses } from '../../jobs/crontab.ts';
 import { listInstalledFiles } from '../../jobs/rebuild/installed-files.ts';
 import { findSharedPaths } from '../../jobs/rebuild/tasks.ts';
 import { withNewOwners } from '../../systemd/rebuild/accounts.ts';
@@ -25,7 +25,7 @@ export function withNewInterface(file: ConfigFile, old: string, now: string): Co
 /** What is still active in a crontab belongs to an excluded job. */
 function withoutActiveJobs(file: ConfigFile): ConfigFile {
   const { path, kind, content } = file;
-  const isCrontab = path === '/etc/crontab' || (isUserCrontab(path) && path.includes('/cron/'));
+  const isCrontab = /^\/(?:etc\/crontab|var\/spool\/cron\/crontabs\/\w[^/]*)$/u.test(path);
   return kind === 'file' && isCrontab ? { ...file, content: withPauses(path, content, () => undefined) } : file;
 }
 
