@@ -44,7 +44,7 @@ const STRAY_NAMES = [
 ];
 /** The container engine's folders belong to the other systems. */
 const LIST_FOLDERS = `find / -xdev -maxdepth 4 '(' -path /dev -o -path /proc -o -path /sys -o -path /run -o -path '/var/lib/docker' \\
-  -o -path /var/lib/containerd -o -path '/var/lib/dpkg/*' -o -path '/usr/*/*/*' ')' -prune -o -type d -print | sort`;
+  -o -path '/var/lib/container[ds]' -o -path '/var/lib/dpkg/*' -o -path '/usr/*/*/*' ')' -prune -o -type d -print | sort`;
 const matchUnrestored = pathMatcher([...NOT_NEEDED, ...OWN_PATHS]);
 
 /** Each file contains its own path. */
@@ -162,10 +162,10 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it("releases its jobs, but keeps a login that production's policy would refuse", async () => {
-    expect(await fresh.run('crontab -lu mara')).toMatch(/^#blackstart-paused/u);
+    expect(await fresh.run('cat /var/spool/cron/crontabs/mara')).toMatch(/^#blackstart-paused/u);
     const { stdout, stderr } = await laptop.run('normal', 'release', '--all', '--yes');
     expect(stdout + stderr).toContain('does not admit cloud');
-    expect(await fresh.run('crontab -lu mara')).toMatch(/^0 3/u);
+    expect(await fresh.run('crontab -lu mara')).toMatch(/^0 3.*\n#\n#\n0 4.*\n$/u);
     await logIn('cloud', 'sudo usermod --append --groups office cloud');
     const released = await laptop.run('normal', 'release', '--all', '--yes');
     expect(released.status, released.stdout + released.stderr).toBe(0);

@@ -29,7 +29,7 @@ install -d -g office -m 2770 /srv/share; runuser -u mara -- sh -c 'echo Offer >/
 install -m 600 <(echo ${SMALL_SERVER.secret}) /etc/firm.token; setfacl -m u:mara:r /etc/firm.token
 echo '# ${SMALL_SERVER.secret}' >>/usr/bin/zless
 printf '#!/bin/sh\\n: ${SMALL_SERVER.secret}\\ndate >~/tidied\\n' >/usr/local/bin/tidy; chmod 755 /usr/local/bin/tidy
-echo '0 3 1 1 1 /usr/local/bin/tidy' | crontab -u mara -
+printf '%s\\n' '0 3 1 1 1 /usr/local/bin/tidy' '#' '#' '0 4 1 1 1 date' | crontab -u mara -
 printf '%s\\n' 'PasswordAuthentication no' 'AllowGroups root office' >/etc/ssh/sshd_config.d/firm.conf
 rm /etc/issue.net
 systemctl enable --now nftables; systemctl reload ssh nginx`;

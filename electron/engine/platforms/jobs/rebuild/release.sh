@@ -42,8 +42,13 @@ without_pause() {
   LC_ALL=C awk -v mark="$mark " 'index($0, mark) == 1 { $0 = substr($0, length(mark) + 1) } 1'
 }
 
+# Debian's `crontab -l` takes the first three comments for its header, even if they are paused jobs.
+is_as_installed() {
+  grep -qsF -- "$mark " "$file" && ! head -n 1 "$file" | grep -q '^# DO NOT EDIT'
+}
+
 release_line() {
-  if [ -n "$owner" ] && crontab -u "$owner" -l 2>/dev/null | grep -qF -- "$mark "; then
+  if [ -n "$owner" ] && ! is_as_installed && crontab -u "$owner" -l 2>/dev/null | grep -qF -- "$mark "; then
     crontab -u "$owner" -l | without_pause >"$draft"
   elif grep -qF -- "$mark " "$file"; then
     without_pause <"$file" >"$draft"
