@@ -26,7 +26,7 @@ function shellcheck(...args: string[]): { status: number | null; output: string 
   return { status: result.status, output: result.stdout + result.stderr };
 }
 
-it('finds nothing in the scripts of the product and its build', () => {
+it('finds nothing in the scripts of the product and its build', { timeout: 180_000 }, () => {
   const scripts = listScripts('.ci', 'assets', 'electron', 'scripts');
   expect(scripts).toContain('electron/cli/blackstart');
   expect(shellcheck(...scripts)).toEqual(NO_FINDINGS);

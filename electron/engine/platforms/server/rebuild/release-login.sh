@@ -39,7 +39,7 @@ is_admitted() {
   [ -z "$(values allowusers)" ] || names allowusers "$account" || return
   [ -z "$(values allowgroups)" ] || names allowgroups "$groups" || return
   ! names denyusers "$account" && ! names denygroups "$groups" || return
-  if [ "$account" = root ]; then ! names permitrootlogin 'no forced-commands-only'; else keeps_sudo; fi
+  if [ "$account" = root ]; then ! names permitrootlogin 'no forced-commands-only' || return; else keeps_sudo; fi
 }
 
 if is_admitted; then

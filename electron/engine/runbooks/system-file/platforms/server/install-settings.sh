@@ -1,7 +1,7 @@
 #!/bin/sh
 # Moves the staged settings into place, and applies them. It follows functions.sh and login-guard.sh.
 # shellcheck disable=SC2154
-cd "$settings"
+cd "$settings" || exit
 # shellcheck disable=SC2016 # The inner shell expands them.
 [ ! -d plan/content ] || find plan/content -type f -exec sh -ec 'for file; do cat "$file" >"root${file#plan/content}"; done' sh {} +
 sed 's/^/root/' plan/merged | xargs rm -f

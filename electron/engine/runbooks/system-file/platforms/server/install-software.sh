@@ -2,7 +2,7 @@
 # Moves the staged packages into place, together with dpkg's new status. It follows functions.sh.
 # Maintainer scripts do not run, because what they did in production comes with the settings.
 # shellcheck disable=SC2154
-cd "$software"
+cd "$software" || exit
 hold_cron_files "$software"
 
 real() {
