@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the package layers on stdin the root of a host, and lets its first process go on. It reads DATA_DISK, ON_DISK,
+# Makes the package layers on stdin the root of a host, and lets its first process continue. It reads DATA_DISK, ON_DISK,
 # SANDBOX_ADDRESS, LOCAL_RESOLVER and the script ADAPT_SETTINGS. $1 is `memory` if no settings may reach the disk.
 #
 # The layers are untrusted, so this runs inside the host, where the machine's programs are read-only.

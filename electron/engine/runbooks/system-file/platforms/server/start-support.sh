@@ -1,6 +1,6 @@
 #!/bin/sh
 # Provides what the services rely on. Each line of the input is a kind and its value. It follows functions.sh.
-# It prints what fails and goes on, because the services may not need it.
+# It prints what fails and continues, because the services may not need it.
 
 add_mount() {
   path=$(printf '%b' "$(printf '%s\n' "$1" | cut -d ' ' -f 2)")
