@@ -15,7 +15,7 @@ import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 const PACKAGES = `apache2 php-fpm php-mysql php-intl php-xml php-mbstring php-gd mariadb-server mediawiki dokuwiki roundcube
 roundcube-mysql postfix dovecot-imapd dovecot-lmtpd samba samba-vfs-modules smbclient nftables cron borgmatic restic acl attr
 logrotate rsync python3`;
-const SETUP = `systemctl disable --now mariadb.socket mariadb-extra.socket; systemctl restart mariadb
+const SETUP = `systemctl disable mariadb.socket mariadb-extra.socket; systemctl stop mariadb.socket; systemctl restart mariadb
 mariadb -e "CREATE DATABASE stock; CREATE TABLE stock.parts SELECT 'Bolt' name"
 useradd --create-home mara; mkdir /srv/share; echo Offer >/srv/share/offer.txt
 mariadb-dump --databases stock >/var/backups/stock.sql`;

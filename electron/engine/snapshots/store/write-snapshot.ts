@@ -132,7 +132,7 @@ async function fetchMissingImages(
 ): Promise<{ stored: StoredImage[]; fetched: FetchedBlob[] }> {
   const { fetchFiles } = source;
   const { layers = [] } = reading;
-  const known = findKnownLayers(store, system, recipient);
+  const known = layers.length === 0 ? new Map<string, never>() : findKnownLayers(store, system, recipient);
   const whole = state.images.filter((image) => !hasLayers(image));
   const present = findStoredImages(store, whole);
   const absent = whole.filter(({ id }) => !present.some((one) => one.id === id));

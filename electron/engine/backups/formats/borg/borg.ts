@@ -20,6 +20,7 @@ import {
   type SnapshotWork,
   readSnapshots,
 } from '../read-snapshots.ts';
+import { RecentResult } from '../recent-result.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
@@ -35,8 +36,10 @@ const LAST_SEGMENTS = 3;
 const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
 const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
 const Archives = z.object({
-  archives: z.array(z.object({ name: z.string(), start: z.string(), hostname: z.string().optional() })),
+  archives: z.array(z.object({ id: z.string(), name: z.string(), start: z.string(), hostname: z.string().optional() })),
 });
+
+const listings = new RecentResult<string>();
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive',
@@ -81,6 +84,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
       const shadow = join(home, 'repository');
       const run = borgRunner(shadow, home, hidden, context);
       await makeShadowRepository(at, shadow);
+      const ids = new Map<string, string>();
       return work(
         { ...spec, at },
         {
@@ -90,11 +94,11 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
           hosts: context.hosts,
           list: async () => {
             await run.importPaperKey();
-            const archives = await listArchives(run, shadow);
+            const archives = await listArchives(run, shadow, ids);
             const stays = context.hosts?.() ?? [];
             return stays.length < 2 ? archives : withHosts(archives, run, stays);
           },
-          open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home),
+          open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home, `${at} ${ids.get(name)}`),
           check: async () => void (await run(['check'])),
         },
       );
@@ -102,7 +106,12 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
   );
 }
 
-async function listArchives(run: BorgRunner, shadow: string): Promise<RepositoryRestorePoint[]> {
+/** @param ids Receives the id of each archive, which is a digest of its content. */
+async function listArchives(
+  run: BorgRunner,
+  shadow: string,
+  ids: Map<string, string>,
+): Promise<RepositoryRestorePoint[]> {
   const indexed = lastTransaction(shadow);
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
   // If the last segments are missing, Borg silently rolls back to an earlier state.
@@ -111,6 +120,7 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
       'the repository is truncated: the last segments in its index are missing or incomplete',
       'cut-off',
     );
+  for (const { name, id } of archives) ids.set(name, id);
   return archives.map(({ name, start }) => ({
     name,
     size: 0,
@@ -140,8 +150,8 @@ async function withHosts(
  * Skips devices and FIFOs. Flags, ACLs and extended attributes are not set on this laptop, where they could make a file
  * impossible to delete.
  */
-async function openArchive(run: BorgRunner, archive: string, home: string): Promise<OpenedSnapshot> {
-  const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
+async function openArchive(run: BorgRunner, archive: string, home: string, key: string): Promise<OpenedSnapshot> {
+  const listed = await listings.of(key, () => run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]));
   const links = new Set<string>();
   const specials = new Array<string>();
   let size = 0;
@@ -165,7 +175,7 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
         type: TYPES[type] ?? 'special',
         size: TYPES[type] === 'file' ? Number(bytes) : 0,
       }));
-      return openSelectable({ run, archive, home, entries }, needsAttributes);
+      return openSelectable({ run, archive, key, home, entries }, needsAttributes);
     },
     async restore(target, context) {
       const leftOut = join(home, 'left-out');

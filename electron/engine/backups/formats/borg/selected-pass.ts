@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { EntryVisitor } from '../../core/file-pass.ts';
 import { plainPath } from '../../streamed/entry-tree.ts';
 import type { ListedEntry } from '../plan-extraction.ts';
+import { RecentResult } from '../recent-result.ts';
 import type { SelectableSnapshot } from '../stream-selection.ts';
 import { readArchiveOwners } from './archive-owners.ts';
 import type { BorgRunner } from './run-borg.ts';
@@ -12,22 +13,25 @@ import type { BorgRunner } from './run-borg.ts';
 interface ListedArchive {
   run: BorgRunner;
   archive: string;
+  /** Identifies its content. */
+  key: string;
   home: string;
   entries: readonly ListedEntry[];
 }
+
+const recentOwners = new RecentResult<Awaited<ReturnType<typeof readArchiveOwners>>>();
 
 /** Borg trims the lines of a pattern file. It only moves a file's content to its hard link if the file is excluded. */
 const isExcludable = ({ name, type }: ListedEntry): boolean =>
   type !== 'folder' && !/\p{Cc}/u.test(name) && name === name.trim();
 
 export async function openSelectable(
-  { run, archive, home, entries }: ListedArchive,
+  { run, archive, key, home, entries }: ListedArchive,
   needsAttributes: boolean,
 ): Promise<SelectableSnapshot> {
   // Borg does not promise that its debug commands are stable.
-  const owners = needsAttributes
-    ? await readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-'])).catch(() => null)
-    : null;
+  const readOwners = () => readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-']));
+  const owners = needsAttributes ? await recentOwners.of(key, readOwners).catch(() => null) : null;
   const withOwner = <Entry extends ListedEntry>(entry: Entry): Entry => {
     const owner = owners?.get(plainPath(entry.name) ?? '');
     return owner === undefined ? entry : { ...entry, owner: { ...owner, ...entry.owner } };

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
+import { RecentResult } from '../recent-result.ts';
 import { isStreamedRestore, useStreamed, shouldStream, withStreamedFiles } from '../../streamed/read-streamed.ts';
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
@@ -20,6 +21,8 @@ import { extractSnapshot } from './extract-snapshot.ts';
 import { streamSelection } from '../stream-selection.ts';
 import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
+
+const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
 
 export const restic: RepositoryFormat = {
   title: () => 'restic snapshot',
@@ -97,7 +100,7 @@ function noteSnapshot(
 async function readForRestore(task: RepositoryTask, newest: Snapshot, snapshots: readonly Snapshot[]): Promise<void> {
   const { context, reading } = task;
   try {
-    const nodes = await listNodes(task, newest.id);
+    const nodes = await listings.of(`${task.spec.at} ${newest.id}`, () => listNodes(task, newest.id));
     const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
     noteSnapshot(task, newest, snapshots, bytes);
     if (reading.isBroken) return;

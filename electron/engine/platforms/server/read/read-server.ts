@@ -3,7 +3,6 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { WholeServer, Workload } from '../../../../contract/snapshot.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import type { SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
-import { findCertificates, type TextFile } from '../../../snapshots/sources/certificates.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
@@ -24,6 +23,7 @@ import { describeAccounts } from '../account-files.ts';
 import { type Package, withDependencies } from '../dpkg/database.ts';
 import { listServiceInstances } from '../instances.ts';
 import { isOwnPackage } from '../name-patterns.ts';
+import { findOwnCertificates } from './own-certificates.ts';
 import { parseLayout } from './layout.ts';
 import { PackageFiles, readPackageAnswers } from './package-files.ts';
 import { readDisks } from './read-disks.ts';
@@ -77,13 +77,6 @@ function toWorkload(service: Service): Workload {
   };
 }
 
-/** /etc also has placeholders, and the certificates of other servers. */
-function findOwnCertificates(texts: readonly TextFile[]): ReturnType<typeof findCertificates> {
-  const placeholders = new Set(texts.flatMap(({ path, text }) => (path.includes('snakeoil') ? text : [])));
-  const { certificates, gaps } = findCertificates(texts.filter(({ text }) => !placeholders.has(text)));
-  return { certificates: certificates.filter(({ key_path: key }) => key !== null), gaps };
-}
-
 /** Of two files with one path, the later is kept. */
 const distinct = (files: readonly ConfigFile[]): ConfigFile[] => [
   ...new Map(files.map((file) => [file.path, file])).values(),
@@ -125,7 +118,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
 
   const files = distinct([...disks.files, ...ofJobs.files]);
   const texts = listTexts(files);
-  const tls = findOwnCertificates(texts);
+  const tls = findOwnCertificates(texts, portsAmong(services.flatMap(({ endpoints }) => endpoints)));
   const values = describeValues(services, texts, (path) => texts.find((file) => file.path === path)?.text ?? null);
   const variables = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
   const fstab = (await host.ask('read', ['/etc/fstab'])).stdout.toString();
