@@ -41,8 +41,12 @@ export function planExtraction(entries: readonly ListedEntry[], only: string): E
 }
 
 /** Returns the folders above a path, outermost first, and then the path. */
-export const pathsTo = (name: string): string[] =>
-  [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
+export function pathsTo(name: string): string[] {
+  const paths: string[] = [];
+  for (let end = name.indexOf('/'); end !== -1; end = name.indexOf('/', end + 1)) paths.push(name.slice(0, end));
+  paths.push(name);
+  return paths;
+}
 
 /** The folders above the one that was backed up, such as /mnt/l2, say nothing about a selected folder. */
 function mayBeIncremental(entries: readonly ListedEntry[], matches: ReadonlySet<string>): boolean {

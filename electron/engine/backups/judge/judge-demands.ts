@@ -3,7 +3,7 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../contents/list-some.ts';
-import { isTable, matchesPath } from '../names/selection.ts';
+import { isTable, matchesPath, pathPattern } from '../names/selection.ts';
 
 type Demands = Pick<ProbeOf<'backup'>, 'rows' | 'only' | 'database'>;
 
@@ -17,7 +17,10 @@ export class WantedPaths {
 
   /** @param above path of the enclosing archive, with a trailing slash */
   see(files: readonly { name: string }[], above = ''): void {
-    this.#left = this.#left.filter((path) => !files.some(({ name }) => matchesPath(path, `${above}${name}`)));
+    this.#left = this.#left.filter((path) => {
+      const pattern = pathPattern(path);
+      return !files.some(({ name }) => pattern.test(`${above}${name}`));
+    });
   }
 
   get missing(): readonly string[] {

@@ -57,15 +57,22 @@ export function joinFolders(all: readonly ListedFile[], at: string, options: Joi
   }
   if (folders.size === 0) return [...files];
   const loose = files.filter((file) => {
-    const around = [...file.at.matchAll(/\//gu)]
-      .flatMap(({ index }) => folders.get(file.at.slice(0, index)) ?? [])
-      .at(-1);
+    const around = findAround(folders, file.at);
     if (around === undefined || !isMember(file, around)) return true;
     around.size += file.size;
     around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
     return false;
   });
   return [...loose, ...folders.values()];
+}
+
+/** Returns the innermost folder. */
+function findAround(folders: ReadonlyMap<string, JoinedFolder>, path: string): JoinedFolder | undefined {
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+    const folder = folders.get(path.slice(0, end));
+    if (folder !== undefined) return folder;
+  }
+  return path.startsWith('/') ? folders.get('') : undefined;
 }
 
 /** Drops folders whose marker files match by coincidence, and marks uncertain matches as unopened. */
@@ -95,7 +102,9 @@ function findMarkedFolders(
   if (isInsideBackup === true) kinds.push(...KINDS_INSIDE);
   const folders = new Map<string, JoinedFolder>();
   for (const file of files) {
-    const { kind, mark } = kinds.find((one) => one.mark.test(file.at)) ?? {};
+    // The temporary folder has no marks, and is often the longer part.
+    const path = isInsideBackup === true ? file.at.slice(at.lastIndexOf('/')) : file.at;
+    const { kind, mark } = kinds.find((one) => one.mark.test(path)) ?? {};
     if (kind === undefined || mark === undefined) continue;
     const found = file.at.replace(mark, '');
     const parent = posix.dirname(file.at);

@@ -27,8 +27,8 @@ export const SURVEY: Subject = {
   verbs: scriptFile(new URL('./script/survey-verbs.sh', import.meta.url)),
   variables: {},
 };
-/** SSH, SMTP, DNS and SQL servers never start with a handshake, and some of them ban a client that sends one. */
-const SPARED_PORTS = [22, 25, 53, 587, 3306, 5432];
+/** SSH, SMTP, DNS, SMB and SQL servers never start with a handshake, and some of them ban a client that sends one. */
+const SPARED_PORTS = [22, 25, 53, 139, 445, 587, 3306, 5432];
 const MAX_LISTENERS = 200;
 
 export const NOT_SURVEYED: ServerSurvey = { tls: { ends: 'unknown', listeners: [] }, secrets: [] };

@@ -26,20 +26,17 @@ import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
-import { plainPath } from '../../streamed/entry-tree.ts';
-import type { ListedEntry } from '../plan-extraction.ts';
 import { openSelectable } from './selected-pass.ts';
+import { type BorgListing, listArchive } from './list-archive.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
 const LAST_SEGMENTS = 3;
-const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
-const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
 const Archives = z.object({
   archives: z.array(z.object({ id: z.string(), name: z.string(), start: z.string(), hostname: z.string().optional() })),
 });
 
-const listings = new RecentResult<string>();
+const listings = new RecentResult<BorgListing>();
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive',
@@ -146,40 +143,16 @@ async function withHosts(
   });
 }
 
-/**
- * Skips devices and FIFOs. Flags, ACLs and extended attributes are not set on this laptop, where they could make a file
- * impossible to delete.
- */
+/** Flags, ACLs and extended attributes are not set on this laptop, where they could make a file impossible to delete. */
 async function openArchive(run: BorgRunner, archive: string, home: string, key: string): Promise<OpenedSnapshot> {
-  const listed = await listings.of(key, () => run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]));
-  const links = new Set<string>();
-  const specials = new Array<string>();
-  let size = 0;
-  for (const [, type = '', bytes, health, path = ''] of listed.matchAll(ITEM)) {
-    if (health === 'broken')
-      throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
-    if (links.has(path) || [...path.matchAll(/\//gu)].some(({ index }) => links.has(path.slice(0, index))))
-      throw new FaultError(
-        'the archive contains a path through a symlink, which could be written outside the target folder',
-      );
-    if (type === 'l') links.add(path);
-    if ('bcp'.includes(type) && !path.includes('\n')) specials.push(`pf:${path}\n`);
-    size += Number(bytes);
-  }
+  const { entries, specials, size } = await listings.of(key, () => listArchive(run, archive));
   return {
     size,
     pass: run.passOver(archive),
-    selectable(needsAttributes) {
-      const entries = Array.from(listed.matchAll(ITEM), ([, type = '', bytes, , name = '']) => ({
-        name: plainPath(name) ?? name,
-        type: TYPES[type] ?? 'special',
-        size: TYPES[type] === 'file' ? Number(bytes) : 0,
-      }));
-      return openSelectable({ run, archive, key, home, entries }, needsAttributes);
-    },
+    selectable: (needsAttributes) => openSelectable({ run, archive, key, home, entries }, needsAttributes),
     async restore(target, context) {
       const leftOut = join(home, 'left-out');
-      writeFileSync(leftOut, specials.join(''));
+      writeFileSync(leftOut, specials.map((path) => `pf:${path}\n`).join(''));
       await run(
         ['extract', '--noflags', '--noacls', '--noxattrs', '--exclude-from', leftOut, archive],
         context,

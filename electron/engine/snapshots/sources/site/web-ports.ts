@@ -7,6 +7,7 @@ type Port = Pick<Workload['ports'][number], 'port' | 'inner_port'>;
 const NOT_HTTP = Object.values({
   remoteAccess: [21, 22, 2222],
   mail: [25, 110, 143, 465, 587, 993, 995, 1025, 4190],
+  shares: [111, 139, 445, 873, 2049],
   directories: [53, 389, 636],
   databases: [1433, 1521, 3306, 5432, 6033, 6379, 6432, 9042, 11_211, 26_379, 27_017, 33_060],
   brokers: [1883, 4222, 5672, 9092],
