@@ -24,7 +24,7 @@ export const ScanRequest = z.strictObject({
   select: z.array(Text),
   /** Selects everything that is not a system yet. `name` and `select` are then not used. */
   all: z.boolean().optional(),
-  /** Proposes single services and the host's jobs instead of the server system. */
+  /** With `all`, leaves the row of the server system deselected. */
   without_server: z.boolean().optional(),
   into: Text,
   via: Text,

@@ -5,14 +5,26 @@ import { expect, it, onTestFinished } from 'vitest';
 import { FIRST_START_MS } from '../support/hosts/host-lab.ts';
 import { OfficeAdmin } from '../support/hosts/office-admin.ts';
 import { OFFICE_HOST, officeHost } from '../support/hosts/projects/office.ts';
+import { RESTIC_PASSWORD } from '../support/hosts/nas.ts';
+import { UNLOCK } from '../support/hosts/operator.ts';
 
 const SLOW = { timeout: 2 * FIRST_START_MS };
+
+/** nginx needs systemd, and a scan of such a host proposes the server system instead of its parts. */
+async function addWithUnit(admin: OfficeAdmin): Promise<string> {
+  const { cli, office } = admin;
+  const options = ['--from', office.server.url, '--yes', '--sign', '--by', 'Kim', ...UNLOCK];
+  const proxy = await cli.run('system', 'add', 'nginx', '--unit', 'nginx', '--no-rehearse', ...options);
+  const containers = await admin.add(office.server, '--passphrase-file', cli.write('password', RESTIC_PASSWORD));
+  const jobs = await cli.run('system', 'add', 'host-jobs', ...options);
+  return [proxy.stdout, proxy.stderr, containers, jobs.stdout, jobs.stderr].join('');
+}
 
 it.each(['nginx', 'caddy'] as const)('adds and recovers a server behind %s', SLOW, async (variant) => {
   const admin = await OfficeAdmin.start(variant);
   onTestFinished(() => admin.close());
   const { server } = admin.office;
-  const shown = await admin.add(server);
+  const shown = await (variant === 'nginx' ? addWithUnit(admin) : admin.add(server));
   // No data is found for a proxy that systemd runs.
   for (const { system, source, prerequisites } of await admin.systems())
     if (source === 'systemd' && prerequisites.backups.state === 'not-checked')

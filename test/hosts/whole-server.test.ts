@@ -1,5 +1,5 @@
 // @needs hosts, docker, postgres, redis, sqlite3, restic, rclone
-/** A small company's server is added, lost, recovered, returned to normal, and lost again. The tests run in order. */
+/** A server without systemd is added, lost, recovered, returned to normal, and lost again. The tests run in order. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { FIRST_START_MS } from '../support/hosts/host-lab.ts';

@@ -108,7 +108,7 @@ export function withCheckOptions(command: CliCommand): CliCommand {
 export function withAddOptions(command: CliCommand): CliCommand {
   command
     .option('--all', 'add everything on the server or cluster that is not a system yet')
-    .option('--without-server', 'propose single services and jobs instead of the server system')
+    .option('--without-server', 'with --all, leave the server system deselected')
     .option(
       '--from <source>',
       'ssh://[USER@]HOST[:PORT], kubernetes://CONTEXT[/NAMESPACE], or the path of a Compose file',

@@ -51,7 +51,7 @@ export interface Host {
   destroy(): Promise<void>;
 }
 
-const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
+export const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
 const SERVICE_PACKAGES = ['postgresql', 'nginx-light', 'git'];
 const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose', 'uidmap'];
 const DOCKER_PACKAGES = ['docker.io', 'docker-cli', 'iptables'];

@@ -8,7 +8,7 @@ import { type CommandFolder, commandFolder } from '../command-folder.ts';
 import { type HostLab, startHostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
 import { ENROLL, OPERATOR_ENV, PASSPHRASE, UNLOCK } from './operator.ts';
-import { type Office, type OfficeVariant, startOffice, visitOffice } from './projects/office.ts';
+import { HOST_WITHOUT_SYSTEMD, type Office, type OfficeVariant, startOffice, visitOffice } from './projects/office.ts';
 import { INTRANET_PAGE } from './projects/office/applications.ts';
 import { ATTACHMENT } from './projects/project.ts';
 import { recoverAll } from './recover-all.ts';
@@ -36,7 +36,8 @@ export class OfficeAdmin {
   static async start(variant: OfficeVariant): Promise<OfficeAdmin> {
     const lab = await startHostLab();
     try {
-      return new OfficeAdmin(lab, await startOffice(lab, repositoryOf(lab), variant), await pathWithCompose());
+      const options = variant === 'nginx' ? undefined : HOST_WITHOUT_SYSTEMD;
+      return new OfficeAdmin(lab, await startOffice(lab, repositoryOf(lab), variant, options), await pathWithCompose());
     } catch (error) {
       await lab.close();
       throw error;
@@ -58,11 +59,10 @@ export class OfficeAdmin {
   }
 
   /** Adds a server with one command in a terminal, and at most three answers. Returns what the terminal showed. */
-  async add({ url }: Host): Promise<string> {
+  async add({ url }: Host, ...options: string[]): Promise<string> {
     // Without --no-nightly, the confirmation would install a scheduled job on this machine.
     const args = ['system', 'add', '--all', '--from', url, '--backups', repositoryOf(this.lab), '--no-nightly'];
-    // Storing the server itself takes minutes, and has its own journey.
-    const terminal = spawnInTerminal([...args, '--without-server', '--data-dir', this.cli.data], {
+    const terminal = spawnInTerminal([...args, ...options, '--data-dir', this.cli.data], {
       env: this.#env,
       cwd: this.cli.folder,
       patienceMs: 900_000,

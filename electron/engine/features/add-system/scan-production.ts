@@ -97,14 +97,12 @@ export async function findSystems(
     const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
     return { name: own, into, existing: null, host, kubeconfig, source };
   };
-  const candidates = found.candidates
-    .filter(({ kind }) => kind !== 'server' || request.without_server !== true)
-    .map((candidate) => ({ ...candidate, subject: subjectOf(candidate) }));
+  const candidates = found.candidates.map((candidate) => ({ ...candidate, subject: subjectOf(candidate) }));
   const namespace = 'cluster' in from ? from.cluster.namespace : undefined;
   if (all)
     return { ...found, candidates: candidates.filter((one) => one.name === (namespace ?? one.name)), selected: null };
   const wanted = namespace === undefined ? request.select : [...new Set([namespace, ...request.select])];
-  const selected = selectCandidate({ ...found, candidates }, wanted, systemIdOf(name));
+  const selected = selectCandidate(found, wanted, systemIdOf(name));
   if (selected === null) return found.candidates;
   return { ...found, candidates, selected: { ...subjectOf(selected), name: name || selected.name, existing, example } };
 }

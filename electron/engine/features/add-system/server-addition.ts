@@ -103,7 +103,7 @@ export class ServerAddition {
     if (Array.isArray(found)) return found;
     const addition = new ServerAddition(folder, found, earlier);
     try {
-      if (found.selected === null) await addition.#selectAll(search);
+      if (found.selected === null) await addition.#selectAll(request, search);
       else await addition.#selectFirst(search);
       await addition.#update(search);
       return addition;
@@ -139,20 +139,21 @@ export class ServerAddition {
     }
   }
 
-  async #selectAll(search: BackupSearch): Promise<void> {
+  async #selectAll(request: ScanRequest, search: BackupSearch): Promise<void> {
     const rows = this.#rows;
     for (const row of rows.filter(({ added }) => added === undefined)) {
       if (mustBeRead(row) && this.#leftovers.hasIgnored()) await this.#glanceAt(row, search);
       const isInUse = row.candidate?.isRunning === true && row.candidate.isOptional !== true;
-      const isProposed = isInUse && !this.#needsChoice(row) && !this.#isNoSystem(row);
+      const isProposed = isInUse && !this.#needsChoice(row, request) && !this.#isNoSystem(row);
       if (this.#wasSelected(row) ?? isProposed) await this.#tryReading(row, search);
     }
     for (const row of this.#listProviders(this.#link()))
-      if (this.#wasSelected(row) !== false && !this.#needsChoice(row)) await this.#tryReading(row, search);
+      if (this.#wasSelected(row) !== false && !this.#needsChoice(row, request)) await this.#tryReading(row, search);
   }
 
-  #needsChoice(row: Row): boolean {
-    return this.#leftovers.isIgnored(row) || (isServerRow(row) && listSuperseded(this.#rows).length > 0);
+  #needsChoice(row: Row, request: ScanRequest): boolean {
+    const isServerLeftOut = request.without_server === true || listSuperseded(this.#rows).length > 0;
+    return this.#leftovers.isIgnored(row) || (isServerRow(row) && isServerLeftOut);
   }
 
   #isNoSystem(row: Row): boolean {

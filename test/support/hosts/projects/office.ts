@@ -3,7 +3,7 @@
  * container without a Compose file, and cron jobs. A test file declares `@needs hosts, rclone`.
  */
 import type { HostLab } from '../host-lab.ts';
-import type { Host, HostOptions } from '../host.ts';
+import { type Host, type HostOptions, SYSTEMD_PACKAGES } from '../host.ts';
 import { type Nas, startNas } from '../nas.ts';
 import { openGiteaAttachment } from './gitea-user.ts';
 import { installCrm, installGitea, installIntranet, installPostgres } from './office/applications.ts';
@@ -23,6 +23,9 @@ export type OfficeVariant = keyof typeof PROXIES;
 const PACKAGES = ['cron', 'restic', 'sqlite3'];
 export const OFFICE_HOST: HostOptions = { engine: 'docker', systemd: 'bare', packages: PACKAGES };
 
+/** It cannot have a server system, which takes minutes to store. It shares the root of `OFFICE_HOST`, but boots another init. */
+export const HOST_WITHOUT_SYSTEMD: HostOptions = { engine: 'docker', packages: [...SYSTEMD_PACKAGES, ...PACKAGES] };
+
 /** Returns the options of an empty host that has the variant's packages. */
 export const officeHost = (variant: OfficeVariant): HostOptions =>
   variant === 'nginx' ? { ...OFFICE_HOST, packages: [...PACKAGES, 'nginx-light'] } : OFFICE_HOST;
@@ -40,10 +43,11 @@ export async function startOffice(
   lab: HostLab,
   repository: string,
   variant: OfficeVariant = 'traefik',
+  options = officeHost(variant),
 ): Promise<Office> {
   const proxy = PROXIES[variant];
-  const server = await lab.startHost({ ...officeHost(variant), name: 'app1' });
-  const database = variant === 'database-host' ? await lab.startHost({ ...OFFICE_HOST, name: 'db1' }) : server;
+  const server = await lab.startHost({ ...options, name: 'app1' });
+  const database = variant === 'database-host' ? await lab.startHost({ ...options, name: 'db1' }) : server;
   await Promise.all([proxy.install(lab, server), installPostgres(database, server)]);
   await Promise.all([
     installGitea(lab, server, proxy),
@@ -58,6 +62,7 @@ export async function startOffice(
   for (const host of new Set([database, server])) {
     const dumps = [host === database ? DUMP_POSTGRES : [], host === server ? DUMP_APPLICATIONS : []].flat();
     await installBackupJob(host, nas, dumps);
+    await host.run('service cron start');
     await runCronJob(host, 'backup');
   }
   return { server, database, nas };

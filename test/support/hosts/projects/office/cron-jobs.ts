@@ -34,10 +34,10 @@ export const installInvoiceJob = (host: Host): Promise<void> =>
 
 /** Makes cron run the job of `/etc/cron.d/NAME` now, from a copy that is due at startup. Throws if it is paused or fails. */
 export async function runCronJob(host: Host, name: string): Promise<void> {
-  await host.run(String.raw`cd /etc/cron.d; systemctl is-active cron; grep '^[0-9]' ${name}
+  await host.run(String.raw`cd /etc/cron.d; service cron status; grep '^[0-9]' ${name}
     trap 'rm -f due-now /run/job-status' EXIT
     cp -p ${name} due-now; sed -Ei 's|^([0-9*]+\s+){5}(.*)|@reboot \2; echo $? >/run/job-status|' due-now
-    rm -f /run/crond.reboot; systemctl restart cron
+    rm -f /run/crond.reboot; service cron restart
     ${retried('test -s /run/job-status')}
     grep -x 0 /run/job-status || { tail /var/log/${name}.log; false; }`);
 }
