@@ -51,6 +51,7 @@ const OF_READINESS = [
   'stopped',
   'refresh-failed',
   'inventory-incomplete',
+  'server-not-stored',
   ...SINGLE_POINT_CODES,
 ] as const;
 

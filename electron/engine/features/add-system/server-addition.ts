@@ -249,7 +249,7 @@ export class ServerAddition {
       findings: [
         ...described.flatMap(({ row, shown }) => listRowFindings(row, shown.details, context)),
         ...left.findings,
-        ...notes('prerequisite', this.#isHostScan ? adviseServerSystem(this.#rows) : []),
+        ...notes('server-not-stored', this.#isHostScan ? adviseServerSystem(this.#rows) : []),
         ...notes('not-protected', adviseRefresh(this.#rows, left.findings)),
         ...notes('unrestored-files', describeUnusedBackups(selected, ofAdded)),
         ...notes('unrestored-files', describeUnrestoredFiles(this.#rows, this.#stored)),

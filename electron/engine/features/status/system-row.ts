@@ -49,6 +49,7 @@ import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
+import { findUnstoredServer } from './unstored-server.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -161,7 +162,11 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const checks = distinctChecks(reports);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const judged = judgeSystem({
-    stored: [...facts.storedFindings(system, runbooks), ...findExceededRto(system, figures)],
+    stored: [
+      ...facts.storedFindings(system, runbooks),
+      ...findExceededRto(system, figures),
+      ...findUnstoredServer(system, allRunbooksOf(facts)),
+    ],
     shortages,
     hasSandbox: hasSandbox(definition),
     bootsOwnSoftware: bootsOwnSoftware(definition),
@@ -214,6 +219,8 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     },
   };
 }
+
+const allRunbooksOf = ({ linked, runbooks }: SystemFacts) => linked?.runbooks ?? runbooks;
 
 const findLastPass = (attempts: readonly Attempt[]) => attempts.find(({ result }) => result === 'passed')?.at ?? null;
 
