@@ -103,6 +103,8 @@ export const Finding = z.object({
   server: z.string().optional(),
   /** The prerequisite whose state it decides. */
   prerequisite: Prerequisite.optional(),
+  /** The ids of the data items or gaps that it is limited to, if that is known. */
+  items: z.array(z.string()).optional(),
   /** What a recovery would lose or depend on, in full sentences that name no command. */
   text: z.string(),
   /** Replaces the text in messages that leave this laptop, if the text can quote data. */
@@ -138,6 +140,7 @@ export const Observation = z.object({
   code: FindingCode.optional(),
   /** Identifies it while its text changes. */
   subject: z.string().optional(),
+  items: Finding.shape.items,
   action: Fix.shape.action.optional(),
 });
 export type Observation = z.infer<typeof Observation>;

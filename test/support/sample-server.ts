@@ -12,7 +12,8 @@ import { imagesOfLayers } from '../../electron/engine/snapshots/store/layer-imag
 import type { FetchFiles, PlannedLayer, ServerSetup } from '../../electron/engine/snapshots/store/source.ts';
 import type { CommandFolder } from './command-folder.ts';
 import { rebuildFiles } from './rebuild-files.ts';
-import { sampleFile, type SampleReading, storeSnapshot, tarOf } from './snapshots.ts';
+import { sampleFile, type SampleReading, sampleReading, storeSnapshot, tarOf } from './snapshots.ts';
+import { type Need, NO_LINKS } from '../../electron/contract/links.ts';
 
 /** The content of the layers, keyed by path. */
 export const SERVER_FILES = {
@@ -169,10 +170,38 @@ export async function addSampleServer(cli: CommandFolder): Promise<Snapshot> {
     { backup: 'wiki', item: 'database:mariadb.service/wiki' },
     { backup: 'home', item: 'folder:/home' },
   ];
-  mkdirSync(join(cli.folder, 'office'));
-  for (const [name, text] of Object.entries(rebuildFiles(reading.deployment, fields, restores)))
-    cli.write(`office/${name}`, text);
-  const added = await cli.run('runbook', 'add', join(cli.folder, 'office'), '--link', '--sign', '--by', 'Kim');
+  return addSystem(cli, reading, fields, restores);
+}
+
+/** Adds a Compose project without data. */
+export async function addSampleProject(
+  cli: CommandFolder,
+  system: string,
+  host: string,
+  needs: Need[] = [],
+): Promise<Snapshot> {
+  const deployment = { host: DEPLOYMENT.host, data: [], database_servers: [], links: { ...NO_LINKS, needs } };
+  const fields = {
+    system,
+    targets: { rto: '4h', rpo: '24h' },
+    places: { server: { ssh: `root@${host}` } },
+    snapshot: { compose: system, on: 'server' },
+  };
+  return addSystem(cli, await sampleReading({ deployment }), fields, []);
+}
+
+async function addSystem(
+  cli: CommandFolder,
+  reading: SampleReading,
+  fields: Parameters<typeof rebuildFiles>[1],
+  restores: Parameters<typeof rebuildFiles>[2],
+): Promise<Snapshot> {
+  const { system } = fields;
+  const files = rebuildFiles(reading.deployment, fields, restores);
+  mkdirSync(join(cli.folder, system));
+  for (const [name, text] of Object.entries(files))
+    if (restores.length > 0 || !name.includes('-restore.')) cli.write(`${system}/${name}`, text);
+  const added = await cli.run('runbook', 'add', join(cli.folder, system), '--link', '--sign', '--by', 'Kim');
   expect(added.status, added.stdout + added.stderr).toBe(0);
-  return storeSnapshot(cli.data, reading, { system: 'office' });
+  return storeSnapshot(cli.data, reading, { system });
 }

@@ -15,9 +15,11 @@ export function findingsOfComparison(system: string, comparison: ProductionCompa
     if (draft === null) return [];
     // The cells of these rows can quote a log or a page.
     const mayQuote = row.part === 'sites' || row.part === 'services';
+    const item = row.difference?.data_item;
     return createFinding(system, {
       subject: row.item,
       since: comparison.at,
+      ...(item !== undefined && { items: [item] }),
       ...(comparison.subject === 'backup' && { prerequisite: 'backups' }),
       ...(mayQuote && { brief: `${row.item} did not work as it does in production.` }),
       ...(draft.level !== 'note' && { can_accept: true, action: actionFor(system, 'compare') }),

@@ -4,9 +4,9 @@ import type { SystemRow } from '../../../contract/home.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { exclusionOf } from '../../snapshots/links/describe-need.ts';
 import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
-import { type FindingLevel, describeFinding, type Finding, isOpen } from '../../../contract/findings.ts';
+import type { FindingLevel } from '../../../contract/findings.ts';
 import { actionFor, type FindingDraft } from '../../findings/create-finding.ts';
-import { isStore, type Need } from '../../../contract/links.ts';
+import { isStore } from '../../../contract/links.ts';
 
 export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' | 'because'> {
   /** Set if its runbooks, or some of them, could not be loaded. */
@@ -23,23 +23,6 @@ export function judgeUnloaded(system: string, has: { valid: boolean; invalid: bo
     ? `A runbook of ${systemName(system)} is invalid. To see why, run: blackstart runbook list`
     : `No runbook of ${systemName(system)} is loaded. Add it, or remove the dependency in this system’s settings.`;
   return { system, verdict: has.invalid && !has.valid ? 'not-ready' : 'not-checked', because, isUnloaded: true };
-}
-
-/** A proxy needs none of its server's data, and a database none of its folders. In doubt, a finding counts. */
-export function judgeServerFor(needs: readonly Need[], server: JudgedDependency): JudgedDependency {
-  const { verdict, findings = [], lost_s: lost } = server;
-  if (verdict === 'down' || needs.length === 0) return server;
-  const isProxy = needs.every(({ kind }) => kind === 'proxy');
-  const needsNoFolder = isProxy || (lost != null && needs.every(({ kind }) => ['proxy', 'database'].includes(kind)));
-  const isUnrelated = ({ code, prerequisite, subject }: Finding): boolean =>
-    (isProxy && prerequisite === 'backups' && code !== 'ransomware') ||
-    (needsNoFolder && (code === 'outside-store' || subject.startsWith('Folder /')));
-  const open = findings.filter(isOpen);
-  if (!open.some(isUnrelated)) return server;
-  const related = open.filter((finding) => !isUnrelated(finding));
-  const [worst] = related;
-  if (worst === undefined || worst.level === 'note') return { ...server, verdict: 'ready', findings: [] };
-  return { ...server, verdict: worst.level, because: describeFinding(worst), findings: related };
 }
 
 /** A system also loses what the system with its database loses. Null if either is unknown. */

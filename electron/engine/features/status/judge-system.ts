@@ -93,7 +93,8 @@ function listKnown(facts: VerdictFacts): Finding[] {
     ...listOutsideFindings(facts.system, facts.links),
     ...stored,
   ];
-  return mergeFindings(applyAcceptances(all, comparisons.acceptances));
+  const related = all.filter((finding) => facts.isUnrelated?.(finding) !== true);
+  return mergeFindings(applyAcceptances(related, comparisons.acceptances));
 }
 
 /** One finding replaces those of all checks without a result. A failure must be fixed before anything is tested. */

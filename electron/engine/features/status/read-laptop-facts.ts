@@ -1,7 +1,7 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
 import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
+import { type Deployment, RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
@@ -46,6 +46,7 @@ export interface SnapshotFacts {
 
 export interface LaptopFacts {
   snapshotOf(system: string): SnapshotFacts;
+  deploymentOf?(system: string): Deployment | null;
   /** Says why no sandbox cluster can run the system's controller. */
   findUnconfinable?(system: string): string | null;
   nightlyRehearsals(system: string): NightlyRehearsal[];
@@ -116,6 +117,7 @@ export function readLaptopFacts(
         whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
       };
     },
+    deploymentOf: (system) => catalog.latest(system),
     findUnconfinable: (system) => findUnconfinable(catalog.latest(system)),
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
     comparisonsOf: (system) => createComparisonReader(journal, system),

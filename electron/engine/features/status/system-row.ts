@@ -44,12 +44,15 @@ import type { SystemComparisons } from '../../../contract/production-comparison.
 import { hasFailedComparison, isComplete } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
-import { type JudgedDependency, judgeUnloaded, withDatabaseLoss, judgeServerFor } from './judge-dependencies.ts';
+import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
 import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
 import { findUnstoredServer } from './unstored-server.ts';
+import type { Need } from '../../../contract/links.ts';
+import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBackup } from './server-share.ts';
+import type { VerdictFacts } from './verdict-facts.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -104,12 +107,20 @@ function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows)
       const valid = runbooksOf(name, all).length > 0;
       const row = valid ? systemRow(name, { ...facts, runbooks: all }, known) : null;
       const unloaded = judgeUnloaded(name, { valid, invalid: invalid.includes(name) });
-      const isServer = runbooksOf(name, all).some((one) => modelOf(one.system?.definition.snapshot)?.isWholeServer);
       const needs = covered.flatMap((one) => (one.system === name ? one.need : []));
-      return [isServer && row !== null ? judgeServerFor(needs, row) : row, unloaded].filter(
-        (judged) => judged !== null,
-      );
+      const used = row && judgeForClient(row, needs, { ...facts, runbooks: all }, known);
+      return [used, unloaded].filter((judged) => judged !== null);
     });
+}
+
+/** Only a gap in what a container uses of a server system lowers the container's verdict. */
+function judgeForClient(row: JudgedSystem, needs: readonly Need[], facts: SystemFacts, known: KnownRows): JudgedSystem {
+  const { system, findings } = row;
+  const runbooks = runbooksOf(system, facts.runbooks);
+  if (!runbooks.some((one) => modelOf(one.system?.definition.snapshot)?.isWholeServer)) return row;
+  const share = findServerShare(needs, { deployment: facts.deploymentOf?.(system) ?? null, runbooks, findings });
+  if (share === null) return row;
+  return buildRow(system, facts, judgeDependencies(system, facts, new Map(known).set(system, null)), share);
 }
 
 export function systemRow(system: string, facts: SystemFacts, known: KnownRows = new Map()): JudgedSystem {
@@ -121,7 +132,12 @@ export function systemRow(system: string, facts: SystemFacts, known: KnownRows =
   return row;
 }
 
-function buildRow(system: string, facts: SystemFacts, dependencies: readonly JudgedDependency[]): JudgedSystem {
+function buildRow(
+  system: string,
+  facts: SystemFacts,
+  dependencies: readonly JudgedDependency[],
+  share?: ServerShare,
+): JudgedSystem {
   const links = facts.linked?.links.get(system);
   const { incidents = [], marks, now } = facts;
   const runbooks = runbooksOf(system, facts.runbooks);
@@ -141,13 +157,16 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const objectives = objectivesOf(runbooks, drill);
   const comparisons = facts.comparisonsOf(system);
   const nightly = facts.nightlyRehearsals(system);
-  const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, comparisons.acceptances);
+  const acceptances = acceptancesFor(share, comparisons.acceptances);
+  const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, acceptances);
   const kitTime = findKitTime(system, facts);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts, kitTime);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
   const downSince = down?.since ?? null;
-  const series = listSystemBackups(runbooks, marks).map((backup) => withoutFalseAges(backup, now));
+  const series = listSystemBackups(runbooks, marks)
+    .filter(({ check }) => usesBackup(share, check))
+    .map((backup) => withoutFalseAges(backup, now));
   const tests = judgeBackupTests(series, objectives.rpo_s, downSince, now, {
     system,
     suspicions: facts.suspicions?.get(system) ?? [],
@@ -161,7 +180,7 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
   const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings);
   const checks = distinctChecks(reports);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
-  const judged = judgeSystem({
+  const verdictFacts: VerdictFacts = {
     stored: [
       ...facts.storedFindings(system, runbooks),
       ...findExceededRto(system, figures),
@@ -191,7 +210,8 @@ function buildRow(system: string, facts: SystemFacts, dependencies: readonly Jud
     links,
     dependencies,
     rpoSeconds: objectives.rpo_s,
-  });
+  };
+  const judged = judgeSystem(limitToShare(share, verdictFacts));
   return {
     system,
     ...namesOf(system, inherited, runbooks, links),

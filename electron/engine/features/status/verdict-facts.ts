@@ -12,6 +12,8 @@ import type { Finding } from '../../../contract/findings.ts';
 
 export interface VerdictFacts extends PrerequisiteFacts {
   stored?: readonly Finding[];
+  /** Set if a server system is judged for one of its clients. */
+  isUnrelated?: (finding: Finding) => boolean;
   required: RequiredChecks;
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;

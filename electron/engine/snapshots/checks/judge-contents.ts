@@ -5,7 +5,7 @@ import type { DataItem, Snapshot } from '../../../contract/snapshot.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { BackupListing } from './data/backup-samples.ts';
-import { failed, type Statement, notChecked, warned } from './statement.ts';
+import { failed, limitedTo, type Statement, notChecked, warned } from './statement.ts';
 import { findUncovered, type Holds, isRestored } from './judge-coverage.ts';
 
 export type Restore = NonNullable<ProbeOf<'snapshot'>['restores']>[number];
@@ -63,22 +63,22 @@ export async function judgeContents(
     answers.set(restore.into, new Map(inside.map((item) => [item, contains(restore, listing, item)])));
   }
   const absent = lostUnless((target, item) => answers.get(target)?.get(item) !== false);
+  const unseen = lostUnless((target, item) => answers.get(target)?.get(item) === true);
+  return unseen.length === 0 ? [] : [limitedTo(unseen, judgeWorst(absent, unseen))];
+}
+
+/** @param unseen It includes the absent items. */
+function judgeWorst(absent: readonly DataItem[], unseen: readonly DataItem[]): Statement {
   const files = absent.filter(({ file }) => file !== undefined);
   if (files[0] !== undefined)
-    return [
-      failed(
-        `The latest backup of its folder does not contain ${named(files)}. Add a backup of the database, or list ${files[0].id} with a reason under Exclusions in the system’s settings.`,
-        { uncovered: files.map(({ id }) => id) },
-      ),
-    ];
+    return failed(
+      `The latest backup of its folder does not contain ${named(files)}. Add a backup of the database, or list ${files[0].id} with a reason under Exclusions in the system’s settings.`,
+      { uncovered: files.map(({ id }) => id) },
+    );
   // Any other item may be newer than the backup, so its absence is only a warning.
   if (absent.length > 0)
-    return [
-      warned(
-        `The latest backup does not contain ${named(absent)}. Check that the backup job includes everything, and make a new backup.`,
-      ),
-    ];
-  const unseen = lostUnless((target, item) => answers.get(target)?.get(item) === true);
-  if (unseen.length === 0) return [];
-  return [notChecked('not-restored', `The latest backup could not be listed, so it may not contain ${named(unseen)}.`)];
+    return warned(
+      `The latest backup does not contain ${named(absent)}. Check that the backup job includes everything, and make a new backup.`,
+    );
+  return notChecked('not-restored', `The latest backup could not be listed, so it may not contain ${named(unseen)}.`);
 }

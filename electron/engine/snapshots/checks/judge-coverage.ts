@@ -5,7 +5,7 @@ import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isOn, serversOf, standsFor, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { failed, type Statement, notChecked, notNeeded, passed } from './statement.ts';
+import { failed, limitedTo, type Statement, notChecked, notNeeded, passed } from './statement.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
 
@@ -104,11 +104,13 @@ export function judgeCoverage(
   const { data } = snapshot;
   const uncovered = findUncovered(snapshot, targets, excluded);
   const [first] = uncovered;
-  if (first !== undefined)
-    return failed(
+  if (first !== undefined) {
+    const failure = failed(
       `No backup covers ${listSome(uncovered.map(({ kind, name }) => `the ${kind} ${name}`))}. In the system’s settings, select a backup or exclude ${first.id} (blackstart system set).`,
       { uncovered: uncovered.map(({ id }) => id) },
     );
+    return limitedTo(uncovered, failure);
+  }
   if (data.length === 0 && targets.length > 0)
     return notChecked(
       'no-proof',

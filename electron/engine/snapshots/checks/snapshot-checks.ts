@@ -61,6 +61,12 @@ type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
 type CheckHost = DataHost & { compared: ComparedBackups | null; links: Pick<SystemLinks, 'covered' | 'unmet'> };
 
+function judgeGap(system: string, { severity, text: problem, exclusion }: Snapshot['gaps'][number]): Statement {
+  const text = exclusion === undefined ? problem : `${problem} ${howToExclude(system, exclusion)}`;
+  const statement = severity === 'unknown' ? notChecked('not-read', text) : { outcome: severity, text };
+  return exclusion === undefined ? statement : { ...statement, items: [exclusion] };
+}
+
 export class SnapshotChecks implements SnapshotProber {
   readonly #store: SnapshotStore;
   readonly #samples = new BackupSamples();
@@ -169,14 +175,7 @@ export class SnapshotChecks implements SnapshotProber {
       return this.#store.ids(system).length === 0
         ? [notChecked('no-snapshot', `There is no snapshot of ${system} yet.`)]
         : [needsRefresh('fail', `All snapshots of ${system} are corrupt.`)];
-    const gaps = snapshot.gaps
-      .filter((gap) => gap.prerequisite === prerequisite)
-      .map((gap) =>
-        gap.exclusion === undefined ? gap : { ...gap, text: `${gap.text} ${howToExclude(system, gap.exclusion)}` },
-      )
-      .map(({ severity, text }) =>
-        severity === 'unknown' ? notChecked('not-read', text) : { outcome: severity, text },
-      );
+    const gaps = snapshot.gaps.filter((gap) => gap.prerequisite === prerequisite).map((gap) => judgeGap(system, gap));
     const own = await this.#judgeContent(probe, snapshot, host);
     const unmet = host.links.unmet
       .filter((need) => need.prerequisite === prerequisite)

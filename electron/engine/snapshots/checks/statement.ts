@@ -31,6 +31,11 @@ export const notNeeded = (text: string): Statement => passed(text, { is_not_need
 export const needsRefresh = (outcome: 'warn' | 'fail', text: string): Statement =>
   statementOf(outcome)(`${text} Refresh the snapshot.`, { is_fixed_by_refresh: true });
 
+export const limitedTo = (items: readonly { id: string }[], statement: Statement): Statement => ({
+  ...statement,
+  items: items.map(({ id }) => id),
+});
+
 /** Lower is worse. */
 export const rankOf = (statements: readonly Statement[]): number =>
   Math.min(WORST_FIRST.length - 1, ...statements.map(({ outcome }) => WORST_FIRST.indexOf(outcome)));

@@ -8,8 +8,6 @@ import { findUnrestoredFiles } from '../../../../electron/engine/snapshots/check
 import { linksWith } from '../../../../electron/engine/platforms/links/merge-needs.ts';
 import { linkSystems } from '../../../../electron/engine/snapshots/links/link-systems.ts';
 import { withOutsideAddresses } from '../../../../electron/engine/platforms/links/outside-addresses.ts';
-import { createFinding } from '../../../../electron/engine/findings/create-finding.ts';
-import { judgeServerFor } from '../../../../electron/engine/features/status/judge-dependencies.ts';
 
 const PROXY = createNeed({ kind: 'proxy', name: 'nginx', at: { unit: 'nginx.service' }, found_by: 'route' });
 
@@ -66,17 +64,4 @@ it('needs a decision for the store of a service, but not for that of a job', asy
   ];
   const { deployment } = withOutsideAddresses(await serverReading({}, files));
   expect(needsOf(deployment)).toMatchObject([{ kind: 'store', at: { host: 'kv.invalid' } }]);
-});
-
-it.each([
-  ['proxy', 'Table orders', 'ready'],
-  ['database', 'Folder /home', 'ready'],
-  ['database', 'Table orders', 'not-ready'],
-  ['service', 'Folder /home', 'not-ready'],
-] as const)('for a client of its %s, a gap in %s leaves it %s', (kind, subject, verdict) => {
-  const findings = [
-    createFinding('app1', { code: 'backup-differs', level: 'not-ready', prerequisite: 'backups', subject, text: '' }),
-  ];
-  const server = { system: 'app1', verdict: 'not-ready', because: '', lost_s: 60, findings } as const;
-  expect(judgeServerFor([{ ...PROXY, kind }], server).verdict).toBe(verdict);
 });
