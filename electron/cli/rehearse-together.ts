@@ -46,7 +46,7 @@ export async function rehearseSeveral(
   const selected = selectSystems(folder, { systems, mode: 'rehearsal' });
   const hosted = selected.flatMap(({ system, runbook }) => (hostSpecOf(runbook) === undefined ? [] : system));
   await selectSandbox(session, hosted.length > 0 ? hosted : selected.map(({ system }) => system), options);
-  const given = groupParams(selected, options.param ?? {});
+  const given = groupParams(folder, selected, options.param ?? {});
   const params: Request['params'] = {};
   const isScripted = options.answers !== undefined || options.jsonLines === true;
   for (const { system, runbook, locator: id } of selected) {

@@ -47,9 +47,9 @@ export async function readRequest(
   const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier, planned })];
   const inPlace = { systems, mode: 'live' } as const;
   const sited = selectSystems(folder, inPlace);
-  const newTargets = readTargets(sited, to);
+  const newTargets = readTargets(folder, sited, to);
   const targets = mergeTargets(session, sited, planned, newTargets);
-  const given = isSeveral ? groupParams(sited, options.param ?? {}) : null;
+  const given = isSeveral ? groupParams(folder, sited, options.param ?? {}) : null;
   // A target or a snapshot selects the rebuild.
   const selected = selectSystems(folder, { ...inPlace, targets, params: Object.fromEntries(given ?? []) });
   const params = selected.map(({ system, runbook }): [string, Values] => [
@@ -136,8 +136,20 @@ function refuseOptionsOfOneSystem({ time, snapshot }: RecoverOptions): void {
     throw new EngineError('usage', '--snapshot is only for one system.', { hint: 'Use --param SYSTEM:snapshot=ID.' });
 }
 
+function resolveSystem({ library }: DataFolder, selected: readonly Sited[], name: string): string {
+  const systems = selected.map(({ system }) => system);
+  return resolveServerPart(library, name, systems);
+}
+
+function findOwner(folder: DataFolder, selected: readonly Sited[], old: string | null): Sited | undefined {
+  const named = selected.find((one) => old === null || [one.site, one.system].includes(old));
+  if (named !== undefined || old === null) return named;
+  const server = resolveSystem(folder, selected, old);
+  return selected.find(({ system }) => system === server);
+}
+
 /** In `OLD=NEW`, a system's name stands for its site. */
-function readTargets(selected: readonly Sited[], addresses: readonly string[]): PlannedTargets {
+function readTargets(folder: DataFolder, selected: readonly Sited[], addresses: readonly string[]): PlannedTargets {
   const sites = [...new Set(selected.map(siteKeyOf))];
   const hint = `Use --to OLD=NEW once for each of: ${sites.join(', ')}.`;
   const targets = new Map<string, string>();
@@ -147,7 +159,7 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
     const address = text.slice(at + 1).trim();
     if (old === null && sites.length > 1 && address !== IN_PLACE)
       throw new EngineError('usage', `The systems are on ${sites.length} hosts or clusters.`, { hint });
-    const owner = selected.find((one) => old === null || [one.site, one.system].includes(old));
+    const owner = findOwner(folder, selected, old);
     if (owner === undefined) throw new EngineError('usage', `No selected system is on ${old}.`, { hint });
     const site = siteKeyOf(owner);
     if (address === '' || (targets.get(site) ?? address) !== address)
@@ -157,14 +169,19 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
   return targets;
 }
 
-export function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {
+export function groupParams(folder: DataFolder, selected: readonly Sited[], given: Values): Map<string, Values> {
   const params = new Map(selected.map(({ system }): [string, Values] => [system, {}]));
   for (const [key, value] of Object.entries(given)) {
-    const [system = '', name] = key.split(':');
+    const [prefix = '', name] = key.split(':');
+    const system = resolveSystem(folder, selected, prefix);
     const own = params.get(system);
     if (own === undefined || name === undefined)
       throw new EngineError('usage', `--param ${key} does not name a selected system.`, {
         hint: `With several systems, use --param SYSTEM:NAME=VALUE. The systems are: ${[...params.keys()].join(', ')}.`,
+      });
+    if (Object.hasOwn(own, name) && own[name] !== value)
+      throw new EngineError('usage', `--param gives ${system} two values for ${name}.`, {
+        hint: `Its jobs and services are one system. Use --param ${system}:${name}=VALUE once.`,
       });
     own[name] = value;
   }
