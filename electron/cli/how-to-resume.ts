@@ -23,6 +23,14 @@ export interface PausedRun {
   why: string;
 }
 
+/** A run does not remember its answers file. */
+export const resumeArgs = (id: string, answers: string | null, ...options: string[]): string[] => [
+  'resume',
+  id,
+  ...options,
+  ...(answers === null ? [] : ['--answers', answers]),
+];
+
 export function printHowToResume(session: Session, folder: DataFolder, { view, given, why }: PausedRun): void {
   const { io } = session;
   const say = (text: string): void => session.terminal.progress(...wrapWords(text, io.stderr.columns).split('\n'));
@@ -39,12 +47,12 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     if (failed?.said !== undefined) session.terminal.progress(...indent(failed.said).split('\n'));
   }
   if (!needs.some(({ answers }) => answers !== null && Object.keys(answers).length > 0))
-    return printCommand(session, 'To resume, run:', ['resume', view.id]);
+    return printCommand(session, 'To resume, run:', resumeArgs(view.id, given.path));
   const needsDecision = needs.every(({ step }) =>
     view.steps.some(({ id, state }) => id === step && (state === 'failed' || state === 'unknown')),
   );
   if (needsDecision) {
-    printCommand(session, 'To retry after fixing the cause, run:', ['resume', view.id, '--retry']);
+    printCommand(session, 'To retry after fixing the cause, run:', resumeArgs(view.id, given.path, '--retry'));
     say('To take a different action, specify it in an answers file (do: skip, defer, done, override, goto or abort):');
   } else say('Provide your answers in a file:');
   const file = writeAnswers(session, view, needs, given);
@@ -54,7 +62,7 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     say(words);
     if (command !== undefined) session.terminal.progress(`  ${command}`);
   }
-  printCommand(session, needsDecision ? 'Then run:' : 'To resume, run:', ['resume', view.id, '--answers', file.path]);
+  printCommand(session, needsDecision ? 'Then run:' : 'To resume, run:', resumeArgs(view.id, file.path));
 }
 
 /** A step that failed during this command has already been reported. */

@@ -12,7 +12,7 @@ import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts'
 import { type Answers, parseAnswers } from '../engine/recovery/run/manager/answers.ts';
 import type { LiveRun } from '../engine/recovery/run/manager/live-run.ts';
 import type { RunOutcome } from '../engine/recovery/run/manager/run-with-answers.ts';
-import { printCommand, printHowToResume } from './how-to-resume.ts';
+import { printCommand, printHowToResume, resumeArgs } from './how-to-resume.ts';
 import { toJsonLine } from './printable.ts';
 import { type AttendOptions, attendRuns } from './run-in-terminal/attend-runs.ts';
 import { askToClose } from './run-in-terminal/closing.ts';
@@ -113,7 +113,7 @@ function printWhyStopped(
   if (isOver) return terminal.progress(`${why.replace(/\.$/u, '')}.`);
   if (!isAsked) return printHowToResume(session, folder, { view, given, why });
   terminal.progress('\nRun paused. Progress has been saved.');
-  printCommand(session, 'To resume, run:', ['resume', view.id]);
+  printCommand(session, 'To resume, run:', resumeArgs(view.id, given.path));
 }
 
 function printOutcome(

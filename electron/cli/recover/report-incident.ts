@@ -7,7 +7,7 @@ import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { listPendingInputs, mergeAnswers } from '../../engine/recovery/run/manager/pending-inputs.ts';
-import { printCommand } from '../how-to-resume.ts';
+import { printCommand, resumeArgs } from '../how-to-resume.ts';
 import { printIncident } from '../incident-text.ts';
 import { toJsonLine } from '../printable.ts';
 import type { DrivenRun } from '../run-in-terminal.ts';
@@ -29,7 +29,7 @@ export async function reportIncident(
   printResults(session, folder, incident, runs, options);
   const status = exitStatusOf(incident, driven);
   const by = incident.operator?.name;
-  if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs);
+  if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs, options);
   else if (isInteractiveSession(session) && options.answers === undefined && incident.closed === null && by)
     await askToClose(session, folder, incident.id, by);
   return status;
@@ -67,7 +67,13 @@ function exitStatusOf({ members }: IncidentView, driven: readonly DrivenRun[]): 
   return isWaiting || driven.some(({ outcome }) => outcome.exit !== EXIT.good) ? EXIT.waiting : EXIT.good;
 }
 
-function printHowToContinue(session: Session, { people }: DataFolder, incident: IncidentView, runs: RunView[]): void {
+function printHowToContinue(
+  session: Session,
+  { people }: DataFolder,
+  incident: IncidentView,
+  runs: RunView[],
+  options: AttendOptions,
+): void {
   const { terminal } = session;
   const answering = { by: incident.operator?.name ?? 'operator', people: people.list() };
   const pending = runs.map((run) => ({ system: run.system, needs: listPendingInputs(run, answering) }));
@@ -85,11 +91,14 @@ function printHowToContinue(session: Session, { people }: DataFolder, incident: 
   const wanted = pending
     .map(({ system, needs }) => [system, mergeAnswers(needs.flatMap(({ answers }) => answers ?? []))] as const)
     .filter(([, answers]) => Object.keys(answers).length > 0);
-  if (wanted.length > 0 && !isInteractiveSession(session)) {
+  const needsFile = wanted.length > 0 && !isInteractiveSession(session);
+  const file = options.answers ?? 'answers.yaml';
+  if (needsFile) {
     const lines = stringify({ systems: Object.fromEntries(wanted) }, { lineWidth: 0 })
       .trimEnd()
       .split('\n');
-    terminal.progress('Add these lines to a file, and pass it with --answers:', '', ...lines, '');
+    terminal.progress(`Add these lines to ${file}:`, '', ...lines, '');
   }
-  printCommand(session, 'To resume all systems, run:', ['resume', incident.id]);
+  const hasFile = needsFile || options.answers !== undefined;
+  printCommand(session, 'To resume all systems, run:', resumeArgs(incident.id, hasFile ? file : null));
 }
