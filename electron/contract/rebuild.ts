@@ -130,6 +130,8 @@ export const RebuildFinding = z.object({
   brief: z.string().optional(),
   /** Installing these would fix it. */
   packages: z.array(z.string()).optional(),
+  /** The target gets the jobs of a server system, but none of its software. */
+  is_jobs_only: z.literal(true).optional(),
 });
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 

@@ -6,6 +6,7 @@ import { isExample } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { findSystem } from '../../runbooks/system-file/read-system.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface OwnSystemFile {
   path: string;
@@ -30,6 +31,4 @@ export function listOwnSystemFiles(library: Pick<RunbookLibrary, 'list'>): OwnSy
 }
 
 export const listWholeServers = (files: readonly OwnSystemFile[]): string[] =>
-  files.flatMap(({ definition: { system, snapshot } }) =>
-    snapshot !== undefined && 'server' in snapshot ? system : [],
-  );
+  files.flatMap(({ definition: { system, snapshot } }) => (modelOf(snapshot)?.isWholeServer ? system : []));

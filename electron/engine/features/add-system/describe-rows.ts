@@ -48,7 +48,7 @@ function describeServer({ runtime, workloads }: Deployment): string | null {
 function describeRuntime({ subject, candidate }: Row, deployment: Deployment | undefined): string {
   const { settings } = subject.source;
   if ('container' in settings && settings.container !== undefined) return `${settings.engine ?? 'docker'} run`;
-  if ('server' in settings) return (deployment && describeServer(deployment)) ?? 'Whole server';
+  if (modelOf(settings).isWholeServer) return (deployment && describeServer(deployment)) ?? 'Whole server';
   const jobs = deployment && runtimeFacts(deployment).jobs;
   if (jobs !== undefined) {
     const schedulers = listSome(jobs.map(({ kind }) => (kind === 'timer' ? 'timer' : 'cron')));

@@ -59,8 +59,7 @@ import { type FitRequest, requireFit, requireValidAnswers } from '../system-plan
 import { proposeTemplate } from './propose-template.ts';
 import { listBuckets, planCopy } from './bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
-import { settleSmallFolders } from './small-folders.ts';
-import { listSmallFolders } from '../../platforms/server/small-state.ts';
+import { SmallFolders } from './small-folders.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -86,11 +85,7 @@ export class SystemAddition {
   #proposed: AddSettings;
   readonly #folder: DataFolder;
   #scan: Scan;
-  /** The scan of a whole server with all its small folders, because a later backup may have one. */
-  readonly #unsettled: Pick<Scan, 'reading' | 'measured'> | null;
-  #unsettledOffers: Offers = new Map();
-  /** The ids of the data items that a person has named a backup for. */
-  readonly #covered: Set<string>;
+  readonly #small: SmallFolders | undefined;
   readonly #backups: FoundBackups;
   readonly #row: string;
   #surroundings: Surroundings = { depends_on: [], siblings: [] };
@@ -110,8 +105,7 @@ export class SystemAddition {
   ) {
     this.#folder = folder;
     this.#scan = scan;
-    this.#unsettled = 'server' in scan.source.settings ? { reading: scan.reading, measured: scan.measured } : null;
-    this.#covered = new Set(earlier && earlier.#covered);
+    this.#small = SmallFolders.of(scan, earlier && earlier.#small);
     this.#backups = shared.backups;
     this.#row = shared.row;
     this.#useCopies(earlier?.copies ?? {});
@@ -124,7 +118,6 @@ export class SystemAddition {
   proposal(): SystemProposal {
     const { siblings } = this.#surroundings;
     const adoption = this.#adoption();
-    const small = this.#unsettled && listSmallFolders(this.#unsettled.reading.deployment);
     const described = describeScan(this.#scan, this.#offers);
     return {
       ...described,
@@ -138,7 +131,7 @@ export class SystemAddition {
       other_systems: [...new Set([...listOtherSystems(this.#folder.library, this.system), ...siblings])],
       exclusions: listExclusions(this.#scan.reading.deployment),
       buckets: listBuckets(this.reading.deployment).map(({ id, name }) => ({ id, name: `s3://${name}` })),
-      ...(small && { small_folders: small.map((name) => ({ id: `folder:${name}`, name })) }),
+      ...(this.#small && { small_folders: this.#small.list() }),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
   }
@@ -260,8 +253,8 @@ export class SystemAddition {
     if (covering !== undefined)
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.#backups.search(source, search);
-    const wasCovered = this.#covered.has(id);
-    this.#covered.add(id);
+    const wasCovered = this.#small?.covered.has(id) === true;
+    this.#small?.covered.add(id);
     await this.update(search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
     if (offer !== undefined) {
@@ -269,7 +262,7 @@ export class SystemAddition {
       // The health check may now find its text in this backup.
       return this.update(search);
     }
-    if (!wasCovered) this.#covered.delete(id);
+    if (!wasCovered) this.#small?.covered.delete(id);
     this.#settleSmallFolders();
     const given = this.#backups.verified(this.#row).filter(({ proof }) => found.includes(proof.backup.pattern));
     const [aboutExport] = describeExports(reading.deployment, given);
@@ -297,15 +290,16 @@ export class SystemAddition {
 
   /** Matches the data with the backups that have been found so far. */
   async update(search: BackupSearch): Promise<void> {
-    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(this.#row));
-    this.#matchSmallFolders();
+    const verified = this.#backups.verified(this.#row);
+    this.#scan = withDumpedDatabases(this.#scan, verified);
+    this.#small?.match(verified);
     this.#settleSmallFolders();
     const {
       reading: { deployment },
       measured,
     } = this.#scan;
-    const verified = this.#backups.verified(this.#row);
-    this.#offers = offerWithImports(this.#openItems(), { deployment, measured }, verified);
+    const open = this.#openItems();
+    this.#offers = this.#small?.offersFor(open) ?? offerWithImports(open, { deployment, measured }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await proposeCheck(
       this.#evidence({ ...proposeCovers(this.#offers), ...this.settings.covers }),
@@ -314,23 +308,8 @@ export class SystemAddition {
     this.#proposeAgain();
   }
 
-  #matchSmallFolders(): void {
-    if (this.#unsettled === null) return;
-    const {
-      reading: { deployment },
-      measured,
-    } = this.#unsettled;
-    this.#unsettledOffers = offerWithImports(
-      listData(deployment),
-      { deployment, measured },
-      this.#backups.verified(this.#row),
-    );
-  }
-
   #settleSmallFolders(): void {
-    if (this.#unsettled === null) return;
-    const decided = [...this.#covered, ...Object.keys(this.settings.exclude)];
-    this.#scan = settleSmallFolders({ ...this.#scan, ...this.#unsettled }, this.#unsettledOffers, decided);
+    this.#scan = this.#small?.settle(this.#scan, Object.keys(this.settings.exclude)) ?? this.#scan;
   }
 
   #evidence(covers: AddSettings['covers']): CheckEvidence {

@@ -79,9 +79,9 @@ async function checkAll(
   };
 }
 
-/** A target with another release, or one that is in use, gets a warning and none of the server's software. */
+/** A target with another release, or one that is in use, gets none of the server's software. */
 const isMergeable = (server: Checked | undefined): boolean =>
-  server?.rebuild?.findings.some(({ about, outcome }) => about === 'software' && outcome === 'warn') === false;
+  server?.rebuild?.findings.some(({ is_jobs_only }) => is_jobs_only) === false;
 
 async function checkSystem(
   folder: DataFolder,

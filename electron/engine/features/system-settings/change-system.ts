@@ -30,6 +30,7 @@ import { viewSettings } from './view-settings.ts';
 import { canBeData } from '../../platforms/systemd/read/classify-path.ts';
 import { listBuckets, planCopy } from '../add-system/bucket-copy.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 /** What the restore tests have found. */
 interface Tested {
@@ -122,7 +123,7 @@ function requireDataFolders(
       'Data folders can only be named for a server or a systemd service.',
       'For a container, mount the folder instead.',
     );
-  const isServer = snapshot !== undefined && 'server' in snapshot;
+  const isServer = modelOf(snapshot)?.isWholeServer === true;
   const named = isServer ? settings.data_folders : [];
   const isAllowed = (path: string): boolean =>
     canBeData(path) || named.includes(path) || (isServer && SHARED_DATA.test(path));

@@ -62,7 +62,7 @@ function judgeForJobs({ snapshot }: Inspected, { text, fix }: { text: string; fi
   const ofServices = services.length === 0 ? '' : ` These services will not run: ${listSome(services)}.`;
   const loss = `Only the jobs of ${snapshot.system} are installed, without its ${listSome(missing)}.${ofServices}`;
   return {
-    findings: [warning('software', `${text} ${loss}`, fix)],
+    findings: [{ ...warning('software', `${text} ${loss}`, fix), is_jobs_only: true }],
     present: [],
     hasOwnFiles: true,
     remote: [],
