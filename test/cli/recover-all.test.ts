@@ -57,6 +57,7 @@ it('blocks only the dependents of a failure, and resumes all systems with one co
   expect(statesOf(first)).toEqual({ login: 'recovered', shop: 'open', wiki: 'open', blog: 'blocked' });
   expect([first.status, order()]).toEqual([1, ['login', 'wiki']]);
   expect(first.stderr).toMatch(/systems:\n[^]* {2}wiki:\n {4}confirmations:/u);
+  expect(first.stderr).toMatch(/resume \S+ --answers answers.yaml/u);
 
   cli.write('fixed', '');
   appendFileSync(join(cli.folder, 'wiki/files/wiki-restore.runbook.md'), '\nA remark.\n');

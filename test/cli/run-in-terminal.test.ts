@@ -149,7 +149,7 @@ describe('an unattended run', () => {
     expect(readFileSync(file, 'utf8')).toBe('confirmations:\n  told: {}\n');
     const failed = await run('resume', 'last', '--answers', file);
     expect(failed.status).toBe(1);
-    expect(failed.stderr).toMatch(/later'?: No such file[^]*resume \S+ --retry/u);
+    expect(failed.stderr).toMatch(/later'?: No such file[^]*resume \S+ --retry --answers /u);
     const ended = await run('abort', 'last', '--reason', 'only a test', '--by', 'Kim Lee', '--json');
     expect(ended.status, ended.stderr).toBe(0);
     expect(RunAnswer.parse(ended.json()).run.state).toBe('aborted');

@@ -14,12 +14,15 @@ import { listStoredLayers } from '../../electron/engine/snapshots/store/layer-im
 import { removeSnapshots } from '../../electron/engine/snapshots/store/retention.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { flatSteps, stepsIn } from '../support/printed-steps.ts';
-import { addSampleServer, sampleServer, SERVER_FILES, SHADOW } from '../support/sample-server.ts';
+import { addSampleProject, addSampleServer, sampleServer, SERVER_FILES, SHADOW } from '../support/sample-server.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { bareLaptop, freshLaptop, pack } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../support/snapshots.ts';
 import { openFolder } from '../support/till.ts';
+import { Finding } from '../../electron/contract/findings.ts';
+import { judgeServer } from '../../electron/engine/platforms/server/rebuild/inspect-server.ts';
+import { HostFacts } from '../../electron/engine/rebuild/host-facts.ts';
 
 useCheapScryptStandIn();
 
@@ -62,6 +65,22 @@ it('takes /home as a data folder, but not /etc', async () => {
   const set = (paths: string) => first.run('system', 'set', 'office', '--data', paths);
   expect(await set('/home,/var/www')).toMatchObject({ status: 0 });
   expect((await set('/etc')).stderr).toContain('cannot be a data folder');
+});
+
+it('marks only a target that does not fit as one for the jobs', () => {
+  const isJobsOnly = (release: string): boolean => {
+    const facts = new HostFacts(`uid 0\nsystemd 240\nrelease ${release}\n`);
+    const store = new SnapshotStore(first.data);
+    const { findings } = judgeServer({
+      snapshot,
+      settings: { server: 'all', on: 'server' },
+      store,
+      facts,
+      isLive: true,
+    });
+    return findings.some(({ is_jobs_only }) => is_jobs_only);
+  };
+  expect(['debian 12 amd64', 'debian 13 amd64'].map(isJobsOnly)).toEqual([false, true]);
 });
 
 it('installs no key that reads every file without consent', async () => {
@@ -120,4 +139,25 @@ it('reports a layer that the kit or the laptop has lost', async () => {
   expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 1 });
   expect(unpack).toThrow('age');
   expect(JSON.stringify(await pack(first, kit))).toContain("The copy of the server's settings has a missing layer");
+});
+
+it('notes once for each server without a server system that its rebuild needs the internet', async () => {
+  await addSampleProject(first, 'board', 'office.invalid');
+  for (const system of ['blog', 'shop']) await addSampleProject(first, system, 'web.invalid');
+  const { findings } = z.object({ findings: z.array(Finding) }).parse((await first.run('status', '--json')).json());
+  expect(findings.filter(({ code }) => code === 'server-not-stored')).toMatchObject([
+    { level: 'note', subject: 'web.invalid', systems: ['blog', 'shop'] },
+  ]);
+  const countNotes = async (...system: string[]) =>
+    (await first.run('status', ...system)).stdout.split('itself is not stored').length - 1;
+  expect([await countNotes(), await countNotes('shop'), await countNotes('board')]).toEqual([1, 1, 0]);
+});
+
+it.each([
+  ['--to', 'host-jobs=ssh://a.invalid', 'nginx=ssh://b.invalid', 'exactly one new address for office.invalid'],
+  ['--to', 'host-jobs=ssh://a.invalid', 'dovecot=ssh://a.invalid', 'No selected system is on dovecot'],
+  ['--param', 'host-jobs:snapshot=a', 'nginx:snapshot=b', 'gives office two values for snapshot'],
+  ['--param', 'host-jobs:snapshot=a', 'dovecot:snapshot=a', 'dovecot:snapshot does not name a selected system'],
+])('resolves the names of its parts in %s %s and %s', async (flag, one, other, refusal) => {
+  expect((await first.run('recover', '--all', flag, one, flag, other)).stderr).toContain(refusal);
 });

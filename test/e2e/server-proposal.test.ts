@@ -13,31 +13,43 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 
 const SLOW = { timeout: 240_000 };
 
-it('selects every system, and names the database host', { timeout: FIRST_START_MS }, async () => {
-  const lab = await startHostLab();
-  onTestFinished(() => lab.close());
-  const repository = join(lab.folder, 'nas', 'restic');
-  const { server, database, nas } = await startOffice(lab, repository, 'database-host');
-  onTestFinished(() => nas.close());
-  const opened = await launchConsole({
-    dataDir: join(lab.folder, 'data'),
-    env: { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' },
-  });
-  onTestFinished(() => opened.close());
-  const { page } = opened;
-  const button = (name: string) => page.getByRole('button', { name });
+it(
+  'selects the containers and the server system, and names what has no backup',
+  { timeout: FIRST_START_MS },
+  async () => {
+    const lab = await startHostLab();
+    onTestFinished(() => lab.close());
+    const repository = join(lab.folder, 'nas', 'restic');
+    const { server, database, nas } = await startOffice(lab, repository, 'database-host');
+    onTestFinished(() => nas.close());
+    await server.run('mkdir /srv/scans; head -c 40M /dev/urandom >/srv/scans/archive.pdf');
+    const opened = await launchConsole({
+      dataDir: join(lab.folder, 'data'),
+      env: { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' },
+    });
+    onTestFinished(() => opened.close());
+    const { page } = opened;
+    const button = (name: string) => page.getByRole('button', { name });
 
-  await button(GET_STARTED.server.title).click(SLOW);
-  await page.getByLabel(SOURCE.address.label).fill(server.url);
-  await button(SOURCE.scan).click();
-  await page.getByRole('textbox', { name: DATA.where.label }).fill(repository, SLOW);
-  await button(DATA.find).click();
-  await button(ADD_SYSTEM.add).waitFor(SLOW);
-  await takePictures(opened, join(ROOT, 'screenshots', 'server-proposal'), 'proposal');
-  await expectAccessible(page, 'proposal');
+    await button(GET_STARTED.server.title).click(SLOW);
+    await page.getByLabel(SOURCE.address.label).fill(server.url);
+    await button(SOURCE.scan).click();
+    await page.getByRole('textbox', { name: DATA.where.label }).fill(repository, SLOW);
+    await button(DATA.find).click();
+    await button(ADD_SYSTEM.add).waitFor(SLOW);
+    await takePictures(opened, join(ROOT, 'screenshots', 'server-proposal'), 'proposal');
+    await expectAccessible(page, 'proposal');
 
-  expect(await page.getByRole('region', { name: ROWS.title }).getByRole('checkbox', { checked: true }).count()).toBe(5);
-  const decisions = page.getByRole('region', { name: DECISIONS.title }).getByRole('listitem');
-  expect(await decisions.allInnerTexts()).toEqual([expect.stringContaining(database.address)]);
-  expect(opened.complaints).toEqual([]);
-});
+    const rows = page.getByRole('region', { name: ROWS.title });
+    expect(await rows.getByRole('checkbox', { checked: true }).count()).toBe(5);
+    const table = await rows.innerText();
+    expect(table).toMatch(/App1\s+Debian 12/u);
+    expect(table).not.toContain('Host jobs');
+    const decisions = page.getByRole('region', { name: DECISIONS.title }).getByRole('listitem');
+    expect((await decisions.allInnerTexts()).toSorted()).toEqual([
+      expect.stringContaining('/srv/scans'),
+      expect.stringContaining(database.address),
+    ]);
+    expect(opened.complaints).toEqual([]);
+  },
+);

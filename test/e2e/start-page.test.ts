@@ -71,7 +71,7 @@ it('shows ten systems, their findings and the setup at once, and each button doe
   expect(await page.locator('.sys tbody th b').allInnerTexts()).toEqual(['app2.invalid', 'app1.invalid']);
   expect(await page.locator('.sys').evaluate((table) => table.getBoundingClientRect().bottom)).toBeLessThanOrEqual(800);
 
-  await press(page, button(FINDINGS.accept.button));
+  await press(page, button(FINDINGS.accept.button).first());
   await typeHere(page, 'The laptop has a backup');
   await write(page, page.getByLabel('Your name'), 'Kim');
   await look('accept');

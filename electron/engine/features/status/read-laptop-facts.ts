@@ -1,7 +1,7 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
 import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type Deployment, RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
+import { type Deployment, type RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
