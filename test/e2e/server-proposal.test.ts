@@ -47,8 +47,8 @@ it(
     expect(table).not.toContain('Host jobs');
     const decisions = page.getByRole('region', { name: DECISIONS.title }).getByRole('listitem');
     expect((await decisions.allInnerTexts()).toSorted()).toEqual([
-      expect.stringContaining('/srv/scans'),
       expect.stringContaining(database.address),
+      expect.stringContaining('/srv/scans'),
     ]);
     expect(opened.complaints).toEqual([]);
   },

@@ -84,7 +84,7 @@ it('shows ten systems, their findings and the setup at once, and each button doe
   await look('system');
   await press(page, button(FINDINGS.withdraw.button));
   await button(FINDINGS.withdraw.label).click();
-  await button(FINDINGS.accept.button).waitFor();
+  await button(FINDINGS.withdraw.button).first().waitFor({ state: 'detached' });
 
   await goTo(page, 'Systems');
   await press(page, button('Rehearse the recovery of Proxy'));
