@@ -22,9 +22,6 @@ it('makes the jobs Ready, and runs the backup job on a new server', { timeout: F
   }
   const old = await lab.startHost(OFFICE_HOST);
   await installChores(old);
-  const proposal = await run(['system', 'add', '--all', '--without-server', '--from', old.url], 5);
-  expect(proposal).toMatch(/Whole server.*Not selected/u);
-  expect(proposal).not.toContain('Host jobs');
   await run(['system', 'add', 'host-jobs', '--from', old.url, '--yes', '--sign', '--by', 'Kim']);
   await run(['system', 'access', '--all', '--install', '--by', 'Kim']);
   expect(await run(['system', 'refresh', 'host-jobs'])).toContain('production has not changed.');

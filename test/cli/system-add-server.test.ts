@@ -100,3 +100,11 @@ it('reports something new through the read-only key, and then adds only that', S
   expect(readFileSync(join(cli.folder, 'wiki.system.yaml'), 'utf8')).toBe(wiki);
   expect(await readServer('status')).toMatchObject({ ids: ['port:9100'], problems: [] });
 });
+
+it('leaves the server system deselected with --without-server, and proposes none of its parts', SLOW, async () => {
+  const other = await lab.startHost({ systemd: 'bare' });
+  await other.write('/etc/cron.d/report', '0 3 * * * root date\n');
+  const { stdout, stderr } = await cli.run('system', 'add', '--all', '--without-server', '--from', other.url);
+  expect(stdout, stderr).toMatch(/Whole server[^]*Not selected/u);
+  expect(stdout).not.toContain('Host jobs');
+});
