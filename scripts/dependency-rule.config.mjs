@@ -30,7 +30,7 @@ const LAYERS = [
   ['data-folder', 'installation open exercises'],
   ['features', 'test-targets start-incident rehearsal'],
   ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
-  ['features', 'tasks add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
+  ['features', 'tasks lost-server add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

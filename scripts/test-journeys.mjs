@@ -4,6 +4,7 @@
 export const JOURNEYS = {
   'a whole server': 'hosts/whole-server',
   'the server itself, on a bare host': 'hosts/bare-server',
+  'a server that is already lost': 'hosts/lost-server',
   'a total loss, and the comparison': 'hosts/total-loss',
   'a cluster loss': 'hosts/cluster-loss',
   'a systemd service': 'cli/rebuild-systemd',
@@ -35,6 +36,7 @@ export const TESTS_BY_FOLDER = {
   [`${ENGINE}/features/add-system`]: ['cli/system-add', 'hosts/add-cluster'],
   [`${ENGINE}/features/audit-pack`]: ['e2e/audit-pack'],
   [`${ENGINE}/features/kit`]: ['hosts/second-laptop', 'e2e/second-laptop'],
+  [`${ENGINE}/features/lost-server`]: ['hosts/lost-server-docker'],
   [`${ENGINE}/features/printed-steps`]: ['hosts/printed-steps'],
   [`${ENGINE}/features/rebuilt-site`]: ['hosts/keep-site'],
   [`${ENGINE}/features/recovery-plan`]: ['e2e/recovery-plan'],

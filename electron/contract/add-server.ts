@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { AddedSystem, AddSettings, FoundBackup, SystemProposal } from './add-system.ts';
 import { Finding, findingsFor, isOpen } from './findings.ts';
 import { pluralize } from './wording.ts';
+import { isLostAddress } from './lost-server.ts';
 
 export const NIGHTLY_TIME = '03:30';
 
@@ -115,7 +116,9 @@ export function describeServer(proposal: ServerProposal): { headline: string; de
     decisions.length > 0 && `${pluralize(decisions.length, 'item needs', 'items need')} a decision.`,
   ];
   const detail = [
-    server === null ? 'Production was not contacted, so drift is not checked.' : 'Nothing in production was changed.',
+    server === null || isLostAddress(server)
+      ? 'Production was not contacted, so drift is not checked.'
+      : 'Nothing in production was changed.',
     tested > 0 && `${pluralize(tested, 'backup was', 'backups were')} tested.`,
     proposal.needs_backups && 'No backups are selected yet.',
   ];

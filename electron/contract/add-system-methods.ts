@@ -44,7 +44,12 @@ export const ADD_SYSTEM_METHODS = {
   'add.view': { params: none, result: AddView },
   /** Scanning the same source again keeps the settings and the tested backups. */
   'add.scan': {
-    params: z.strictObject({ request: ScanRequest, by: Filled, trust: Fingerprint.optional() }),
+    params: z.strictObject({
+      request: ScanRequest,
+      by: Filled,
+      trust: Fingerprint.optional(),
+      passphrase: Typed.optional(),
+    }),
     result: none,
   },
   'add.select': { params: z.strictObject({ row: z.string(), is_selected: z.boolean() }), result: none },

@@ -15,9 +15,20 @@ const Text = z.string().trim().max(1000);
 /** In bytes, or null if it is unknown. */
 const Size = z.number().nullable();
 
+export const RootBackup = z.strictObject({
+  source: BackupSource,
+  /** Selects the last restore point before this time instead of the latest. */
+  time: z.iso.datetime().optional(),
+  /** The SSH address of a server on which it is started instead of on this laptop. */
+  sandbox: Text.optional(),
+});
+export type RootBackup = z.infer<typeof RootBackup>;
+
 export const ScanRequest = z.strictObject({
   /** An ssh:// or kubernetes:// URL, or the path of a Compose file. It can be empty for a system that has snapshots. */
   from: Text,
+  /** A backup of a server's root, which is scanned instead. */
+  root_backup: RootBackup.optional(),
   /** Empty to use the name of the project. The name of an existing system upgrades or extends it. */
   name: Text,
   /** The Compose project, systemd services or namespace, if the source has several. */

@@ -20,6 +20,7 @@ const OF_REBUILD = [
   'unmet-need',
   'rebuild-differs',
   'not-started',
+  'never-measured',
   'database-newer',
   'outside-store',
   'outside-address',

@@ -1,5 +1,5 @@
 /** Scans production, and asks for the host key and the project where that is needed. */
-import { type ScanRequest, SOURCE_LABELS } from '../../contract/add-system.ts';
+import { type ScanRequest, SOURCE_LABELS, type RootBackup } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { ServerAddition } from '../../engine/features/add-system/server-addition.ts';
@@ -7,10 +7,19 @@ import type { Candidate } from '../../engine/snapshots/sources/candidate.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import type { AddContext } from './context.ts';
 import { withHostKeys } from './ask-host-keys.ts';
-import { readTemplate } from './options.ts';
+import { readTemplate, rootBackupOf, sandboxServerOf } from './options.ts';
 import { isCluster } from '../../contract/cluster-address.ts';
 import { targetOfContext } from '../../engine/features/add-system/cluster-targets.ts';
 import { readSandbox } from './options.ts';
+import { parseRecoveryTimeOption } from '../option-values.ts';
+import { sourceOf } from '../prove/open-backup.ts';
+
+function readRootBackup({ session, options }: AddContext): RootBackup | undefined {
+  const path = rootBackupOf(options);
+  if (path === undefined) return undefined;
+  const time = parseRecoveryTimeOption(options.time);
+  return { source: sourceOf(session, path, options), time, sandbox: sandboxServerOf(options) };
+}
 
 export async function scanSource(context: AddContext, name: string): Promise<ServerAddition> {
   const { session, options, dialog, withProgress } = context;
@@ -18,6 +27,7 @@ export async function scanSource(context: AddContext, name: string): Promise<Ser
   const request: ScanRequest = {
     name,
     all: options.all,
+    root_backup: readRootBackup(context),
     without_server: options.withoutServer,
     template: readTemplate(options),
     via,

@@ -9,6 +9,7 @@ import type { FinishContext } from './context.ts';
 import type { Draft } from './draft.ts';
 import { proposeNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { addressOfCluster } from '../../contract/cluster-address.ts';
+import { isLostAddress } from '../../contract/lost-server.ts';
 
 export const hasStopped = ({ rehearsal }: AddedSystem): boolean =>
   rehearsal?.ok === false && rehearsal.run !== null && rehearsal.differences === undefined;
@@ -53,7 +54,7 @@ function adviseNightly(session: Session, { nightly }: AddedServer): void {
 }
 
 function adviseAccess({ session, options }: FinishContext, drafts: readonly Draft[]): void {
-  const remote = drafts.filter(({ proposal }) => proposal.host !== null);
+  const remote = drafts.filter(({ proposal }) => proposal.host !== null && !isLostAddress(proposal.host));
   const [first] = remote;
   if (first === undefined) return;
   const commands = remote.map(({ proposal, addition: { system } }) => {

@@ -27,6 +27,7 @@ export interface AddOptions extends SourceOptions, CheckOptions {
   all?: boolean;
   withoutServer?: boolean;
   from?: string;
+  time?: string;
   template?: string;
   param?: string[];
   project?: string;
@@ -131,6 +132,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
       '--database-login <data=login>',
       'administrator or ssh://USER@HOST of a database outside the cluster',
     )
+    .option('--time <time>', 'for a lost server, use the last restore point before this time')
     .option('--replace-backup', 'let --backup-for replace the backup that the data already has')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .repeatableOption('--ignore <item=reason>', 'state why something on the server needs no protection')
@@ -177,6 +179,10 @@ export function requireValidOptions(name: string | undefined, options: AddOption
     throw new EngineError('usage', 'The system name must contain a letter from A to Z.', {
       hint: 'Use a name such as shop.',
     });
+  if (options.time !== undefined && rootBackupOf(options) === undefined)
+    throw new EngineError('usage', 'The option --time is for a lost server.', {
+      hint: 'Use it with --all and --backups, and without --from.',
+    });
   const single = OF_ONE_SYSTEM.find((field) => isAll && [options[field] ?? []].flat().length > 0);
   if (single !== undefined)
     throw new EngineError('usage', `The option ${flagOf(single)} is for one system, so it cannot be used with --all.`, {
@@ -195,6 +201,10 @@ export function readTemplate({ template, param = [] }: AddOptions): Example | un
     template === undefined ? 'The option --param requires --template.' : `Template "${template}" was not found.`;
   throw new EngineError('usage', problem, { hint: `Use --template with one of: ${Example.options.join(', ')}.` });
 }
+
+/** Without a source, the first backup is that of a lost server's root. */
+export const rootBackupOf = ({ all, from, backups }: AddOptions): string | undefined =>
+  all === true && from === undefined ? backups?.[0] : undefined;
 
 export const sandboxServerOf = ({ sandbox = '' }: Pick<AddOptions, 'sandbox'>): string | undefined =>
   sandbox.startsWith('ssh://') && parseHostAddress(sandbox) !== null ? sandbox : undefined;

@@ -38,7 +38,7 @@ export function systemAddCommand(): CliCommand {
     )
     .argument('[system]', 'name of a new system, or of one to upgrade or extend')
     .note(
-      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --backups and no --from, a new system only restores data, as after prove --save.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
+      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --all and no --from, a lost server is added from a backup of its root.\nWith a name, --backups and no --from, a new system only restores data, as after prove --save.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
     )
     .example('blackstart system add --all --from ssh://root@app1.example.com --backups /mnt/nas/restic')
     .handle((session, typed: string | undefined) => {

@@ -1,5 +1,5 @@
 /** Selects and authenticates the operator of a live recovery. */
-import { EngineError } from '../../contract/errors.ts';
+import { describeError, EngineError } from '../../contract/errors.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { failIfCancelled } from '../run-in-terminal/before-start.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
@@ -15,12 +15,32 @@ export async function askLiveOperator(
   folder: DataFolder,
   named: string | undefined,
 ): Promise<{ operator: string; passphrase: string }> {
+  if (folder.people.list().length === 0) return enrollFirstOperator(questions, folder, named);
   const operator = named ?? (await askOperatorName(questions, folder));
   return { operator, passphrase: await passphraseOf(questions, folder, operator) };
 }
 
 export function askResumingOperator({ io }: Session, folder: DataFolder, named: string | undefined) {
   return failIfCancelled(() => askLiveOperator(new Questions(io), folder, named));
+}
+
+async function enrollFirstOperator(questions: Questions, { people }: DataFolder, named: string | undefined) {
+  questions.say('Nobody is enrolled on this laptop yet, so you are enrolled as its first operator.');
+  for (;;) {
+    const name = named ?? (await questions.line('Your name: '));
+    const passphrase = await questions.hidden('New passphrase: ');
+    if ((await questions.hidden('Confirm new passphrase: ')) !== passphrase) {
+      questions.say('The passphrases do not match.');
+      continue;
+    }
+    try {
+      const { id } = await people.enroll({ name, roles: ['operator'], passphrase });
+      return { operator: id, passphrase };
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError) || thrown.code !== 'usage') throw thrown;
+      questions.say(describeError(thrown));
+    }
+  }
 }
 
 async function askOperatorName(questions: Questions, folder: DataFolder): Promise<string> {

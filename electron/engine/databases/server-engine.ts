@@ -163,6 +163,8 @@ export interface Logins {
    * @param seed Differs between sites. Equal arguments give equal statements.
    */
   create(account: KnownAccount, seed: string): string[];
+  /** Returns the same for a person to run, with a placeholder for the password. */
+  describe(account: Omit<KnownAccount, 'password'>): string;
 }
 
 /** A server that the operator installs from a package before a rebuild. */
@@ -187,6 +189,14 @@ export interface PackagedServer {
   withoutArchiving?(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
   /** A repeatable script that creates an empty data directory. Its arguments are the folder, product and major version. */
   initialise: string;
+  /**
+   * Shell functions for the copy of a lost server. They can call `unpack FILE`.
+   * - `list_absent` prints the product, major version and folder of each enabled server without a data directory.
+   * - `load_dump FILE NAME` uses the name if the dump has none, and `run_sql` runs its input.
+   * - `list_databases` and `list_accounts` leave out the server's own.
+   * - `admit_local_accounts` lets a Unix account log in to the database that it owns. It prints that, a tab and the SQL.
+   */
+  fromDumps: string;
   /**
    * A script that starts an empty server on a throwaway host. `sandbox/stand-in.sh` precedes it and documents its
    * variables. Its last line is `started`, `lacks server`, `lacks WHAT` or an error.

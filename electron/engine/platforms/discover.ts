@@ -5,7 +5,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 import type { TargetOf } from '../../contract/system.ts';
 import { type Discovery, type Candidate } from '../snapshots/sources/candidate.ts';
-import type { SourceFolder } from '../snapshots/sources/host-access.ts';
+import type { SourceFolder, HostAccess } from '../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { PLATFORMS } from './registry.ts';
 import type { SnapshotHost } from '../../contract/snapshot.ts';
@@ -13,7 +13,7 @@ import { readHostFacts } from '../snapshots/sources/host-facts.ts';
 import { readServerInventory, type ServerInventory } from './server/read-inventory.ts';
 
 export type DiscoverFrom =
-  | { host: TargetOf<'ssh'> | 'laptop' }
+  | { host: TargetOf<'ssh'> | 'laptop'; shell?: HostAccess['shell'] }
   | { cluster: TargetOf<'kubernetes'> }
   | { file: string };
 
@@ -80,7 +80,7 @@ export async function discover(folder: SourceFolder, from: DiscoverFrom, signal:
   }
   const onHost = searches.flatMap((search) => search.onHost ?? []);
   const subject = { verbs: onHost.map(({ verbs }) => verbs).join('\n'), variables: {} };
-  return ProductionHost.use({ folder, place: from.host }, subject, signal, async (host) => {
+  return ProductionHost.use({ folder, place: from.host, shell: from.shell }, subject, signal, async (host) => {
     const found = await Promise.all(onHost.map(({ find }) => find(host)));
     const candidates = found.flatMap((discovery) => discovery.candidates).map(withOwnName);
     const problems = found.flatMap((discovery) => discovery.problems);

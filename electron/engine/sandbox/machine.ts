@@ -15,7 +15,8 @@ import {
   type ThrowawayHost,
 } from './throwaway-host.ts';
 
-const FEED_MS = 60 * 60_000;
+/** The input can be the backup of a whole server. */
+const FEED_MS = 48 * 3_600_000;
 
 export class Machine {
   readonly laptop: Laptop;

@@ -64,11 +64,13 @@ export class AddSystemHandlers {
       return { contexts: all.map(({ name, namespace }) => ({ name, namespace })) };
     },
     'add.view': () => this.#view,
-    'add.scan': ({ request, by, trust }) => {
+    'add.scan': ({ request, by, trust, passphrase }) => {
       const { host_key: key } = this.#view;
       if (key !== null && key.fingerprint === trust)
         acceptHostKey(this.#folder.journal, key, { by, unattended: false });
-      return this.#start({ by, test: null, host_key: null, candidates: [] }, (search) => this.#scan(request, search));
+      return this.#start({ by, test: null, host_key: null, candidates: [] }, (search) =>
+        this.#scan(request, { ...search, passphrase }),
+      );
     },
     'add.select': ({ row, is_selected }) => {
       const addition = this.#current();
@@ -135,9 +137,10 @@ export class AddSystemHandlers {
     this.#update({ request: typed, added: null, is_signed: false, proposal: isSame ? this.#view.proposal : null });
     // Imported lazily, because the readers of production would slow down startup.
     const { ServerAddition } = await import('../features/add-system/server-addition.ts');
-    const { from, into, identity, kubeconfig } = typed;
+    const { from, into, identity, kubeconfig, root_backup: root } = typed;
     const request = {
       ...typed,
+      root_backup: root && { ...root, source: resolveSource(root.source) },
       from: from === '' || from.includes('://') ? from : resolveTypedPath(from),
       into: into === '' ? join(homedir(), 'runbooks') : resolveTypedPath(into),
       identity: identity && resolveTypedPath(identity),

@@ -16,7 +16,7 @@ export interface ScreenParams {
   /** Shows the system that owns this runbook, with that runbook selected. `fix` is started on arrival. */
   system: { runbook: string; tab?: SystemTab; fix?: Fix['action'] | undefined };
   'add-system': {
-    source?: 'ssh' | 'kubernetes' | 'file';
+    source?: 'ssh' | 'kubernetes' | 'file' | 'backup';
     test?: string; // The id of a restore test to add without a source.
     name?: string;
     template?: Example;

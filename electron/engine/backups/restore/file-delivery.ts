@@ -35,6 +35,23 @@ export interface FileDestination {
 
 export type CreateDestination = (request: DeliveryRequest, context: BackupContext) => FileDestination;
 
+/** Runs a transfer whose pass no format is reading. */
+export async function deliverAll(
+  started: StartedTransfer,
+  isWanted: DeliveryRequest['isWanted'],
+  context: BackupContext,
+): Promise<DeliveredFiles> {
+  const { transfer } = started;
+  try {
+    await transfer.read(context);
+    await transfer.accept();
+    const paths = transfer.listing.matches(isWanted);
+    return paths.length === 0 ? { paths } : await started.settle(paths);
+  } finally {
+    await transfer.close();
+  }
+}
+
 export class FileDelivery {
   readonly #destination: FileDestination;
   readonly #isWanted: DeliveryRequest['isWanted'];

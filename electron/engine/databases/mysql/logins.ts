@@ -21,6 +21,10 @@ export const MYSQL_LOGINS: Logins = {
       : null;
   },
   create: createAccount,
+  describe(account) {
+    const [create, , ...grants] = createAccount({ ...account, password: 'PASSWORD' });
+    return `${[create, ...grants].join('; ')};`;
+  },
 };
 
 function createAccount({ user, password, databases }: KnownAccount): string[] {

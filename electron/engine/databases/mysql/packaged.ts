@@ -31,6 +31,7 @@ export const PACKAGED_MYSQL: PackagedServer = {
     return replaceSettings(files, own, { path, lines: ['[mysqld]', ...kept, `port = ${port}`] });
   },
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
+  fromDumps: scriptFile(new URL('./from-dumps.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   // The package around a server's core only adds the unit and the data directory.
   replacesPackage(name, all) {

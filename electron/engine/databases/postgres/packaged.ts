@@ -66,6 +66,7 @@ export const PACKAGED_POSTGRES: PackagedServer = {
     ];
   },
   initialise: scriptFile(new URL('./initialise.sh', import.meta.url)),
+  fromDumps: scriptFile(new URL('./from-dumps.sh', import.meta.url)),
   standIn: scriptFile(new URL('./stand-in.sh', import.meta.url)),
   replacesPackage: (name) => POSTGRES_PACKAGE.test(name),
 };

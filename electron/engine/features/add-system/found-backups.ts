@@ -55,6 +55,8 @@ export interface BackupSearch extends Work {
   by: string;
   /** It is kept until `forget`. */
   passphrase?: Uint8Array | undefined;
+  /** Tests the last restore point before this time instead of the latest. */
+  time?: string | undefined;
   unlock?: Unlock | undefined;
   /** Called before the credential store may prompt for its passphrase. */
   onPrompt?: (() => void) | undefined;
@@ -278,6 +280,7 @@ export class FoundBackups {
       // The checks of the saved system reuse this read, and need its restore time.
       isTimed: true,
       isSearch: true,
+      time: search.time,
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),

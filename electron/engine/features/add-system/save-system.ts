@@ -88,6 +88,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     settings: { ...scan.source.settings, paused: settings.paused },
     exclude: settings.exclude,
     reading,
+    at: scan.source.copy?.madeAt,
     earlyImages,
     async measure() {
       // Other exclusions change the data items, and a health check can name a site that the scan did not know.

@@ -18,7 +18,7 @@ import { selectCandidate } from '../../platforms/select-candidate.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { targetOfContext } from './cluster-targets.ts';
-import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import type { SourceRequest, ServerCopy } from '../../snapshots/sources/source-request.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import type { MeasuredProduction } from '../../baselines/baseline.ts';
@@ -71,6 +71,7 @@ export async function findSystems(
   folder: DataFolder,
   request: ScanRequest,
   work: Work,
+  copy?: ServerCopy,
 ): Promise<FoundSystems | Candidate[]> {
   const { from: typed, kubeconfig, all = false } = request;
   const name = all ? '' : request.name;
@@ -78,7 +79,7 @@ export async function findSystems(
   const example = readRequestedExample(request, existing === null);
   const into = existing === null ? request.into : dirname(existing.path);
   if (name !== '') placeAddedSystem(folder, name, into, existing);
-  const from = typed === '' ? null : withLogin(folder, parseFrom(typed, into), request);
+  const from = locateSource(folder, { ...request, into }, copy);
   const { definition } = existing ?? {};
   if (definition?.snapshot !== undefined) {
     const source = { settings: definition.snapshot, definition, baseDir: into };
@@ -88,13 +89,13 @@ export async function findSystems(
   }
   if (from === null)
     throw new EngineError('usage', 'No server, cluster or Compose file was specified.', {
-      hint: 'Add --from with ssh://USER@HOST, kubernetes://CONTEXT/NAMESPACE or the path of a Compose file.',
+      hint: 'Add --from with ssh://USER@HOST, kubernetes://CONTEXT/NAMESPACE or the path of a Compose file. For a lost server, use --all and --backups.',
     });
-  report(work, `Scanning ${typed}`);
+  report(work, `Scanning ${typed || 'the backup'}`);
   const found = await discover(folder, from, work.signal);
   const subjectOf = ({ name: own, settings }: Pick<Candidate, 'name' | 'settings'>): ScanSubject => {
     const host = targetOf(from, settings);
-    const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
+    const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into, copy };
     return { name: own, into, existing: null, host, kubeconfig, source };
   };
   const candidates = found.candidates.map((candidate) => ({ ...candidate, subject: subjectOf(candidate) }));
@@ -131,6 +132,11 @@ function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Target {
     return { kubernetes, namespace: platformOf(settings).model.nameOf(settings), ...(kubeconfig && { kubeconfig }) };
   }
   return 'host' in from ? from.host : 'laptop';
+}
+
+function locateSource(folder: DataFolder, request: ScanRequest, copy: ServerCopy | undefined): DiscoverFrom | null {
+  if (copy !== undefined) return { host: { ssh: copy.shell.address }, shell: copy.shell };
+  return request.from === '' ? null : withLogin(folder, parseFrom(request.from, request.into), request);
 }
 
 function withLogin({ options: { env } }: DataFolder, from: DiscoverFrom, request: ScanRequest): DiscoverFrom {

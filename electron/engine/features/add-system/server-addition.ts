@@ -52,6 +52,7 @@ import { createFinding } from '../../findings/create-finding.ts';
 import { describeUnusedBackups, listRowFindings } from './row-findings.ts';
 import { adviseServerSystem } from './server-advice.ts';
 import { namesPartOf } from '../../data-folder/open/server-parts.ts';
+import { type LostServer, openRootBackup } from './open-root-backup.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>> & SharedSandbox;
 
@@ -72,6 +73,7 @@ export class ServerAddition {
   readonly #earlier: Row[];
   #common: CommonSettings;
   #saved: SavedSystem[] = [];
+  #lost: LostServer | undefined;
 
   private constructor(folder: DataFolder, found: FoundSystems, earlier: ServerAddition | undefined) {
     this.#folder = folder;
@@ -99,16 +101,23 @@ export class ServerAddition {
     search: BackupSearch,
     earlier?: ServerAddition,
   ): Promise<ServerAddition | Candidate[]> {
-    const found = await findSystems(folder, request, search);
-    if (Array.isArray(found)) return found;
-    const addition = new ServerAddition(folder, found, earlier);
+    const { root_backup: root } = request;
+    const lost = (earlier && earlier.#lost) ?? (root && (await openRootBackup(folder, root, search)));
+    let addition: ServerAddition | undefined;
     try {
+      const found = await findSystems(folder, request, search, lost?.copy);
+      if (Array.isArray(found)) return found;
+      addition = new ServerAddition(folder, found, earlier);
+      addition.#lost = lost;
       if (found.selected === null) await addition.#selectAll(request, search);
       else await addition.#selectFirst(search);
-      await addition.#update(search);
+      if (lost === undefined) await addition.#update(search);
+      else await addition.addBackups([lost.source], { ...search, ...lost.access });
       return addition;
     } catch (thrown) {
-      if (earlier === undefined) addition.forget();
+      if (earlier !== undefined) throw thrown;
+      addition?.forget();
+      await lost?.copy.stop();
       throw thrown;
     }
   }
@@ -369,6 +378,7 @@ export class ServerAddition {
     this.doubtedRow = null;
     const { saved, failed } = await saveSystems(additions, search);
     this.#saved = saved;
+    await this.#lost?.copy.stop();
     this.#leftovers.save(this.#rows, search.by);
     await saveSandboxEdits(folder, edits, search.by);
     const systems = saved.map(({ added }) => added);
@@ -398,6 +408,7 @@ export class ServerAddition {
 
   forget(): void {
     this.#backups.forget();
+    void this.#lost?.copy.stop();
     this.#saved = [];
     for (const { addition } of [...this.#rows, ...this.#earlier]) addition?.forget();
   }

@@ -44,7 +44,7 @@ import {
 } from './night-snapshots.ts';
 import { type SnapshotWork, withFindings } from './night-systems.ts';
 import { withEscrowedKeys } from './night-keys.ts';
-import { refreshSystem } from '../refresh/refresh-system.ts';
+import { refreshSystem, hasProduction } from '../refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import { locationOf } from '../../../contract/prove.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -123,7 +123,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   const skipped: string[] = [];
   const refreshed = new Map<OwnSystemFile, RefreshResult>();
   const { trusted, altered } = listSnapshotSystems(folder, skip);
-  for (const file of trusted) {
+  for (const file of trusted.filter(hasProduction)) {
     request.onSnapshot?.(file.definition.system, 'refresh');
     refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
   }

@@ -7,7 +7,7 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
 import { NOTHING_TO_PROVE } from './prove-all.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { refreshSystem } from '../refresh/refresh-system.ts';
+import { refreshSystem, hasProduction } from '../refresh/refresh-system.ts';
 import { listSnapshotSystems } from './night-snapshots.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 
@@ -26,7 +26,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
       found.push(problem && `${own.runbook.front.id}, ${own.check.id}: ${problem}`);
     }
   }
-  for (const file of listSnapshotSystems(folder, skip).trusted) {
+  for (const file of listSnapshotSystems(folder, skip).trusted.filter(hasProduction)) {
     const { error } = await refreshSystem(folder, file, {
       by: null,
       checkOnly: true,

@@ -11,6 +11,8 @@ import { ensureSnapshotKey } from './snapshot-key.ts';
 import { type RefreshOptions, trySnapshot } from './take-snapshot.ts';
 import { createTimeRecorder } from './compare-clock.ts';
 import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import { isLostAddress } from '../../../contract/lost-server.ts';
+import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 
 /**
  * If production cannot be read or copied, or the refresh is stopped, the result has an `error`.
@@ -44,3 +46,6 @@ export async function refreshSystem(
   );
   return result;
 }
+
+/** A server that was added from a backup has none until it is rebuilt. */
+export const hasProduction = ({ runbooks }: OwnSystemFile): boolean => !isLostAddress(siteOfSystem(runbooks));

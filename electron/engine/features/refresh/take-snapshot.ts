@@ -47,6 +47,8 @@ interface TakeOptions extends RefreshOptions {
   settings?: SnapshotSettings | undefined;
   /** Used instead of reading production again. */
   reading?: Reading | undefined;
+  /** The time of the reading, if it is from a backup. */
+  at?: number | undefined;
   /** These are not copied from production again. */
   earlyImages?: EarlyImages | undefined;
   /** Returns the baseline to record with the snapshot, or null if production cannot be measured. */
@@ -73,7 +75,7 @@ export async function trySnapshot(
 ): Promise<{ result: RefreshResult; cause?: unknown }> {
   const { system, signal } = options;
   const store = new SnapshotStore(folder.dataDir);
-  const now = folder.options.clock.now();
+  const now = options.at ?? folder.options.clock.now();
   let latest: Snapshot | null = null;
   let changes: RefreshResult['changes'] = [];
   const resultOf = (outcome: RefreshResult['outcome'], snapshot: Snapshot | null): RefreshResult => {

@@ -53,6 +53,7 @@ import { findUnstoredServer } from './unstored-server.ts';
 import type { Need } from '../../../contract/links.ts';
 import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBackup } from './server-share.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
+import { findNeverMeasured } from './never-measured.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -184,6 +185,7 @@ function buildRow(
     stored: [
       ...facts.storedFindings(system, runbooks),
       ...findExceededRto(system, figures),
+      ...findNeverMeasured(system, facts.deploymentOf?.(system)),
       ...findUnstoredServer(system, allRunbooksOf(facts)),
     ],
     shortages,

@@ -28,7 +28,7 @@ export async function chooseSandbox(
   folder: DataFolder,
   choice: SandboxChoice,
 ): Promise<{ systems: string[]; signed: boolean }> {
-  const server = parseServer(choice);
+  const server = parseSandboxServer(choice);
   const entries = listConnected(folder, choice.systems);
   const editors = entries.map((entry) => new RunbookFileEditor(folder, entry));
   if (server !== null) await tryServer(folder, server, entries);
@@ -58,7 +58,12 @@ export function findOversized(
   return needed <= free ? null : { systems: local.map(({ front }) => front.system), needed, free };
 }
 
-function parseServer({ address, via = '', identity = '', sudo }: SandboxChoice): Server | null {
+export function parseSandboxServer({
+  address,
+  via = '',
+  identity = '',
+  sudo,
+}: Omit<SandboxChoice, 'systems' | 'by'>): Server | null {
   if (address === null) return null;
   const { user, host, port } = requireAddress(address);
   for (const hop of via === '' ? [] : via.split(',')) requireAddress(hop);
@@ -113,12 +118,16 @@ function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry
   return entries;
 }
 
-async function tryServer({ dataDir, runs }: DataFolder, server: Server, entries: readonly OwnEntry[]): Promise<void> {
+export function loginCommandOf(server: Server): string[] {
   const targets = new ResolvedTargets(
     { blackstart: 1, system: 'sandbox', title: 'Sandbox', places: { server } },
     'check',
   );
-  const on = fillCommand(toArgv(wrapForTarget(targets.place('server'), { argv: ['sh'], env: {} })), {}) ?? [];
+  return fillCommand(toArgv(wrapForTarget(targets.place('server'), { argv: ['sh'], env: {} })), {}) ?? [];
+}
+
+async function tryServer({ dataDir, runs }: DataFolder, server: Server, entries: readonly OwnEntry[]): Promise<void> {
+  const on = loginCommandOf(server);
   const machine = new Machine(on, runs.sandboxAccess());
   const guests = entries.flatMap(({ runbook }) => {
     const spec = hostSpecOf(runbook);

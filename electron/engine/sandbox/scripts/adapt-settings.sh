@@ -4,14 +4,6 @@
 # shellcheck disable=SC2154 # unpack.sh sets $storage.
 set -e
 
-# `override UNIT LINE...` takes precedence over production's settings of a service.
-override() {
-  folder=/run/systemd/system/$1.d
-  shift
-  mkdir -p "$folder"
-  printf '%s\n' '[Service]' "$@" >"$folder/zz-sandbox-${folder##*/}.conf"
-}
-
 has_program() {
   command -v "$1" >/dev/null || [ -e "root/usr/local/bin/$1" ] || [ -e "root/usr/bin/$1" ]
 }
@@ -34,7 +26,7 @@ configure_docker() {
   # A firewall may drop a container's queries to the second resolver, so each unknown name would wait for a timeout.
   [ ! -s plan/firewalls ] || sed -i 2d /etc/resolv.conf
   # start-docker runs containerd itself.
-  override containerd.service Type=simple ExecStartPre= ExecStart= 'ExecStart=/bin/sleep infinity'
+  idle containerd.service
 }
 
 # /usr is on disk, so its settings become a layer above it.
@@ -62,8 +54,7 @@ overlay_usr() {
 
 # The packages have added units for devices and the kernel, which each service would pull in.
 mask_units /run sysinit
-# A user namespace cannot raise a priority.
-override service CPUSchedulingPolicy= IOSchedulingClass= Nice=
+without_priorities
 if has_program dockerd; then
   configure_docker
 elif has_program podman; then

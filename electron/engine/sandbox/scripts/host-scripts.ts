@@ -18,6 +18,7 @@ const SWITCH = scriptFile(new URL('./switch.sh', import.meta.url));
 const KIND = scriptFile(new URL('./kind.sh', import.meta.url));
 const SERVICES = scriptFile(new URL('./services.sh', import.meta.url));
 const MASK_UNITS = scriptFile(new URL('./mask-units.sh', import.meta.url));
+const NEW_ROOT = scriptFile(new URL('./new-root.sh', import.meta.url));
 const ADAPT = scriptFile(new URL('./adapt-settings.sh', import.meta.url));
 
 /** A server's firewall may drop its containers' DNS queries. Docker asks a loopback address from the host instead. */
@@ -51,8 +52,15 @@ const ADAPT_SETTINGS = withVariables({ DATA_DISK, INSTALL_ENGINE: FILES['install
 
 export const UNPACK = withVariables(
   { DATA_DISK, ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS, LOCAL_RESOLVER, ADAPT_SETTINGS },
-  scriptFile(new URL('./unpack.sh', import.meta.url)),
+  [NEW_ROOT, scriptFile(new URL('./unpack.sh', import.meta.url))].join('\n'),
 );
+
+export const ENTER_BACKUP = withVariables(
+  { SANDBOX_ADDRESS, INSTALL_ENGINE: FILES['install-engine'] },
+  [MASK_UNITS, NEW_ROOT, scriptFile(new URL('./enter-backup.sh', import.meta.url))].join('\n'),
+);
+
+export const BOOT_BACKUP = scriptFile(new URL('./boot-backup.sh', import.meta.url));
 
 /** Takes an empty folder, then the arguments of `keep`. */
 export const START_HOST = [

@@ -13,3 +13,21 @@ mask_units() {
     done
   done
 }
+
+# `override UNIT LINE...` takes precedence over production's settings of a service.
+override() {
+  folder=/run/systemd/system/$1.d
+  shift
+  mkdir -p "$folder"
+  printf '%s\n' '[Service]' "$@" >"$folder/zz-sandbox-${folder##*/}.conf"
+}
+
+# `idle UNIT` keeps a service active without running its program.
+idle() {
+  override "$1" Type=simple ExecStartPre= ExecStart= 'ExecStart=/bin/sleep infinity'
+}
+
+# A user namespace cannot raise a priority.
+without_priorities() {
+  override service CPUSchedulingPolicy= IOSchedulingClass= Nice=
+}

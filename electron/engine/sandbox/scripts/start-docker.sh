@@ -4,7 +4,7 @@
 # If dockerd starts containerd itself, it only waits 15 seconds, which is not enough on a busy machine.
 socket=/run/containerd/containerd.sock
 rm -f $socket
-containerd --root /var/lib/docker/containerd/daemon --log-level error &
+containerd --root "${CONTAINERD_ROOT:-/var/lib/docker/containerd/daemon}" --log-level error &
 until [ -S $socket ]; do
   kill -s 0 $! 2>/dev/null || exit
   sleep 0.05
@@ -16,4 +16,4 @@ echo "cpu $(cat /sys/fs/cgroup/cgroup.controllers)" >/run/cgroup.controllers
 exec unshare --mount --propagation unchanged sh -ec '
   mount --make-private /sys/fs/cgroup
   mount --bind /run/cgroup.controllers /sys/fs/cgroup/cgroup.controllers
-  exec dockerd "$@"' sh --containerd $socket --exec-opt native.cgroupdriver=cgroupfs
+  exec dockerd "$@"' sh --containerd $socket --exec-opt native.cgroupdriver=cgroupfs "$@"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Makes the package layers on stdin the root of a host, and lets its first process continue. It reads DATA_DISK, ON_DISK,
 # SANDBOX_ADDRESS, LOCAL_RESOLVER and the script ADAPT_SETTINGS. $1 is `memory` if no settings may reach the disk.
+# It follows new-root.sh.
 #
 # The layers are untrusted, so this runs inside the host, where the machine's programs are read-only.
 set -e
@@ -47,12 +48,7 @@ cp -P /etc/hosts /etc/hostname /etc/machine-id /etc/mtab etc/
 printf 'nameserver %s\n' "$LOCAL_RESOLVER" "$SANDBOX_ADDRESS" >etc/resolv.conf
 printf '%s\n' "storage=$1" "$ADAPT_SETTINGS" >/run/blackstart-sandbox
 
-# Some services refuse to start without an interface that can broadcast. This one leads to other throwaway hosts at most.
-if ip link show eth0 || ip link add eth0 type dummy || ip link add unused up type veth peer name eth0; then
-  ip address delete "$SANDBOX_ADDRESS/32" dev lo
-  ip address add "$SANDBOX_ADDRESS/29" broadcast + dev eth0
-  ip link set eth0 up
-fi >/dev/null 2>&1
+add_interface eth0
 
 if [ "$1" = memory ]; then
   if ! mount -t overlay -o lowerdir=usr:srv trial mnt; then
@@ -62,14 +58,6 @@ if [ "$1" = memory ]; then
   umount mnt
 fi
 
-for path in /dev /proc /run /sys $ON_DISK; do
-  mkdir -p ".$path"
-  mount --rbind "$path" ".$path"
-done
-pivot_root . mnt
-cd /
-hash -r
-umount -l /mnt
-mount --make-rshared /
-/lib/systemd/systemd --version >/dev/null
+# shellcheck disable=SC2086 # It is a list of folders.
+switch_root $ON_DISK
 echo >/run/unpacked

@@ -6,6 +6,7 @@ import { DAY_MS, formatAgo, iso, toSentence } from '../../../contract/wording.ts
 import { listSome } from '../../backups/contents/list-some.ts';
 import type { SnapshotHistory } from '../store/catalog.ts';
 import { type Statement, needsRefresh, passed } from './statement.ts';
+import { isLostAddress } from '../../../contract/lost-server.ts';
 
 /** One or two failed nightly runs are normal for a laptop that travels. */
 export const WARN_AFTER_DAYS = { failed: 3, otherwise: 7 };
@@ -41,6 +42,7 @@ export function judgeFreshness(
   if (drift.length > 0) return [needsRefresh('warn', describeDrift(drift))];
   if (prerequisite !== 'images' && prerequisite !== 'config') return [];
   if (snapshot.host === null) return [passed('Read from a local file; drift not checked.')];
+  if (isLostAddress(snapshot.host.address)) return [passed('Read from a backup; drift not checked.')];
   // A refresh that fails repeats the drift that was known before, so its outcome does not show the failure.
   const error = last?.error ?? null;
   const hasFailed = error !== null;

@@ -13,6 +13,7 @@ import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
 import type { SshLogin } from '../../base/tool/ssh/ssh-route.ts';
+import { isLostAddress } from '../../../contract/lost-server.ts';
 
 /** The part of a data folder that reading production needs. */
 export interface SourceFolder {
@@ -76,7 +77,7 @@ export function addressOf(access: HostAccess | ShellAccess): string {
 export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
 
-function loginTo({ ssh, via, port }: TargetOf<'ssh'>, keyPath?: string): SshLogin {
+export function loginTo({ ssh, via, port }: TargetOf<'ssh'>, keyPath?: string): SshLogin {
   const options = Object.entries({ '-J': via, '-p': port, '-i': keyPath }).flatMap(([option, value]) =>
     value === undefined ? [] : [option, String(value)],
   );
@@ -101,6 +102,10 @@ export function logIn(access: HostAccess | ShellAccess, launcher: readonly strin
     const session = startSession('/bin/sh', ['-c', `${ready} /bin/sh`], toolEnvironment(env, ENGINE_VARIABLES));
     return { ...session, failure: async () => noShell(access, (await session.ended).stderr) };
   }
+  if (isLostAddress(place.ssh))
+    throw new EngineError('refused', 'The server was added from a backup, so there is no production to read.', {
+      hint: 'If it is still running, enter its SSH address in the system file.',
+    });
   const key = access.identity ?? place.identity;
   const keyPath = key === undefined ? key : keyPathOf(access, key);
   const session = startSshSession(

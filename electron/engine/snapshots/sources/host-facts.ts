@@ -4,6 +4,8 @@ import { isIP } from 'node:net';
 import type { SnapshotHost } from '../../../contract/snapshot.ts';
 import { processorOfMachine } from '../store/processors.ts';
 import type { ProductionHost } from './production-host.ts';
+import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
+import { isLostAddress } from '../../../contract/lost-server.ts';
 
 /** Docker and Podman number their bridges from these ranges, in the order in which networks are created. */
 const BRIDGE_ADDRESS = /^(?:172\.(?:1[7-9]|2\d|3[01])\.0|10\.8[89]\.\d+)\.1$/u;
@@ -25,6 +27,7 @@ export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost>
     ip_addresses: addresses
       .split(' ', MAX_VALUES)
       .filter((address) => isIP(address) !== 0 && !BRIDGE_ADDRESS.test(address))
+      .filter((address) => address !== SANDBOX_ADDRESS || !isLostAddress(host.address))
       .sort(),
   };
 }

@@ -2,9 +2,19 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
-import type { Deployment, SnapshotFile } from '../../../contract/snapshot.ts';
+import type { Deployment, SnapshotFile, SnapshotGap } from '../../../contract/snapshot.ts';
 
 export type OtherSystem = Deployment & { files: readonly Pick<SnapshotFile, 'path' | 'kind'>[] };
+
+/** A backup of a server's root that runs in a sandbox. */
+export interface ServerCopy {
+  shell: NonNullable<HostAccess['shell']>;
+  madeAt: number;
+  /** Production started these units, but the copy does not run them. */
+  idleUnits: readonly string[];
+  /** What the backup is known to lack. */
+  gaps: readonly SnapshotGap[];
+}
 
 export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSettings> {
   settings: Settings;
@@ -16,6 +26,8 @@ export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSetti
   measures?: boolean;
   /** The systems that are being added with it. A whole server leaves their data to them. */
   neighbours?: readonly OtherSystem[];
+  /** It is read in place of production. */
+  copy?: ServerCopy | undefined;
   onTime?: HostAccess['onTime'];
   onOutdatedScript?: HostAccess['onOutdatedScript'];
 }
@@ -32,6 +44,7 @@ export const fillerOf =
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
   const { settings, definition, baseDir, onTime, onOutdatedScript } = request;
+  if (request.copy !== undefined) return { folder, place: 'laptop', shell: request.copy.shell };
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
   if (place === undefined || !('ssh' in place))

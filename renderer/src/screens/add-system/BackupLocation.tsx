@@ -16,7 +16,7 @@ export function useBackupLocation() {
 
 export type BackupLocationState = ReturnType<typeof useBackupLocation>;
 
-interface Props extends Pick<ComponentProps<typeof PathField>, 'autoFocus' | 'required' | 'onPick'> {
+interface Props extends Pick<ComponentProps<typeof PathField>, 'autoFocus' | 'required' | 'onPick' | 'hint'> {
   location: BackupLocationState;
   /** Shown next to the path. */
   children?: ReactNode;

@@ -12,10 +12,11 @@ import { CheckField, memberOf, RadioField, SelectField, TextField } from '../../
 import { firstMissing, FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PathField } from '../../components/PathField.tsx';
-import { useCall } from '../../engine-context.ts';
+import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { HOST_KEY } from '../run/questions/texts.ts';
 import { ClusterFields } from './ClusterFields.tsx';
+import { RootBackupFields, useRootBackup } from './RootBackupFields.tsx';
 import { SOURCE, TEMPLATE } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 import { Example } from '../../../../electron/contract/demo.ts';
@@ -61,6 +62,8 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
     template: String(view.request?.template ?? route.template ?? ''),
   });
   const [by, setBy] = useYourName(view.by);
+  const { client } = useEngine();
+  const lost = useRootBackup();
   const kind = form.source;
   const ssh = `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}`;
   const only = [...(form.only.match(/[^\s,]+/gu) ?? [])];
@@ -74,6 +77,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
       all: !isOneSystem && form.namespace.trim() === '',
     },
     file: { from: form.file },
+    backup: { root_backup: lost.root, all: true },
   };
   const template = kind === 'kubernetes' ? Example.safeParse(form.template).data : undefined;
   const request = {
@@ -82,9 +86,17 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
     ...ofKind[kind],
     ...(template && { template }),
   };
-  const required = { ssh: form.address, kubernetes: form.context, file: form.file };
-  const scan = useCall('add.scan', { request, by }, onStarted);
-  const missing = firstMissing([required[kind], SOURCE.missing[form.source]], [by, SOURCE.missing.by]);
+  const required = { ssh: form.address, kubernetes: form.context, file: form.file, backup: lost.root.source.at };
+  const scan = useAction(async () => {
+    const typed = new TextEncoder().encode(lost.passphrase.take());
+    await client.call('add.scan', { request, by, ...(typed.length > 0 && { passphrase: typed }) });
+    onStarted();
+  });
+  const missing = firstMissing(
+    [required[kind], SOURCE.missing[form.source]],
+    [lost.isTimeValid, SOURCE.missing.time],
+    [by, SOURCE.missing.by],
+  );
   return (
     <>
       <PageHead title={SOURCE.title(route.name && systemName(route.name))} detail={SOURCE.detail}>
@@ -105,6 +117,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
             <SelectField {...TEMPLATE.field} {...field('template')} />
           )}
           {kind === 'file' && <PathField label={SOURCE.file} autoFocus required {...field('file')} />}
+          {kind === 'backup' && <RootBackupFields {...lost} />}
           {kind === 'ssh' && (
             <>
               <TextField {...SOURCE.address} mono autoFocus required {...field('address')} />

@@ -29,6 +29,7 @@ export const SOURCE = {
     { value: 'ssh', label: 'Server', detail: 'Its containers, services and cron jobs, over SSH' },
     { value: 'kubernetes', label: 'Kubernetes', detail: 'A whole cluster, or one namespace' },
     { value: 'file', label: 'Compose file', detail: 'No access to production, so drift is not checked' },
+    { value: 'backup', label: 'Backup of a lost host', detail: 'Its whole root, from Borg, restic, tar or a folder' },
   ],
   address: {
     label: 'SSH address',
@@ -54,6 +55,8 @@ export const SOURCE = {
     ssh: 'Enter the SSH address',
     kubernetes: 'Select a context',
     file: 'Choose the Compose file',
+    backup: 'Enter the location of the backup',
+    time: 'Enter a date and time with a time zone',
     by: 'Enter your name',
   },
   trust: 'Trust and scan',
@@ -62,6 +65,22 @@ export const SOURCE = {
   namespaceHint: 'Select one namespace.',
   candidate: (kind: string, name: string, detail: string) => `${kind} ${name}: ${detail}`,
 } as const;
+
+export const ROOT_BACKUP = {
+  hint: 'It is started in a sandbox without a network, which needs room for all its files.',
+  passphrase: 'Passphrase, if it has one',
+  time: {
+    label: 'Restore point before',
+    hint: 'After an attack, enter when it began.',
+    placeholder: '2026-03-14 09:30 UTC',
+  },
+  series: { label: 'Host or series', hint: 'If the repository has several.' },
+  sandbox: {
+    label: 'Sandbox host',
+    hint: 'If this laptop is too small, or does not run Linux.',
+    placeholder: 'ssh://root@spare.example.com',
+  },
+};
 
 export const ANSWERS = {
   title: 'Add a system from its backup',

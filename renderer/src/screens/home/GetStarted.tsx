@@ -1,5 +1,5 @@
 /** The ways from the first-launch page to a first system. */
-import { Box, FileText, Server } from 'lucide-react';
+import { ArchiveRestore, Box, FileText, Server } from 'lucide-react';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
@@ -9,7 +9,7 @@ import type { Route } from '../../app/route.ts';
 const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
 
 export function GetStarted() {
-  const { title, detail, server, cluster, file, add, drop } = GET_STARTED;
+  const { title, detail, server, cluster, file, lost, add, drop } = GET_STARTED;
   return (
     <div className="get-started">
       <section>
@@ -24,6 +24,7 @@ export function GetStarted() {
           <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
           <Tile to={{ screen: 'add-system', source: 'kubernetes' }} icon={<Box {...ICON} />} {...cluster} />
           <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />
+          <Tile to={{ screen: 'add-system', source: 'backup' }} icon={<ArchiveRestore {...ICON} />} {...lost} />
         </ul>
       </section>
       <div>

@@ -6,7 +6,7 @@ import type { FilePass } from '../../core/file-pass.ts';
 import { savedPathsOf } from '../../open/origin-of.ts';
 import { FileTransfer } from '../../transfer/file-transfer.ts';
 import { passOverExtracted } from '../../transfer/pass-over-tree.ts';
-import type { CreateDestination, DeliveredFiles, StartedTransfer } from '../file-delivery.ts';
+import { type CreateDestination, type DeliveredFiles, type StartedTransfer, deliverAll } from '../file-delivery.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import type { Staged } from '../staged.ts';
 import { FrozenFolder } from './frozen-folder.ts';
@@ -57,22 +57,8 @@ function sendPlain(
   return sendAll(passOverExtracted(folder), { request, isWanted, savedPaths: [], selected }, source, context);
 }
 
-async function sendAll(
-  pass: FilePass,
-  rules: ContentRules,
-  source: string,
-  context: BackupContext,
-): Promise<DeliveredFiles> {
-  const started = startTransfer(pass, rules, source, context);
-  const { transfer } = started;
-  try {
-    await transfer.read(context);
-    await transfer.accept();
-    const paths = transfer.listing.matches(rules.isWanted);
-    return paths.length === 0 ? { paths } : await started.settle(paths);
-  } finally {
-    await transfer.close();
-  }
+function sendAll(pass: FilePass, rules: ContentRules, source: string, context: BackupContext): Promise<DeliveredFiles> {
+  return deliverAll(startTransfer(pass, rules, source, context), rules.isWanted, context);
 }
 
 function startTransfer<Result>(

@@ -32,13 +32,14 @@ import { readServerUnits } from './server-units.ts';
 import { listTexts } from './settings-files.ts';
 import { timeZoneOf } from '../../../rebuild/time-zone.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
-import type { OtherSystem } from '../../../snapshots/sources/source-request.ts';
+import type { OtherSystem, ServerCopy } from '../../../snapshots/sources/source-request.ts';
 
 export interface ServerRequest {
   settings: SettingsOf<'server'>;
   /** The container systems that may be on this server. */
   others: readonly OtherSystem[];
   fetchFiles: FetchFiles;
+  copy?: ServerCopy | undefined;
   signal: AbortSignal;
 }
 
@@ -84,7 +85,7 @@ const distinct = (files: readonly ConfigFile[]): ConfigFile[] => [
 
 /** The small folders are still undecided; see `withBackedUp`. */
 export async function readWholeServer(host: ProductionHost, request: ServerRequest): Promise<Reading> {
-  const { settings } = request;
+  const { settings, copy = { idleUnits: [], gaps: [] } } = request;
   const { exclude = {} } = settings;
   const [release, listed] = await Promise.all([host.ask('release'), listUnits(host)]);
   if (release.status !== 0 || listed === null)
@@ -95,7 +96,9 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
   const { host: facts } = ofJobs.deployment;
   const jobs = [...jobsOf(ofJobs.deployment)];
   const excluded = Object.keys(exclude).flatMap((name) => [name, fullUnitName(name)]);
-  const units = await readServerUnits(host, listed.units, [...excluded, ...jobs.flatMap(({ unit }) => unit ?? [])]);
+  const idle = new Set<string>(copy.idleUnits);
+  const all = listed.units.map((unit) => (idle.has(unit.name) ? { ...unit, isActive: true } : unit));
+  const units = await readServerUnits(host, all, [...excluded, ...jobs.flatMap(({ unit }) => unit ?? [])]);
   const { services } = units;
   const databases = (await Promise.all(services.map((service) => readDatabaseServer(host, service)))).flat();
   const servers = databases.map(({ server }) => server);
@@ -126,7 +129,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     ...item,
     workloads: servers.filter(({ data_directory: folder }) => folder === item.path).map(({ id }) => id),
   }));
-  const gaps = [disks, tls, ...databases, ...services].flatMap((one) => one.gaps);
+  const gaps = [disks, tls, copy, ...databases, ...services].flatMap((one) => one.gaps);
   const { cronFiles, ...setup } = describeSetup({ ...disks, answers, packages, layout, units, jobs, fstab });
   const runtime: WholeServer = {
     kind: 'server',

@@ -1,0 +1,8 @@
+/** A server that is only known from a backup has no login. Its address is in a reserved domain that never resolves. */
+
+const DOMAIN = '.backup.invalid';
+
+export const lostAddressOf = (hostName: string): string =>
+  `root@${hostName.replace(/\..*/u, '').toLowerCase()}${DOMAIN}`;
+
+export const isLostAddress = (address: string | null | undefined): boolean => address?.endsWith(DOMAIN) === true;

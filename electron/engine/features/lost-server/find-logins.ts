@@ -1,0 +1,61 @@
+/** Finds the logins to a database in an application's settings, whatever their syntax. No side effects. */
+import type { KnownAccount } from '../../databases/server-engine.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+
+interface Setting {
+  key: string;
+  value: string;
+  place: number;
+}
+
+const COMMENT = /^\s*(?:#|;|\/\/|\/?\*)/u;
+const SETTING =
+  /\b([a-z][\w.-]{0,60})["']?\]? ?(?:=>|[=:]|(?<=["']),) ?(?:'((?:[^'\\]|\\.)*)'|"((?:[^"\\]|\\.)*)"|([^\s"';,{[]+))/giu;
+const ADDRESS = /:\/\/([\w.%-]+):([^\s"']+)@[^\s/"']*\/([\w-]+)/gu;
+const KEYS = {
+  database: /(?:db|database|(?<!user_?)name)$/iu,
+  user: /user(?:_?name)?$/iu,
+  password: /pass(?:wd|word)?$/iu,
+};
+/** The settings of one connection are this close to each other. */
+const MAX_DISTANCE = 10;
+const MAX_LINE_LENGTH = 1_000;
+
+const decode = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
+
+function parseLoosely(line: string): Omit<Setting, 'place'>[] {
+  const plain = line.replace(/\s+(=>?|:)/u, '$1').replace(/([=>:,])\s+/u, '$1 ');
+  return [...plain.replace(/^Environment="?/u, '').matchAll(SETTING)].map(
+    ([, key = '', single, double, bare = '']) => ({
+      key,
+      value: (single ?? double)?.replace(/\\(["'\\$])/gu, '$1') ?? bare,
+    }),
+  );
+}
+
+/** A file may also have the login to a mail server, so a similar key counts more than a near one. */
+function findBeside(database: Setting, settings: readonly Setting[], pattern: RegExp): string {
+  const distance = ({ place }: Setting): number => Math.abs(place - database.place);
+  const isAlike = ({ key }: Setting): boolean => database.key.startsWith(key.replace(pattern, ''));
+  const near = settings.filter((one) => distance(one) <= MAX_DISTANCE && pattern.test(one.key));
+  return near.toSorted((a, b) => Number(isAlike(b)) - Number(isAlike(a)) || distance(a) - distance(b))[0]?.value ?? '';
+}
+
+export function findLogins(text: string, databases: readonly string[]): KnownAccount[] {
+  const lines = text.split('\n').filter((line) => line.length < MAX_LINE_LENGTH && !COMMENT.test(line));
+  const settings = lines.flatMap(parseLoosely).map((setting, place) => ({ ...setting, place }));
+  const ofSettings = settings
+    .filter(({ key, value }) => KEYS.database.test(key) && databases.includes(value))
+    .map((database) => ({
+      user: findBeside(database, settings, KEYS.user),
+      password: findBeside(database, settings, KEYS.password),
+      databases: [database.value],
+    }));
+  const ofAddresses = [...lines.join('\n').matchAll(ADDRESS)].flatMap(([, user = '', password = '', name = '']) =>
+    databases.includes(name) ? { user: decode(user), password: decode(password), databases: [name] } : [],
+  );
+  // The administrator's own login must keep working, and a variable is no password.
+  const isUsable = ({ user, password }: KnownAccount): boolean =>
+    /^(?!(?:root|postgres)$)[\w.-]{1,63}$/u.test(user) && !/^(?:\$\w+|\$\{.*|\$|.*\()?$/u.test(password);
+  return [...ofAddresses, ...ofSettings].filter(isUsable);
+}

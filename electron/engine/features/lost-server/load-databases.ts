@@ -1,0 +1,109 @@
+/** Gives the copy of a lost server the databases and accounts whose data directory the backup leaves out. */
+import { posix } from 'node:path';
+import { call } from './call.ts';
+import { type EngineWithServer, SERVER_ENGINES } from '../../databases/registry.ts';
+import type { CopyHost } from './copy-host.ts';
+import type { RestoredRoot } from './restore-root.ts';
+import { seriesPattern } from '../../backups/names/series.ts';
+import type { KnownAccount } from '../../databases/server-engine.ts';
+import { findLogins } from './find-logins.ts';
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import { gap } from '../../snapshots/sources/gaps.ts';
+
+export interface EmptyServer {
+  engine: EngineWithServer;
+  functions: string;
+}
+
+/** Call this before the host boots. */
+export async function initialiseDatabases(host: CopyHost): Promise<EmptyServer[]> {
+  const empty: EmptyServer[] = [];
+  for (const engine of SERVER_ENGINES) {
+    const { packaged } = engine.server;
+    if (packaged === undefined) continue;
+    const absent = await host.run(call('list_absent', packaged.fromDumps));
+    for (const [product = '', version = '', ...folder] of absent.map((line) => line.split(' ')))
+      await host.run(`set -e\n${packaged.initialise}`, [folder.join(' '), product, version]);
+    if (absent.length > 0) empty.push({ engine, functions: packaged.fromDumps });
+  }
+  return empty;
+}
+
+/** Returns the latest dump of each series, oldest first. */
+function selectDumps({ dumps, paths }: RestoredRoot, engine: EngineWithServer): string[] {
+  const timeOf = (path: string): number => paths.get(path)?.mtimeMs ?? 0;
+  const own = dumps.flatMap(({ path, format }) => (Object.hasOwn(engine.staging.formats, format) ? path : []));
+  const sorted = own.toSorted((a, b) => timeOf(a) - timeOf(b));
+  const latest = new Map(sorted.map((path) => [seriesPattern(path), path]));
+  return sorted.filter((path) => latest.get(seriesPattern(path)) === path);
+}
+
+const databaseNamedLike = (path: string): string => posix.basename(path).replace(/(?:[-_]\d{4}|\.).*/u, '');
+
+async function searchSettings(
+  host: CopyHost,
+  databases: readonly string[],
+): Promise<(KnownAccount & { file: string })[]> {
+  const found = new Map<string, KnownAccount & { file: string }>();
+  for (const file of await host.run(call('list_settings_with'), [], databases.join('\n')))
+    for (const login of findLogins(await host.read(file), databases)) {
+      const known = found.get(login.user) ?? { ...login, file };
+      if (known.password === login.password)
+        found.set(login.user, { ...known, databases: [...new Set([...known.databases, ...login.databases])] });
+    }
+  return [...found.values()];
+}
+
+async function createAccounts(
+  host: CopyHost,
+  { engine, functions }: EmptyServer,
+  databases: string[],
+): Promise<SnapshotGap[]> {
+  const { logins } = engine.server;
+  if (logins === undefined || (await host.run(call('list_accounts', functions))).length > 0) return [];
+  const texts: string[] = [];
+  const served: string[] = [];
+  for (const account of await searchSettings(host, databases)) {
+    // An error could quote the password.
+    const { status } = await host.ask(
+      call('run_sql', functions),
+      [],
+      `${logins.create(account, account.file).join(';\n')};`,
+    );
+    if (status !== 0) continue;
+    served.push(...account.databases);
+    texts.push(
+      `the ${engine.family} account ${account.user}. A rebuild creates it with the password in ${account.file}: ${logins.describe(account)}`,
+    );
+  }
+  for (const line of await host.run(call('admit_local_accounts', functions))) {
+    const [database = '', statement = ''] = line.split('\t');
+    served.push(database);
+    texts.push(
+      `the account of the database ${database}. A rebuild creates it for the Unix account of the same name: ${statement};`,
+    );
+  }
+  for (const database of databases.filter((name) => !served.includes(name))) {
+    const statement = logins.describe({ user: 'USER', databases: [database] });
+    texts.push(
+      `the accounts of the ${engine.family} database ${database}, and no settings name one. If it has a client, run after the rebuild: ${statement}`,
+    );
+  }
+  return texts.map((text) => gap('keys', 'warn', `The backup lacks ${text}`));
+}
+
+export async function loadDatabases(host: CopyHost, server: EmptyServer, root: RestoredRoot): Promise<SnapshotGap[]> {
+  const { engine, functions } = server;
+  const lost = (text: string): SnapshotGap => gap('backups', 'fail', text, `dumps:${engine.id}`);
+  const gaps: SnapshotGap[] = [];
+  for (const path of selectDumps(root, engine)) {
+    const { status } = await host.ask(call('load_dump', functions), [`/${path}`, databaseNamedLike(path)]);
+    if (status !== 0) gaps.push(lost(`The dump /${path} did not load into the server's own ${engine.family}.`));
+  }
+  const databases = (await host.ask(call('list_databases', functions))).stdout.match(/.+/gu) ?? [];
+  if (databases.length > 0) return [...gaps, ...(await createAccounts(host, server, databases))];
+  return [
+    ...gaps,
+    lost(`The backup has neither the data directory of ${engine.family} nor a usable dump, so it comes back empty.`),
+  ];
+}

@@ -1,0 +1,145 @@
+/** Streams all files of a restore point into a throwaway host, with their numeric owners. */
+import { randomBytes } from 'node:crypto';
+import { EngineError, describeError, toEnvelope } from '../../../contract/errors.ts';
+import type { ListedPath } from '../../backups/transfer/file-listing.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { RestoreRequest } from '../../checks/restore-test/restore-to-target.ts';
+import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import { DATA_DISK } from '../../sandbox/scripts/disk-folders.ts';
+import type { FileOwner } from '../../backups/core/restored-files.ts';
+import type { CopyHost } from './copy-host.ts';
+import { type DataReceiver, type SentData, ReceiverFailed } from '../../backups/core/data-receiver.ts';
+import { type CreateDestination, type StartedTransfer, deliverAll } from '../../backups/restore/file-delivery.ts';
+import type { FilePass } from '../../backups/core/file-pass.ts';
+import { TargetFolder } from '../../backups/restore/for-step/target-folder.ts';
+import { FileTransfer } from '../../backups/transfer/file-transfer.ts';
+import { planLocalFolder } from '../../backups/transfer/local-folder.ts';
+import { passOverExtracted } from '../../backups/transfer/pass-over-tree.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+import { buildSpec } from '../../backups/recognise/build-spec.ts';
+import { verdictFromError } from '../../backups/core/finding-of.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { FILES } from '../../backups/contents/content.ts';
+import { type BackupRestoreRequest, levelOfCopy } from '../../backups/restore/staged.ts';
+import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
+import { stageBackup, judgeStaging } from '../../backups/restore/stage-backup.ts';
+import { explainNothingStaged } from '../../backups/restore/conclude-restore.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { trackProgress } from '../../backups/core/track-progress.ts';
+import { removeAfter, createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
+
+export interface RestoredRoot {
+  /** Where the backup's top folder is in the host. */
+  folder: string;
+  paths: ReadonlyMap<string, ListedPath>;
+  dumps: { path: string; format: BackupEngine }[];
+}
+
+export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'passphrase' | 'signal' | 'onProgress'> {
+  copy: DatedRestorePoint;
+}
+
+const STAGING = { room: `${DATA_DISK}/`, new: 'backup' };
+const FOLDER = STAGING.room + STAGING.new;
+const EXTRACT = `tar -x -p -f - --numeric-owner --acls --xattrs --xattrs-include='*' --warning=no-timestamp -C "$1"`;
+/** The last id that a throwaway host has an account for. */
+const NOBODY = 65_534;
+
+function ownerOf({ recorded, mode }: ListedPath): FileOwner {
+  const owner = recorded ?? { uid: 0, gid: 0, mode };
+  return { ...owner, uid: Math.min(owner.uid, NOBODY), gid: Math.min(owner.gid, NOBODY) };
+}
+
+function receiverOf(host: CopyHost): DataReceiver {
+  const run = async (script: string, args: readonly string[], input?: SentData): Promise<void> => {
+    await host.run(script, args, input && { stream: input.stream }).catch((thrown: unknown) => {
+      throw new ReceiverFailed(describeError(thrown));
+    });
+  };
+  return {
+    open: () => run('rm -rf "$1" && mkdir "$1"', [FOLDER]).then(() => STAGING),
+    send: (data) => run(EXTRACT, [FOLDER], data),
+    run: ({ script, args, input }) => run(script, args, input),
+  };
+}
+
+function destinationOf(host: CopyHost, onListed: (paths: RestoredRoot['paths']) => void): CreateDestination {
+  return (_, context) => {
+    function start<Result>(pass: FilePass<Result>): StartedTransfer<Result> {
+      const folder = new TargetFolder(receiverOf(host), '', context.clock.now());
+      const transfer = new FileTransfer(pass, folder, (_path, file) => ownerOf(file));
+      const settle = async (paths: string[]) => {
+        await transfer.settle(planLocalFolder(transfer.listing, ownerOf), context);
+        await folder.promote('');
+        onListed(transfer.listing.paths);
+        return { paths };
+      };
+      return { transfer, settle };
+    }
+    return {
+      start,
+      async takeExtracted(files) {
+        const top = await files.onDisk(files.list.map(({ name }) => name));
+        return deliverAll(start(passOverExtracted(top, await files.owners?.())), () => true, context);
+      },
+    };
+  };
+}
+
+function notRestored({ outcome, summary }: { outcome: string; summary: string }): EngineError {
+  return new EngineError(outcome === 'fail' ? 'bad' : 'refused', summary, {
+    hint: outcome === 'fail' ? 'Select an earlier restore point with --time.' : 'Fix this, then try again.',
+  });
+}
+
+async function sendFiles(host: CopyHost, request: RootRequest, context: BackupContext): Promise<RestoredRoot> {
+  const { backup, copy } = request;
+  const spec = await buildSpec(request, copy, context).catch((thrown: unknown) =>
+    verdictFromError(thrown, context.signal),
+  );
+  if ('outcome' in spec) throw notRestored(spec);
+  const root: RestoredRoot = { folder: FOLDER, paths: new Map(), dumps: [] };
+  if (FORMATS[spec.engine].content !== FILES) return root;
+  const order: BackupRestoreRequest = {
+    target: { kind: 'folder', at: FOLDER },
+    only: null,
+    database: undefined,
+    takesOwners: () => false,
+    destination: destinationOf(host, (paths) => (root.paths = paths)),
+  };
+  const level = levelOfCopy(backup, copy, spec.engine);
+  const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
+  context.signal.throwIfAborted();
+  if (staging.staged.length === 0) throw notRestored(explainNothingStaged(judgeStaging(staging), order));
+  const dumps = staging.nodes.flatMap(({ part, node }) =>
+    node.state === 'opened' ? { path: part, format: node.engine } : [],
+  );
+  return { ...root, dumps };
+}
+
+/** @throws EngineError `bad` if the restore point is corrupt */
+export function restoreRoot(
+  { proofs, journal }: DataFolder,
+  host: CopyHost,
+  request: RootRequest,
+): Promise<RestoredRoot> {
+  const { backup, copy, by } = request;
+  const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: 'sandbox', only: null, copy: copy.name };
+  const record = (type: 'restore.started' | 'restore.ended', data: Record<string, string>): void => {
+    journal.append({ type, run: null, actor: 'engine', data: { ...about, ...data } });
+  };
+  return proofs.withContext(backup.source, request, async (context) => {
+    const { report } = trackProgress(context.clock, request.onProgress);
+    record('restore.started', { at: backup.pattern, by });
+    try {
+      const root = await removeAfter(createTemporaryFolder(context.scratchDir), (scratchDir) =>
+        sendFiles(host, request, { ...context, scratchDir, hidesData: true, progress: report }),
+      );
+      record('restore.ended', { outcome: 'pass', written: 'all' });
+      return root;
+    } catch (thrown) {
+      record('restore.ended', { outcome: 'unknown', error: toEnvelope(thrown).code });
+      throw thrown instanceof ReceiverFailed ? new EngineError('refused', thrown.message) : thrown;
+    }
+  });
+}

@@ -1,0 +1,95 @@
+/** Starts a backup of a server's root in a sandbox, so that the readers of production can scan it. */
+import { posix } from 'node:path';
+import { listAbsentMounts } from '../../backups/parts/absent-mounts.ts';
+import { call } from './call.ts';
+import type { ServerCopy } from '../../snapshots/sources/source-request.ts';
+import { type RootRequest, type RestoredRoot, restoreRoot } from './restore-root.ts';
+import { CopyHost } from './copy-host.ts';
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import { gap } from '../../snapshots/sources/gaps.ts';
+import { parseOldNetwork, NETWORK_FILE } from './old-network.ts';
+import { parseDaemonSettings, listRunning, startContainers } from './start-containers.ts';
+import { isOwnUnit } from '../../platforms/server/name-patterns.ts';
+import { ENTER_BACKUP, BOOT_BACKUP } from '../../sandbox/scripts/host-scripts.ts';
+import { initialiseDatabases, loadDatabases } from './load-databases.ts';
+import { lostAddressOf } from '../../../contract/lost-server.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { findRoot } from './find-root.ts';
+
+export interface RunningCopy extends ServerCopy {
+  stop(): Promise<void>;
+}
+
+interface CopyRequest extends RootRequest {
+  sandbox: string | null;
+  onStage(doing: string): void;
+}
+
+const ENABLED_UNIT = /^etc\/systemd\/system\/[^/]+\.wants\/[\w:@.-]+$/u;
+/** The others would configure disks and networks that a sandbox does not have. */
+const HARMLESS_OWN_UNIT = /^(?:ssh|dbus)/u;
+
+async function findAbsentMounts(host: CopyHost, { paths }: RestoredRoot): Promise<SnapshotGap[]> {
+  const settings = { fstab: await host.read('/etc/fstab'), pctConf: await host.read('/etc/vzdump/pct.conf') };
+  const hasFiles = (folder: string): boolean => [...paths.keys()].some((path) => `/${path}`.startsWith(`${folder}/`));
+  return listAbsentMounts(settings, hasFiles).map(({ path, source }) =>
+    gap(
+      'backups',
+      'warn',
+      `${path} was mounted from ${source}, and the backup has none of its files.`,
+      `mount:${path}`,
+    ),
+  );
+}
+
+async function boot(host: CopyHost, root: RestoredRoot, { copy, onStage }: CopyRequest): Promise<ServerCopy> {
+  const read = (...paths: string[]): Promise<string> => host.read(...paths.map((path) => root.folder + path));
+  const matching = (pattern: RegExp): string[] => [...root.paths.keys()].filter((path) => pattern.test(path));
+  const network = parseOldNetwork({
+    hostname: await read('etc/hostname'),
+    hosts: await read('etc/hosts'),
+    network: await read(...matching(NETWORK_FILE)),
+  });
+  const daemon = parseDaemonSettings(await read('etc/docker/daemon.json'));
+  const enabled = matching(ENABLED_UNIT).map((path) => posix.basename(path));
+  const masked = enabled.filter((name) => isOwnUnit(name) && !HARMLESS_OWN_UNIT.test(name));
+  onStage(`Starting ${network.name} in a sandbox`);
+  const args = [root.folder, network.name, network.interface, network.addresses.join(' '), masked.join(' ')];
+  await host.run(ENTER_BACKUP, args, JSON.stringify(daemon));
+  const containers = await listRunning(host, daemon['data-root']);
+  const emptyServers = await initialiseDatabases(host);
+  await host.run(BOOT_BACKUP);
+  const gaps = await findAbsentMounts(host, root);
+  for (const server of emptyServers) gaps.push(...(await loadDatabases(host, server, root)));
+  await host.run(call('start_again'));
+  gaps.push(...(await startContainers(host, root, daemon['data-root'], containers)));
+  const failed = [...new Set(await host.run(call('list_failed')))].filter((name) => !isOwnUnit(name));
+  for (const name of failed)
+    gaps.push(gap('config', 'warn', `${name} does not stay up when the backup is started in a sandbox.`, name));
+  return {
+    shell: { address: lostAddressOf(network.name), start: () => host.startShell() },
+    madeAt: Date.parse(copy.made_at),
+    idleUnits: [...failed, ...enabled.filter((name) => name.endsWith('.timer'))],
+    gaps,
+  };
+}
+
+/** @throws EngineError if the backup has no whole server, or cannot be started here */
+export async function startServerCopy(folder: DataFolder, request: CopyRequest): Promise<RunningCopy> {
+  const { signal } = request;
+  const host = await CopyHost.start(folder, request.sandbox, request.copy.size);
+  // The next host removes what this one leaves.
+  const stop = (): Promise<void> => host.stop().catch(() => {});
+  const cancel = (): void => void stop();
+  signal?.addEventListener('abort', cancel);
+  try {
+    const root = findRoot(await restoreRoot(folder, host, request));
+    return { ...(await boot(host, root, request)), stop };
+  } catch (thrown) {
+    await stop();
+    signal?.throwIfAborted();
+    throw thrown;
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+  }
+}

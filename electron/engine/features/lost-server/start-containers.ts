@@ -1,0 +1,69 @@
+/** Starts the containers in the copy of a lost server, and names those that the backup cannot bring back. */
+import { z } from 'zod';
+import { call } from './call.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import type { CopyHost } from './copy-host.ts';
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import { gap } from '../../snapshots/sources/gaps.ts';
+import type { RestoredRoot } from './restore-root.ts';
+
+/** The settings that say where Docker's images and networks are. The others may not work in a sandbox. */
+const DaemonSettings = z.object({
+  'data-root': z.string().default('/var/lib/docker'),
+  'storage-driver': z.unknown().optional(),
+  'default-address-pools': z.unknown().optional(),
+  features: z.unknown().optional(),
+  bip: z.unknown().optional(),
+});
+
+const COMPOSE_FILE = /^(?:etc|home|opt|root|srv|docker|data)\/(?:[^/.][^/]*\/){0,3}(?:docker-)?compose\.ya?ml$/u;
+const MAX_FILES = 100;
+
+export const parseDaemonSettings = (text: string) =>
+  DaemonSettings.safeParse(parseJson(text)).data ?? DaemonSettings.parse({});
+
+/** Call this before the host boots, because Docker then marks them as stopped. */
+export async function listRunning(host: CopyHost, engineFolder: string): Promise<{ id: string; image: string }[]> {
+  const lines = await host.run(call('list_running_containers'), [engineFolder]);
+  return lines.map((line) => line.split(' ')).map(([id = '', image = '']) => ({ id, image }));
+}
+
+const notRebuilt = (why: string): SnapshotGap =>
+  gap(
+    'config',
+    'fail',
+    `${why} After the rebuild, restore their volumes with "blackstart restore", and create them again.`,
+    'containers',
+  );
+
+async function listComposeImages(host: CopyHost, { paths }: RestoredRoot): Promise<string[]> {
+  const files = [...paths.keys()].filter((path) => COMPOSE_FILE.test(path)).slice(0, MAX_FILES);
+  const { stdout } = await host.ask('cd /; grep -h image: "$@" /dev/null', files);
+  return stdout.match(/(?<=^[^#\n]{0,80}\bimage: {1,9}["']?)[\w./:@${}-]+/gmu) ?? [];
+}
+
+export async function startContainers(
+  host: CopyHost,
+  root: RestoredRoot,
+  engineFolder: string,
+  running: readonly { id: string; image: string }[],
+): Promise<SnapshotGap[]> {
+  const gaps: SnapshotGap[] = [];
+  const images = new Set<string>();
+  for (const { id, image } of running)
+    if ((await host.ask('timeout 120 docker start -- "$1"', [id])).status !== 0) images.add(image);
+  if (images.size > 0)
+    gaps.push(
+      notRebuilt(`Some containers do not start from the backup. It may lack their images: ${[...images].join(', ')}.`),
+    );
+  if (root.paths.has('usr/bin/docker') && !root.paths.has(`${engineFolder.slice(1)}/containers`)) {
+    const named = [...new Set(await listComposeImages(host, root))].join(', ');
+    const which = named === '' ? '' : ` The Compose files need these images: ${named}.`;
+    gaps.push(notRebuilt(`The backup lacks the containers in ${engineFolder}, so they are not rebuilt.${which}`));
+  }
+  const ofOthers =
+    /^(?:var\/lib|home\/[^/]+\/\.local\/share)\/containers\/storage\/\w+-containers\/\w{64}$|\/\.local\/share\/docker\/containers\/\w+$/u;
+  if ([...root.paths.keys()].some((path) => ofOthers.test(path)))
+    gaps.push(notRebuilt('The containers of Podman and rootless Docker cannot be read from a backup.'));
+  return gaps;
+}

@@ -1,0 +1,48 @@
+// @needs hosts
+/** A server that Blackstart never saw comes back from its borgmatic repository. */
+import { expect, it } from 'vitest';
+import { FIRST_START_MS } from '../support/hosts/host-lab.ts';
+import { REPOSITORY, startLostServerLab } from '../support/hosts/lost-server.ts';
+import { runProgram } from '../support/hosts/shell.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+useCheapScryptStandIn();
+
+const PASSWORD = 'made-up-password-of-the-clerk';
+/** The largest files that nothing here uses are left out, to save time. */
+const BORGMATIC = `location:
+  source_directories: [/]
+  repositories: [${REPOSITORY.path}]
+  exclude_patterns: [/proc, /sys, /dev, /run, /tmp, /mnt, /var/cache, /var/lib/apt/lists, /var/lib/postgresql/15,
+    /usr/share/doc, /usr/share/locale, /usr/share/man, /usr/share/i18n, '*/bitcode', '*/libLLVM*', '*/libz3*', '*/__pycache__']
+storage: { encryption_passphrase: ${REPOSITORY.passphrase}, compression: none }
+hooks:
+  postgresql_databases: [{ name: club, hostname: localhost, username: clerk, password: ${PASSWORD} }]
+`;
+const SETUP = `useradd --create-home --shell /bin/bash mara; echo Minutes >~mara/minutes.txt
+install -d -o mara -m 700 ~mara/.ssh; install -o mara -m 600 ~/.ssh/authorized_keys ~mara/.ssh
+printf 'export %s\\n' PGHOST=localhost PGDATABASE=club PGUSER=clerk PGPASSWORD=${PASSWORD} >/etc/club.env
+cd /; systemctl start postgresql@15-main
+runuser -u postgres -- psql -c "CREATE USER clerk PASSWORD '${PASSWORD}'" -c 'CREATE DATABASE club OWNER clerk'
+(. /etc/club.env; psql -c "CREATE TABLE members AS SELECT 1 AS id, 'Lund' AS name")
+echo '/dev/sdb1 /srv/photos ext4 defaults 0 2' >>/etc/fstab
+BORG_PASSPHRASE=${REPOSITORY.passphrase} borg init --encryption repokey-blake2 ${REPOSITORY.path}; borgmatic create`;
+
+it('names what the backup lacks, and lets a user log in to her data', { timeout: FIRST_START_MS }, async () => {
+  const { lab, laptop, loseAndAdd, recover } = await startLostServerLab();
+  const old = await lab.startHost({ name: 'club', systemd: 'bare', packages: ['borgmatic', 'postgresql'] });
+  await old.write('/etc/borgmatic/config.yaml', BORGMATIC);
+  await old.run(SETUP);
+
+  const added = await loseAndAdd(old, '--no-rehearse');
+  expect(added).toContain('Production was never measured');
+  expect(added).toMatch(/lacks the PostgreSQL account clerk.*CREATE ROLE "clerk"/u);
+  expect(added).toContain('/srv/photos was mounted from /dev/sdb1');
+  expect(added).not.toContain(PASSWORD);
+  expect(filesWith(laptop.data, PASSWORD)).toEqual([]);
+
+  const { address } = await recover();
+  const work = "cat minutes.txt; . /etc/club.env; psql -Atc 'SELECT name FROM members'";
+  expect(await runProgram(['ssh', '-F', lab.sshConfig, `mara@${address}`, work])).toBe('Minutes\nLund\n');
+});
