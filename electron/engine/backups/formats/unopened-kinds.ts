@@ -26,16 +26,12 @@ export interface UnopenedKind {
   findFault?(at: string, marks: readonly string[], place: BackupLocation): Promise<FoundFault | null>;
 }
 
-const unsupportedFormat = (
-  title: string,
-  marks: UnopenedKind['marks'],
-  isDatabase: boolean,
-  command: string,
-): UnopenedKind => ({
+/** @param how The maker's commands that turn the backup into a folder. */
+const ofOtherTool = (title: string, marks: UnopenedKind['marks'], how: string): UnopenedKind => ({
   title,
   marks,
-  isDatabase,
-  advice: `This backup format is not supported (${title}). Test it with: ${command}`,
+  isDatabase: false,
+  advice: `This backup format is not supported (${title}). Restore it to a folder, then use that folder as the backup. ${how}`,
 });
 const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind => ({
   title: `${server} data directory`,
@@ -62,23 +58,65 @@ export const SPANNED_ZIP: UnopenedKind = {
     'Split zip archives are not supported. Join the volumes, then test the resulting file: zip -s 0 NAME.zip --out JOINED.zip',
 };
 
+const DUPLICATI_FILE = /\/[^/]+-(?:\d{8}T\d{6}Z\.dlist|[bi][\da-f]+\.d(?:block|index))\.\w+(?:\.\w+)?$/u;
+/** Each of its volumes is a valid zip archive, even if the others are lost. */
+export const DUPLICATI = ofOtherTool(
+  'Duplicati backup',
+  { folder: DUPLICATI_FILE, members: DUPLICATI_FILE },
+  'Run: duplicati-cli restore URL "*" --restore-path=FOLDER --restore-permissions=true',
+);
+
+const PBS_GROUP = '/(?:vm|ct|host)/[^/]+';
+const PBS_SNAPSHOT = String.raw`${PBS_GROUP}/\d{4}-\d\d-\d\dT\d\d.\d\d.\d\dZ`;
+/** In a namespace, a listing may end at the snapshot's folder. */
+const PBS_FILE = String.raw`(?:/ns/[^/]+)*${PBS_SNAPSHOT}/[^/]+\.(?:[df]idx|blob)$|(?:/ns/[^/]+)+${PBS_SNAPSHOT}$|/\.chunks/[\da-f]{4}/[\da-f]{64}$`;
+/** Matches a whole backup store, or the copy of one volume's folder. */
+const LONGHORN_FILE =
+  /(?<=\/backupstore)\/volumes\/[\da-f]{2}(?:\/[\da-f]{2}(?:\/.*)?)?$|\/backups\/backup_backup-[\da-f]{16}\.cfg$/u;
+const EACH_STREAM = 'Decompress the full stream and each incremental one, and run for each in order:';
+
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
-  unsupportedFormat(
+  ofOtherTool(
     'Kopia repository',
     { folder: /\/kopia\.repository(?:\.f)?$/u },
-    false,
-    'kopia snapshot verify --verify-files-percent=100',
+    'Connect to the repository, then run: kopia restore SNAPSHOT FOLDER',
+  ),
+  DUPLICATI,
+  ofOtherTool(
+    'Proxmox Backup Server datastore',
+    { folder: new RegExp(PBS_FILE, 'u'), members: new RegExp(`${PBS_FILE}|${PBS_GROUP}/owner$`, 'u') },
+    'For a VM, mount the device from "proxmox-backup-client map SNAPSHOT DISK.img". Otherwise run: proxmox-backup-client restore SNAPSHOT root.pxar FOLDER --repository HOST:DATASTORE',
+  ),
+  ofOtherTool(
+    'Longhorn backup',
+    { folder: LONGHORN_FILE },
+    'Run this in the longhorn-engine image, then mount volume.raw: longhorn backup restore-to-file "URL?backup=BACKUP&volume=VOLUME" --output-file volume.raw --output-format raw',
+  ),
+  ofOtherTool(
+    'ZFS send stream',
+    // The first record has the magic number 0x2F5BACBAC, in the sender's byte order.
+    { bytes: /^\0{4}.{4}(?:\xac\xcb\xba\xf5\x02\0{3}|\0{3}\x02\xf5\xba\xcb\xac)/su },
+    `${EACH_STREAM} zfs receive -o mountpoint=FOLDER -o readonly=on POOL/NEW < FILE`,
+  ),
+  ofOtherTool('Btrfs send stream', { bytes: /^btrfs-stream\0/u }, `${EACH_STREAM} btrfs receive -f FILE FOLDER`),
+  ofOtherTool(
+    'Proxmox VMA archive',
+    { bytes: /^VMA\0/u },
+    'Decompress it, run this, then mount the raw disks: vma extract FILE.vma DISKS',
   ),
   {
-    ...unsupportedFormat(
-      'WAL-G backup of PostgreSQL',
-      { folder: /\/basebackups_005\/.+$/u },
-      true,
-      'wal-g backup-fetch',
-    ),
+    title: 'lzop file',
+    marks: { bytes: /^\x89LZO\0/u },
+    isDatabase: false,
+    advice: 'lzop compression is not supported. Decompress the file, then test the result: lzop -d FILE',
+  },
+  {
+    title: 'WAL-G backup of PostgreSQL',
+    marks: { folder: /\/basebackups_005\/.+$/u },
+    isDatabase: true,
+    advice: 'This backup format is not supported (WAL-G backup of PostgreSQL). Test it with: wal-g backup-fetch',
     findFault: findWalGFault,
   },
-  unsupportedFormat('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
   dataFolder(
     'MariaDB or MySQL',
     /\/(?:ibdata1|mysql\.ibd|aria_log_control|mysql\/user\.frm)$/u,

@@ -1,4 +1,5 @@
 /** Finds evidence in a backup's files that data is missing from it. Individual files are reported by count only. */
+import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -9,10 +10,13 @@ import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
+import { listAbsentMounts } from './absent-mounts.ts';
 
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
 const DEEPEST_LINK = 4;
+const PCT_CONF = /(?<=^(?:[^/]+\/)?)etc\/vzdump\/pct\.conf$/u;
+const MAX_PCT_BYTES = 1024 * 1024;
 /** Limited because a streamed backup must write files to disk to verify them against a checksum list. */
 const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
@@ -24,7 +28,26 @@ export async function findGapsInFiles(
 ): Promise<string[]> {
   const common = commonFolder(listWholeBackup(files));
   const mismatches = await verifyChecksumLists(files, common, context, isJudged);
-  return [...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged), ...mismatches];
+  const mounts = await findAbsentMounts(files, isJudged);
+  return [...mounts, ...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged), ...mismatches];
+}
+
+/** An fstab is no evidence here, because a backup that includes /etc need not be one of the whole server. */
+async function findAbsentMounts(files: RestoredFiles, isJudged: PathFilter): Promise<string[]> {
+  const config = files.list.find(({ name, size }) => PCT_CONF.test(name) && size <= MAX_PCT_BYTES);
+  if (config === undefined || !isAvailable(files, config.name)) return [];
+  const folder = await files.onDisk([config.name]);
+  const pctConf = attempt(() => readFileSync(join(folder, config.name), 'utf8'));
+  const root = config.name.replace(PCT_CONF, '');
+  const all = listWholeBackup(files);
+  const hasFiles = (path: string): boolean => all.some(({ name }) => `${name}/`.startsWith(`${root}${path.slice(1)}/`));
+  const names = listAbsentMounts({ pctConf }, hasFiles)
+    .filter(({ path }) => isJudged(`${root}${path.slice(1)}`))
+    .map(({ path, source }) => `${toDisplayName(path)} (from ${toDisplayName(source)})`);
+  if (names.length === 0) return [];
+  return [
+    `The container mounts ${names.join(', ')}, but the backup has no files there. vzdump skips bind mounts, and volumes without backup=1. Back up those files separately`,
+  ];
 }
 
 /** Docker keeps a device file next to its volumes, and creates it again on a new host. */

@@ -14,7 +14,7 @@ import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 import type { Reading, ReadTask } from '../core/reading.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupReader } from '../formats/format.ts';
-import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
+import { DUPLICATI, SPANNED_ZIP } from '../formats/unopened-kinds.ts';
 import { readFile } from './read-file.ts';
 import type { CopyLocation } from './taken-copy.ts';
 
@@ -32,6 +32,9 @@ export async function readLatest(task: ReadTask, source: CopySource, reader: Bac
     return unreadable.length > 0
       ? unknown('no-permission', unreadable.join(' '), emptyBackupFacts(spec, at))
       : noBackup(source.place.isLocal ? at : spec.at, spec, unfinished);
+  // A saved check may name the format zip.
+  if (DUPLICATI.marks.folder?.test(newest.at) === true)
+    return unknown('unsupported', DUPLICATI.advice, emptyBackupFacts(spec, newest.at));
   const refusal = await readFirstComplete(task, source, reader);
   if (refusal !== null || isNamedAlone || reading.isBroken) return refusal;
   const missing = await warnOfMissingCopies({ newest, copies }, unfinished, [], source.place).catch(

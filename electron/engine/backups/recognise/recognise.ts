@@ -284,7 +284,9 @@ async function recogniseSeries(
     ...(isExact(copy) ? { revision: revisionOf(copy) } : {}),
   }));
   const { engine, version, layers, cipher, needs = null, fault } = kind;
-  const line = describeBackup(own.title, copies, context.clock.now());
+  // The blocks of another tool's store are not all listed, so its size is unknown.
+  const isMeasured = newest.folder?.unopened?.isDatabase !== false;
+  const line = describeBackup(own.title, isMeasured ? copies : [], context.clock.now());
   return {
     source,
     name: backupName(newest.at),

@@ -132,7 +132,8 @@ export function timestampCopy(
   place: BackupLocation,
   listedAs?: string,
 ): TimestampedRestorePoint {
-  const name = item.at.slice(base.length).replace(/^\//u, '');
+  // The address may be inside the backup's folder.
+  const name = item.at.slice(base.length).replace(/^\//u, '') || posix.basename(item.at);
   const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
   const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);
   const mtimeMs = stated?.at ?? item.mtimeMs;

@@ -87,6 +87,8 @@ async function identifyFile(
   return mayNeedAll ? identifyBeginning(copy, copy.size, place, context, secret) : found;
 }
 
+const isRecognised = ({ engine, advice }: DetectedContent): boolean => engine !== null || advice !== undefined;
+
 /** A zip or 7z archive has its index at the end. */
 function isCertain({ engine, needs, fault, layers }: IdentifiedCopy): boolean {
   if (fault !== undefined || [engine, ...layers].some((name) => name === 'zip' || name === '7z')) return false;
@@ -123,7 +125,7 @@ function identifyBeginning(
         ? faultyContent(faultEmpty('the file is empty after decryption'))
         : await detectContent(to, context);
       // With the wrong passphrase or options, openssl outputs garbage.
-      if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)
+      if (program !== 'openssl' || isEmpty || isRecognised(inside) || detectCompression(firstBytes(to)) !== null)
         return { ...inside, layers: [program, ...inside.layers], cipher: answer };
     }
     const otherwise = program === 'openssl' ? ' with the common openssl enc options' : '';

@@ -60,7 +60,9 @@ export function joinFolders(all: readonly ListedFile[], at: string, options: Joi
     const around = findAround(folders, file.at);
     if (around === undefined || !isMember(file, around)) return true;
     around.size += file.size;
-    around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
+    // A copy can renew the time of a folder, so it must not date a backup that can be verified.
+    if (file.closed === undefined || around.folder.engine === null)
+      around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
     return false;
   });
   return [...loose, ...folders.values()];

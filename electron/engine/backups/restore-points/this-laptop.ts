@@ -50,7 +50,7 @@ function walk(path: string, depth: number, isForCheck: boolean): ListedFile[] {
   const state = statSync(path, { throwIfNoEntry: false });
   if (state?.isFile() === true) return [{ at: path, size: state.size, mtimeMs: state.mtimeMs }];
   if (state?.isDirectory() !== true) return [];
-  if (depth === 0) return [{ at: path, size: 0, mtimeMs: 0, closed: 'too-deep' }];
+  if (depth === 0) return [{ at: path, size: 0, mtimeMs: state.mtimeMs, closed: 'too-deep' }];
   const marks = isForCheck ? [] : ENGINES.flatMap((engine) => repositoryOf(engine)?.marksIn(path) ?? []);
   const inside = readdirSync(path, { withFileTypes: true })
     // In a repository, list only the marker files and any dumps stored next to them.

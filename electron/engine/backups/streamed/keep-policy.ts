@@ -8,7 +8,8 @@ import { leadsInto, matchesPath } from '../names/selection.ts';
 
 const MIB = 1024 ** 2;
 const BLOCK_BYTES = 4096;
-const MANIFEST = /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml)$/u;
+const MANIFEST =
+  /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml|pct\.conf)$/u;
 const MAX_MANIFEST_BYTES = 16 * MIB;
 const MAX_SPARE_BYTES = 16 * MIB;
 const LARGEST_SPARE = 4 * MIB;
