@@ -240,7 +240,10 @@ it('adds a system from its backups alone, once it is confirmed', async () => {
   expect(errorOf(await cli.add('--backups', 'nas')).code).toBe('waiting');
   expect(errorOf(await cli.add('--backups', 'nas', '--yes', '--paused', 'web')).code).toBe('usage');
   expect(cli.written()).toEqual([]);
-  const added = await cli.add('--backups', 'nas', '--yes', '--sign');
+  expect(errorOf(await cli.add('--backups', 'missing', '--yes', '--rpo', 'soon')).code).toBe('usage');
+  const added = await cli.add('--backups', 'nas', '--yes', '--sign', '--rto', '1 hour');
+  expect(cli.read('shop.system.yaml')).toMatch(/rto: 1h,?\s+rpo: 24h/u);
+  expect(cli.read('shop.runbook.md')).toContain('id: stop');
   expect(added.json()).toMatchObject({ runbook: 'shop-restore', snapshot: null, signed: true, proofs: [{}, {}] });
   expect([added.status, cli.written()]).toEqual([0, ['shop.runbook.md', 'shop.system.yaml']]);
   expect(errorOf(await cli.add('--backups', 'missing', '--yes')).code).toBe('refused');

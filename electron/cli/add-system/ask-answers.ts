@@ -20,11 +20,11 @@ import {
 import { listOtherSystems } from '../../engine/data-folder/open/system-dependencies.ts';
 import { isPartOf } from '../../engine/features/system-plan/choose-parts.ts';
 import type { KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
-import { offerParts } from '../../engine/features/system-plan/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 import { askDependencies } from '../ask-dependencies.ts';
 import { askChecks } from './ask-checks.ts';
 import type { Dialog } from '../prove/dialog.ts';
+import { listParts } from './default-answers.ts';
 
 export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'depends_on'> & {
   answers: SystemAnswers;
@@ -49,10 +49,10 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
 
 async function askParts(dialog: Dialog, { backups, answers }: KeepChoice): Promise<SystemPart[]> {
   const wasChosen = ({ id }: SystemPart): boolean => answers.parts.some((one) => one.id === id);
-  const parts = backups
-    .flatMap(({ proof }) => offerParts(proof))
-    .toSorted((a, b) => Number(a.kind === 'folder') - Number(b.kind === 'folder'))
-    .map((part) => ({ ...part, ticked: answers.parts.length === 0 ? part.ticked : wasChosen(part) }));
+  const parts = listParts(backups.map(({ proof }) => proof)).map((part) => ({
+    ...part,
+    ticked: answers.parts.length === 0 ? part.ticked : wasChosen(part),
+  }));
   if (parts.length === 1) return parts;
   for (;;) {
     dialog.say('\nSystem components:');

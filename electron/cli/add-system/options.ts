@@ -1,7 +1,7 @@
 /** The options of `system add`. Each answers one of its prompts. */
 import { type AddSettings, type ProposedData, type SystemProposal, withCover } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { splitList } from '../../contract/system-answers.ts';
+import { answerProblem, splitList } from '../../contract/system-answers.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { namesSnapshot, optionsOfServer, withLogin, withNamedSnapshot } from './outside-options.ts';
@@ -194,6 +194,15 @@ export function requireValidOptions(name: string | undefined, options: AddOption
 }
 
 /** @throws EngineError `usage` */
+export function requireValidObjectives(options: AddOptions): void {
+  for (const field of ['rto', 'rpo'] as const) {
+    const typed = options[field];
+    const hint = typed === undefined ? null : answerProblem(field, typed);
+    if (hint !== null) throw new EngineError('usage', `The value of --${field} is not a duration.`, { hint });
+  }
+}
+
+/** @throws EngineError `usage` */
 export function readTemplate({ template, param = [] }: AddOptions): Example | undefined {
   const example = Example.safeParse(template?.toLowerCase()).data;
   if (example !== undefined || (template === undefined && param.length === 0)) return example;
@@ -211,11 +220,22 @@ export const sandboxServerOf = ({ sandbox = '' }: Pick<AddOptions, 'sandbox'>): 
 
 /** @throws EngineError `usage` for an option that would be ignored, because production is not read. */
 export function refuseSourceOptions(given: readonly string[]): void {
-  const own = ['--backups', '--depends-on', '--into', '--by', '--sign', '--rehearse', '--nightly', '--yes'];
+  const own = [
+    '--backups',
+    '--rto',
+    '--rpo',
+    '--depends-on',
+    '--into',
+    '--by',
+    '--sign',
+    '--rehearse',
+    '--nightly',
+    '--yes',
+  ];
   const flag = given.find((one) => ![...own, ...SOURCE_FLAGS].includes(one.replace('--no-', '--')));
   if (flag !== undefined)
     throw new EngineError('usage', `The option ${flag} requires --from.`, {
-      hint: 'Add --from, or remove the option. Without --yes, the command prompts for the RTO, RPO, targets and health check.',
+      hint: 'Add --from, or remove the option. Without --yes, the command prompts for the targets and the health check.',
     });
 }
 

@@ -2,7 +2,6 @@
 import { NOTHING_ADDED } from '../../contract/add-server.ts';
 import type { AddedSystem } from '../../contract/add-system.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
-import { proposeAnswers } from '../../contract/system-answers.ts';
 import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { isVerified } from '../../contract/nightly.ts';
 import {
@@ -29,6 +28,7 @@ import { type AddContext, contextOf } from './context.ts';
 import type { NightlyOffer } from './draft.ts';
 import { finishAdding, type Finished } from './finish.ts';
 import { describeNightly } from './print-server.ts';
+import { defaultAnswers, defaultTargets } from './default-answers.ts';
 
 export interface VerifiedBackup {
   proof: BackupProof;
@@ -67,7 +67,7 @@ export async function saveSystems(
         throw thrown;
       });
       const backups = withOptions(session, group, options);
-      kept.runbooks.push(await add(context, { name, into: session.path(into), depends_on, rehearse, backups }, from));
+      kept.runbooks.push(await addUnasked(context, { name, into: session.path(into), depends_on, rehearse, backups }));
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || isAlone) throw thrown;
       kept.unsaved.push(...from.map(({ backup }) => ({ path: backup.source.at, error: toEnvelope(thrown) })));
@@ -145,7 +145,7 @@ async function confirmAndAdd(context: Context, proven: VerifiedBackup[], offer: 
   }
   const proofs = backups.map(({ proof }) => proof);
   const { name = proposeSystemName(proofs), into = '.', dependsOn: depends_on } = options;
-  const answers = { ...proposeAnswers(proofs), parts: [] };
+  const answers = defaultAnswers(proofs, options);
   const these = backups.length === 1 ? 'this backup' : 'these backups';
   offer.wantsNightly = !nightly.is_scheduled && options.nightly !== false;
   for (let choice: KeepChoice = { name, into: session.path(into), depends_on, backups, answers }; ;) {
@@ -166,6 +166,21 @@ async function confirmAndAdd(context: Context, proven: VerifiedBackup[], offer: 
       session.terminal.progress(describeError(thrown));
     }
   }
+}
+
+function addUnasked(context: Context, request: KeepRequest) {
+  const { session, options } = context;
+  const proofs = request.backups.map(({ proof }) => proof);
+  if (options.acceptsDefaults !== true) return add(context, request, proofs);
+  const parts = defaultTargets(proofs, request.name, request.into);
+  const answers = { ...defaultAnswers(proofs, options), parts };
+  session.terminal.line(
+    '',
+    `RTO ${answers.rto}, RPO ${answers.rpo}. A recovery replaces these targets on this laptop:`,
+  );
+  for (const { title, to } of parts) session.terminal.line(`  ${title}: ${to}`);
+  const choice = { ...request, answers };
+  return add(context, choice, chosenRestoreTests(choice));
 }
 
 async function add({ session, withProgress }: Context, request: KeepRequest, from: BackupProof[]) {

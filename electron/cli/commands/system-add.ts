@@ -14,6 +14,7 @@ import {
   type AddOptions,
   optionsOf,
   refuseSourceOptions,
+  requireValidObjectives,
   requireValidOptions,
   withAddOptions,
 } from '../add-system/options.ts';
@@ -38,7 +39,7 @@ export function systemAddCommand(): CliCommand {
     )
     .argument('[system]', 'name of a new system, or of one to upgrade or extend')
     .note(
-      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --all and no --from, a lost server is added from a backup of its root.\nWith a name, --backups and no --from, a new system only restores data, as after prove --save.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
+      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --all and no --from, a lost server is added from a backup of its root.\nWith a name, --backups and no --from, a new system only restores data.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
     )
     .example('blackstart system add --all --from ssh://root@app1.example.com --backups /mnt/nas/restic')
     .handle((session, typed: string | undefined) => {
@@ -52,13 +53,14 @@ export function systemAddCommand(): CliCommand {
         if (name === undefined || backups === undefined || from !== undefined || hasSource(session, name))
           return addSystems(contextOf(session, options, signal), name ?? '', signal);
         refuseSourceOptions(givenFlags(command));
+        requireValidObjectives(options);
         // A name that is in use is refused before the restore tests, which can take hours.
         if (yes) placeSystem(session.writer(), name, session.path(options.into ?? '.'));
         const dependsOn = options.dependsOn.flatMap(splitList);
         return provePaths(
           session,
           backups,
-          { ...options, name, dependsOn, judgesSystem: true, ...(yes && { save: true }) },
+          { ...options, name, dependsOn, judgesSystem: true, ...(yes && { save: true, acceptsDefaults: true }) },
           signal,
         );
       });

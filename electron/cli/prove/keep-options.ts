@@ -17,6 +17,10 @@ export interface KeepOptions {
   rehearse?: boolean;
   nightly?: boolean;
   by?: string;
+  /** For `system add --yes`, which saves the system that the prompts propose instead of a draft. */
+  acceptsDefaults?: true;
+  rto?: string;
+  rpo?: string;
 }
 
 function parsePair(text: string): Pair {
