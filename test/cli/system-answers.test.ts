@@ -47,6 +47,13 @@ it('an edit changes only what was asked for and signs again, and a bad one chang
     signature: { state: 'signed' },
     runbook: { front: { targets: { rto: '4h' } }, audiences: [{ people: 'contacts.yaml#team' }] },
   });
+
+  cli.write(
+    'till/contacts.yaml',
+    'team:\n  - { name: Ada, phone: +441632960202 }\n  - { name: Ben, phone: 01632960201 }\n',
+  );
+  await editSystem(folder, 'till', { contacts: [contact] }, 'Kim Lee');
+  expect(read('contacts.yaml')).toMatch(/"\+441632960202".*"01632960201".*Aylin/su);
 });
 
 it('schedules an exercise, updates its interval, and rejects minutes mistyped for months', async () => {

@@ -1,4 +1,6 @@
 /** Tests runbooks and answers files as they are saved by editors, chat tools and other shells. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { lintRunbook } from '../../electron/engine/runbooks/format/lint.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
@@ -40,4 +42,13 @@ it('warns in the line of a heading with a no-break space', () => {
   expect(found.map(({ severity, line }) => [severity, text.split('\n')[line - 1]])).toEqual([
     ['warning', '###\u00a0one'],
   ]);
+});
+
+it('prints the valid contacts, and names the faulty line', async () => {
+  const audience = '```yaml audience\n{ id: team, people: contacts.yaml, channels: [phone] }\n```\n';
+  mkdirSync(join(here.folder, 'own'));
+  here.write('own/wiki.runbook.md', wikiRunbook(`${audience}## Work\n${wikiStep('one', SAY)}`));
+  here.write('own/contacts.yaml', 'team:\n  - { name: Kim, phone: +441632960201 }\n  - Ada\n');
+  expect((await here.run('--runbooks', 'own', 'plan', '-o', 'plan.html')).stdout).toContain('contacts.yaml:3');
+  expect(readFileSync(join(here.folder, 'plan.html'), 'utf8')).toContain('+441632960201');
 });

@@ -1,13 +1,11 @@
-/**
- * Reads a runbook's `contacts.yaml`. Parsing is strict, because a misspelt field would silently hide a phone number.
- */
+/** Reads a runbook's `contacts.yaml`. */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { Contacts } from '../../../contract/runbook.ts';
-import { readTextFile } from '../../base/files/read-text-file.ts';
-import { checkYaml, type YamlResult } from '../../base/files/read-yaml.ts';
+import type { Contacts } from '../../../contract/runbook.ts';
+import { readBytesWithLimit } from '../../base/files/read-text-file.ts';
+import { parseContacts } from './parse-contacts.ts';
 import { findEmailProblem, findPhoneProblem } from './contact-problems.ts';
 
 export type Contact = Contacts[string][number];
@@ -15,31 +13,39 @@ export type Contact = Contacts[string][number];
 /** Days until a contact's verification expires, unless the runbook overrides it. */
 export const DEFAULT_VERIFICATION_DAYS = 90;
 
-/** Parse cache. A large directory takes seconds to parse, and a run requests it for every audience. */
-const parsed = new Map<string, { sha256: string; read: YamlResult<Contacts> }>();
+const MAX_NAMED_FAULTS = 5;
 
-function parseContacts(path: string, name: string): YamlResult<Contacts> {
-  const { bytes, text } = readTextFile(path, { largest: SIZE_LIMITS.contacts, name });
+export interface ContactsFile {
+  /** Everything that could be read, even if there is a problem. */
+  contacts: Contacts;
+  /** The faults, each in the form `contacts.yaml:LINE: MESSAGE FIX`. */
+  problem: string | null;
+}
+
+/** Parse cache. A large directory takes seconds to parse, and a run requests it for every audience. */
+const parsed = new Map<string, { sha256: string; read: ContactsFile }>();
+
+function readCached(path: string): ContactsFile {
+  const name = basename(path);
+  const bytes = readBytesWithLimit(path, { largest: SIZE_LIMITS.contacts, name });
   const sha256 = hash('sha256', bytes);
   const known = parsed.get(path);
   if (known?.sha256 === sha256) return known.read;
-  // The size limit was already applied to the file. A UTF-16 file can grow when converted to UTF-8.
-  const read = checkYaml(Contacts, text, Infinity);
+  const { contacts, faults } = parseContacts(bytes);
+  const named = faults.slice(0, MAX_NAMED_FAULTS).map(({ line, message, fix }) => `${name}:${line}: ${message} ${fix}`);
+  if (faults.length > named.length) named.push(`(and ${faults.length - named.length} more)`);
+  const read = { contacts, problem: named.length === 0 ? null : named.join(' ') };
   parsed.set(path, { sha256, read });
   return read;
 }
 
-/** Returns the contacts, or an error message in the form `contacts.yaml:LINE: MESSAGE FIX`. */
-export function readContacts(path: string): Contacts | string {
-  const name = basename(path);
+export function readContacts(path: string): ContactsFile {
   try {
-    const read = parseContacts(path, name);
-    if (read.ok) return read.value;
-    const [fault] = read.faults;
-    return fault === undefined ? `${name} cannot be read.` : `${name}:${fault.line}: ${fault.message} ${fault.fix}`;
+    return readCached(path);
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;
-    return `${thrown.at?.line === undefined ? '' : `${name}:${thrown.at.line}: `}${thrown.message}${thrown.code === 'not-found' || thrown.hint === undefined ? '' : ` ${thrown.hint}`}`;
+    const hint = thrown.code === 'not-found' || thrown.hint === undefined ? '' : ` ${thrown.hint}`;
+    return { contacts: {}, problem: `${thrown.message}${hint}` };
   }
 }
 

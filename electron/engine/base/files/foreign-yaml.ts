@@ -38,6 +38,8 @@ function childrenOf(node: unknown): unknown[] | null {
   return isCollection(node) ? node.items.flatMap((item) => (isPair(item) ? [item.key, item.value] : [item])) : null;
 }
 
+/** Matches the start of UTF-16 text that was decoded as UTF-8. */
+const UTF_16 = /^(?:\ufffd{2}.?\0|\0?[^\0]\0[^\0]\0)/su;
 const TOO_DEEP = { documents: [], fault: `the file is ${NESTED_TOO_DEEPLY}` };
 
 const withNoBreakSpace = (line: number): string =>
@@ -73,6 +75,7 @@ function describeSyntaxError(text: string, { linePos }: YAMLError): string {
 }
 
 export function parseDocuments(source: string): { documents: unknown[]; fault: string | null } {
+  if (UTF_16.test(source)) return { documents: [], fault: 'the file is encoded as UTF-16. Save it as UTF-8' };
   // In YAML a lone carriage return ends a line, but the library does not implement that.
   const text = source.replace(/\r(?!\n)/gu, '\n');
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));

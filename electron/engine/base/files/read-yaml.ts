@@ -1,5 +1,5 @@
 /**
- * Reads standalone YAML files such as answers, contacts and debrief notes. Every error includes the line, the field and
+ * Reads standalone YAML files such as answers and debrief notes. Every error includes the line, the field and
  * a fix.
  */
 import type { z } from 'zod';
@@ -7,7 +7,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { sortAndDeduplicate } from './lint-finding.ts';
-import { validateBlock } from './validate.ts';
+import { validateBlock, withStandardForms } from './validate.ts';
 import { parseBlock } from './yaml-block.ts';
 
 export type YamlResult<T> = { ok: true; value: T } | { ok: false; faults: LintFinding[] };
@@ -21,7 +21,7 @@ export function checkYaml<S extends z.ZodType>(
   const block = parseBlock(withoutFence(text), { contentLine: 1, indent: 0 }, { kind: 'file', largest });
   const errors = block.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0) return { ok: false, faults: sortAndDeduplicate(errors) };
-  const checked = validateBlock(schema, { ...block, data: block.data ?? {} });
+  const checked = validateBlock(schema, { ...block, data: withStandardForms(schema, block.data ?? {}) });
   return checked.ok ? { ok: true, value: checked.value } : { ok: false, faults: sortAndDeduplicate(checked.findings) };
 }
 

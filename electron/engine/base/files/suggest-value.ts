@@ -30,6 +30,18 @@ export function suggestTexts(pattern: unknown, written: string): string[] {
   return (readers().get(pattern)?.(written) ?? []).filter((one) => new RegExp(String(pattern), 'u').test(one));
 }
 
+/** Returns the standard form of a duration, period or date that has only one meaning. `pattern` is as in `suggestKey`. */
+export function readTypedText(pattern: string | undefined, written: string): string | undefined {
+  const source = sourceOfPattern(pattern);
+  const schema = [Duration, Period, Day].find((one) => textPatternOf(one) === source);
+  // In a period, "3 M" may mean months or minutes.
+  if (schema === undefined || (schema === Period && /m$/iu.test(written))) return undefined;
+  const meanings = suggestTexts(source, written);
+  return meanings.length === 1 ? meanings[0] : undefined;
+}
+
+const sourceOfPattern = (pattern = ''): string | undefined => /^\/(.*)\/[a-z]*$/u.exec(pattern)?.[1];
+
 /** For a number without a unit, each unit is suggested. */
 function readDuration(written: string): string[] {
   if (/^\d{1,6}$/u.test(written)) return ['s', 'm', 'h'].map((unit) => `${written}${unit}`);
@@ -81,7 +93,7 @@ function slug(written: string, between: '-' | '_'): string[] {
  * @param pattern the pattern as the validation issue reports it: `/^[a-z]…$/u`
  */
 export function suggestKey(pattern: string | undefined, written: string): string | null {
-  return suggestTexts(/^\/(.*)\/[a-z]*$/u.exec(pattern ?? '')?.[1], written)[0] ?? null;
+  return suggestTexts(sourceOfPattern(pattern), written)[0] ?? null;
 }
 
 /** Extracts a number, such as 1200 from `1,200 rows`. */

@@ -7,7 +7,7 @@ import { isRecord, valueAt } from './plain-data.ts';
 import { suggestCorrection, exampleForField, siblingFields } from './example-value.ts';
 import { findFieldMistake } from './field-mistakes.ts';
 import { type FieldPath, errorAt } from './lint-finding.ts';
-import { suggestKey, suggestWord } from './suggest-value.ts';
+import { readTypedText, suggestKey, suggestWord } from './suggest-value.ts';
 import type { ParsedBlock } from './yaml-block.ts';
 
 type Issue = z.core.$ZodIssue;
@@ -31,6 +31,28 @@ export function validateBlock<S extends z.ZodType>(
     names: () => [...(OF_RUNBOOK.has(schema) ? runbookNames() : namesIn(schema))],
   };
   return { ok: false, findings: dropRedundantIssues(issues).flatMap((issue) => findingsOf(issue, judged)) };
+}
+
+/** Rewrites the values that the schema rejects although their meaning is clear, such as `4 hours` and `yes`. */
+export function withStandardForms(schema: z.ZodType, written: unknown): unknown {
+  const { error } = schema.safeParse(written);
+  if (error === undefined) return written;
+  const data = structuredClone(written);
+  for (const issue of error.issues.flatMap((one) => flatten(one, []))) {
+    const path = pathOf(issue);
+    const meant = standardFormOf(issue, valueAt(data, path));
+    const parent = valueAt(data, path.slice(0, -1));
+    if (meant !== undefined && typeof parent === 'object' && parent !== null)
+      Reflect.set(parent, String(path.at(-1)), meant);
+  }
+  return data;
+}
+
+function standardFormOf(issue: Issue, value: unknown): string | boolean | undefined {
+  if (typeof value !== 'string') return undefined;
+  if (issue.code === 'invalid_format') return readTypedText(issue.pattern, value);
+  const wantsBoolean = issue.code === 'invalid_type' && issue.expected === 'boolean';
+  return wantsBoolean ? OLD_BOOLEANS.get(value.toLowerCase()) : undefined;
 }
 
 /** A parsed block with schema lookups for building error messages. */

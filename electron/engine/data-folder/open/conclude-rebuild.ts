@@ -3,7 +3,7 @@ import { cpSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { RebuildRecords, SiteMove } from '../../rebuild/task.ts';
-import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
+import { withSystemField, withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { ActionItems } from '../../audit-log/action-items/action-items.ts';
 import type { Incidents } from '../../recovery/incident/create-incidents.ts';
 import { listUntried } from '../../../contract/production-comparison.ts';
@@ -41,9 +41,9 @@ import type { DataFolderOptions } from './folder-options.ts';
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
   const document = parseDocument(text);
-  const moved = fields
-    .filter(({ path, isDefault }) => isDefault !== true || document.hasIn(path))
-    .reduce((edited, { path, value }) => withField(edited, path, value), text);
+  let moved = text;
+  for (const { path, value, isDefault } of fields)
+    if (isDefault !== true || parseDocument(moved).hasIn(path)) moved = withSystemField(moved, path, value);
   if (!document.hasIn(['snapshot', 'identity'])) return moved;
   return withMap(moved, 'snapshot', ({ identity: _, ...others }) => others);
 }

@@ -2,8 +2,9 @@
 import type { ContactCard } from '../../../contract/comms.ts';
 import { describeCadence } from '../../recovery/run/state/audiences.ts';
 import type { Audience } from '../../../contract/runbook.ts';
-import { readAudienceContacts } from '../../recovery/comms/contact-cards.ts';
+import { readAudienceContacts, resolveContactsReference } from '../../recovery/comms/contact-cards.ts';
 import type { FilledRunbook } from '../status/filled-runbook.ts';
+import { readContacts } from '../../audit-log/people/read-contacts.ts';
 
 export type PlannedPerson = Pick<ContactCard, 'name' | 'role' | 'organisation' | 'phone' | 'sms' | 'email'>;
 
@@ -14,6 +15,8 @@ export interface PlannedAudience {
   people: PlannedPerson[];
   /** The runbook names a contact list, but it is empty or cannot be read. */
   lacksPeople: boolean;
+  /** The faults of the contacts file. Absent otherwise, so that the digest of a printed plan stays the same. */
+  fault?: string;
 }
 
 /** The path of a webhook is a secret, so only the host of a URL is kept. */
@@ -23,6 +26,12 @@ function listAddresses({ channels }: Audience, fill: FilledRunbook['fill']): str
     if (typeof channel === 'string' || address === '' || address.includes('{{')) return [];
     return `${channel.kind}: ${address.replace(/\S+:\/\/\S+/gu, (url) => URL.parse(url)?.host ?? '')}`;
   });
+}
+
+function findFault({ people }: Audience, folder: string): Pick<PlannedAudience, 'fault'> {
+  if (people === undefined) return {};
+  const { problem } = readContacts(resolveContactsReference(people, folder).path);
+  return problem === null ? {} : { fault: problem };
 }
 
 export function listPlannedAudiences(runbooks: readonly FilledRunbook[], now: number): PlannedAudience[] {
@@ -38,6 +47,7 @@ export function listPlannedAudiences(runbooks: readonly FilledRunbook[], now: nu
           return { name, role, organisation, phone, sms, email };
         }),
         lacksPeople: audience.people !== undefined && people.length === 0,
+        ...findFault(audience, pathOf('.')),
       };
     }),
   );

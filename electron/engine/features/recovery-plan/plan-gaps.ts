@@ -202,6 +202,7 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): OwnGap[] {
   const { id, title, audiences, dependsOn } = system;
   const row = facts.rows.get(id);
   const unreachable = audiences.filter(({ lacksPeople }) => lacksPeople).map((one) => one.title);
+  const faults = [...new Set(audiences.flatMap(({ fault }) => fault ?? []))];
   const outside = dependsOn.filter((other) => !facts.systems.some((one) => one.id === other));
   const canReach = audiences.some(
     ({ people, addresses }) =>
@@ -222,6 +223,12 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): OwnGap[] {
       'runbook',
       `${title} depends on ${joinWithAnd(outside)}, which this plan does not cover.`,
       'Add the missing system, or remove the dependency.',
+    ),
+    ...gapIf(
+      faults.length > 0,
+      'contacts',
+      `The contacts of ${title} may be incomplete. ${faults.join(' ')}`,
+      'Fix the file, then create the plan again.',
     ),
     ...gapIf(
       !canReach || unreachable.length > 0,

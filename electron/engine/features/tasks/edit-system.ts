@@ -1,7 +1,6 @@
 /** The edits that need no snapshot: objectives, rehearsal interval, target addresses, contacts, dependencies and exemptions. */
-import { isMap, parseDocument } from 'yaml';
+import { type Document, isMap, parseDocument, visit } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
-import { Contacts } from '../../../contract/runbook.ts';
 import type { SystemEdit } from '../../../contract/system-settings.ts';
 import { SystemFile } from '../../../contract/system.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
@@ -13,6 +12,7 @@ import {
   withFrontMatter,
   withList,
   withMap,
+  withSystemField,
   withTopField,
 } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
@@ -31,6 +31,9 @@ import {
 import { isRecord } from '../../base/files/plain-data.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 import { formatLinkSpeed, LINK_SPEED_HINT, parseLinkSpeed } from '../../../contract/link-speed.ts';
+import { withStandardForms } from '../../base/files/validate.ts';
+import { entriesAt, listAt, textAt } from '../../base/files/foreign-yaml.ts';
+import { moveSshPorts } from '../../runbooks/system-file/ssh-ports.ts';
 
 export const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });
@@ -86,8 +89,10 @@ export function editSystemFile(files: RunbookFileEditor, change: (text: string) 
 export function readEditedSystem(files: RunbookFileEditor): SystemFile {
   const { system, front } = files.runbook;
   if (system === undefined) throw noSystemFile(front.system);
-  const { data } = SystemFile.safeParse(parseDocument(files.read(system.file)).toJS());
+  const written: unknown = parseDocument(files.read(system.file)).toJS();
+  const { data } = SystemFile.safeParse(withStandardForms(SystemFile, written));
   if (data === undefined) throw invalid(`The file ${system.file} is invalid.`, 'Fix it, then try again.');
+  moveSshPorts(data);
   return data;
 }
 
@@ -186,7 +191,7 @@ export function setParameterDefault(files: RunbookFileEditor, name: string, valu
   if (system !== undefined && opened !== undefined && 'place' in opened) {
     const login = opened.field === 'ssh' && name.endsWith('_host') ? loginOf(files, opened.place) : '';
     files.edit(system.file, (text) =>
-      withField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
+      withSystemField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
     );
   } else if (system?.values.includes(name) === true && !system.own.includes(name))
     files.edit(system.file, (text) =>
@@ -218,6 +223,20 @@ function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: strin
   );
 }
 
+/** An unquoted phone number would be written back without its plus sign or leading zero. */
+function parseContactsForEdit(text: string, file: string): Document {
+  const document = parseDocument(text);
+  const [error] = document.errors;
+  if (error !== undefined)
+    throw invalid(`Line ${error.linePos?.[0].line ?? 1} of ${file} is not valid YAML.`, 'Fix it, then try again.');
+  visit(document, {
+    Scalar(_, node) {
+      if (typeof node.value === 'number') node.value = node.source;
+    },
+  });
+  return document;
+}
+
 /** Adds the contact to the runbook's first contact group, and creates a group if there is none. */
 function setContact(
   files: RunbookFileEditor,
@@ -237,10 +256,9 @@ function setContact(
   const problem = isRemoved ? null : findContactProblem(person);
   if (problem !== null) throw invalid(`${problem}.`);
   files.edit(file, (text) => {
-    const document = parseDocument(text);
-    const known = Object.entries(Contacts.safeParse(document.toJS()).data ?? {});
-    const same = known.flatMap(([id, people]) =>
-      people.flatMap((one, index) => (one.name === name ? [[id, index] as const] : [])),
+    const document = parseContactsForEdit(text, file);
+    const same = entriesAt(document.toJS()).flatMap(([id, people]) =>
+      listAt(people).flatMap((one, index) => (textAt(one, 'name') === name ? [[id, index] as const] : [])),
     );
     for (const path of same.toReversed()) {
       if (isRemoved) document.deleteIn(path);

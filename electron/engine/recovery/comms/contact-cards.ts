@@ -15,7 +15,7 @@ import {
 import { DAY_MS, DAY_S } from '../../../contract/wording.ts';
 
 /** Resolves a reference such as `contacts.yaml#executives` relative to the runbook folder. */
-function resolveContactsReference(people: string, folder: string): { path: string; group: string | null } {
+export function resolveContactsReference(people: string, folder: string): { path: string; group: string | null } {
   const [file = '', group] = people.split('#');
   return { path: isAbsolute(file) ? file : join(folder, file), group: group ?? null };
 }
@@ -43,14 +43,13 @@ export function readAudienceContacts(
   if (audience.people === undefined)
     return none('The runbook has no contact list for this audience. Use your own list if needed.');
   const { path, group } = resolveContactsReference(audience.people, folder);
-  const read = readContacts(path);
-  if (typeof read === 'string') return none(read);
-  if (group !== null && read[group] === undefined) return none(`${path} has no group "${group}".`);
-  const people = (group === null ? Object.values(read).flat() : read[group]) ?? [];
+  const { contacts, problem } = readContacts(path);
+  if (group !== null && contacts[group] === undefined) return none(problem ?? `${path} has no group "${group}".`);
+  const people = (group === null ? Object.values(contacts).flat() : contacts[group]) ?? [];
   return {
     people: people.map((person) => createContactCard(person, days, now)),
     max_age_days: days,
-    problem: people.length === 0 ? `This group has no contacts in ${path}.` : null,
+    problem: problem ?? (people.length === 0 ? `This group has no contacts in ${path}.` : null),
   };
 }
 
@@ -116,18 +115,14 @@ export function createContactBooks(runbooks: readonly LocatedRunbook[], now: num
 
 function bookOf(path: string, users: readonly LocatedRunbook[], now: number): ContactBook {
   const days = Math.min(...users.map(({ runbook }) => maxVerificationDays(runbook)));
-  const read = readContacts(path);
-  const head = {
+  const { contacts, problem } = readContacts(path);
+  return {
     path,
     system: users[0]?.runbook.front.system ?? '',
     runbooks: users.map(({ runbook: { front } }) => ({ id: front.id, title: front.title })),
     max_age_days: days,
-  };
-  if (typeof read === 'string') return { ...head, problem: read, groups: [] };
-  return {
-    ...head,
-    problem: null,
-    groups: groupsOf(read, path, users).map(({ id, audiences, people }) => ({
+    problem,
+    groups: groupsOf(contacts, path, users).map(({ id, audiences, people }) => ({
       id,
       audiences,
       people: people.map((person) => createContactCard(person, days, now)),

@@ -6,6 +6,7 @@ import { expandListed } from '../system-file/rebuild/listed-steps.ts';
 import { type Outline, parseOutline } from '../format/outline.ts';
 import { formatFence, formatYaml } from './runbook-text.ts';
 import { withCommentsOf } from './keep-comments.ts';
+import { splitSshPort } from '../system-file/ssh-ports.ts';
 
 const endOfLine = (text: string, at: number): number => text.indexOf('\n', at - 1) + 1;
 
@@ -84,6 +85,17 @@ export function withField(text: string, path: readonly string[], value: string |
   if (path.length === 2) return withEntries(text, path[0] ?? '', { [path[1] ?? '']: value });
   document.setIn(path, value);
   return document.toString({ lineWidth: 0 });
+}
+
+/** Splits a target's `ssh: HOST:PORT` first, so that a change to one of the two keeps the other. */
+export function withSystemField(text: string, path: readonly string[], value: string | number | boolean): string {
+  const target = path.slice(0, -1);
+  const address = target.includes('places') ? parseDocument(text).getIn([...target, 'ssh']) : null;
+  const split = typeof address === 'string' ? splitSshPort(address) : null;
+  if (split === null) return withField(text, path, value);
+  const withHost = withField(text, [...target, 'ssh'], split.ssh);
+  const withPort = withField(withHost, [...target, 'port'], split.port);
+  return withField(withPort, path, value);
 }
 
 export function withFrontMatter(runbook: string, change: (front: string) => string): string {

@@ -7,7 +7,7 @@ import { SystemFile } from '../../../contract/system.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
-import { validateBlock } from '../../base/files/validate.ts';
+import { validateBlock, withStandardForms } from '../../base/files/validate.ts';
 import { parseBlock } from '../../base/files/yaml-block.ts';
 import type { FieldLocator } from '../format/draft.ts';
 import { digestOf, type ReadBeside } from '../format/includes.ts';
@@ -16,6 +16,7 @@ import { checkSystem } from './system-rules.ts';
 import type { System } from './system.ts';
 import { isBlankYaml } from '../../base/files/read-yaml.ts';
 import { modelOf } from './platforms/models.ts';
+import { moveSshPorts } from './ssh-ports.ts';
 
 export const SYSTEM_FILE = 'system.yaml';
 export const FORMER_FILE = 'former.yaml';
@@ -50,6 +51,7 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     }
     const read = readYaml(SystemFile, text, file, lookup);
     if (read === null) return lookup;
+    moveSshPorts(read.value);
     const values = paramsOf(read.value);
     for (const { path, message, fix } of checkSystem(read.value, values))
       lookup.faults.push({ ...errorAt(read.locate(path), 'system', message, fix), file });
@@ -99,7 +101,8 @@ function readYaml<S extends z.ZodType>(
 ): { value: z.output<S>; locate: FieldLocator } | null {
   const block = parseBlock(text, { contentLine: 1, indent: 0 }, { kind: 'file', largest: SIZE_LIMITS.runbook });
   const errors = block.findings.filter(({ severity }) => severity === 'error');
-  const checked = errors.length > 0 ? null : validateBlock(schema, { ...block, data: block.data ?? {} });
+  const checked =
+    errors.length > 0 ? null : validateBlock(schema, { ...block, data: withStandardForms(schema, block.data ?? {}) });
   if (checked?.ok === true) return { value: checked.value, locate: block.locate };
   faults.push(...(checked?.findings ?? errors).map((finding) => ({ ...finding, file })));
   return null;

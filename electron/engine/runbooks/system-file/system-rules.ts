@@ -12,6 +12,7 @@ import type { SystemFault } from './system.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
 import { checkHealthCheck } from './health-check-rules.ts';
+import { splitSshPort } from './ssh-ports.ts';
 
 type Values = Readonly<Record<string, Param>>;
 type Places = Readonly<Record<string, Target>>;
@@ -23,6 +24,7 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
       typeof place === 'object' ? [[name, place] as const] : [],
     ),
   );
+  yield* checkQuotes([], system);
   yield* checkValues(system, values);
   for (const [name, backup] of Object.entries(system.backups ?? {})) yield* checkBackup(name, backup, system);
   yield* checkHealthCheck(system, values);
@@ -35,6 +37,24 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
   for (const name of Object.keys(system.rehearsal?.places ?? {}))
     if (!(name in live) && !Object.values(sandboxes).some((place) => parentNameOf(place) === name))
       yield unknown(['rehearsal', 'places', name], 'place', name, Object.keys(live));
+}
+
+/** Matches a path or a single word in typographic quotes, which YAML keeps as a part of the value. */
+const IN_CURLY_QUOTES = /^[\u2018-\u201f«»](?:[/~]|\S*[\u2018-\u201f«»"']$)/u;
+/** These fields hold prose or expected output, where such quotes may be meant. */
+const FREE_TEXT =
+  /^(?:title|owner|roles|compliance|source|not_needed|master_key\.none|snapshot\.exclude|(?:rehearsal\.)?works)$|\.(?:title|prompt|assert|holds|only)$/u;
+
+function* checkQuotes(path: string[], value: unknown): Iterable<SystemFault> {
+  if (FREE_TEXT.test(path.join('.'))) return;
+  if (typeof value === 'string' && IN_CURLY_QUOTES.test(value))
+    yield {
+      path,
+      message: `${path.join('.')} is in curly quotes, which would become part of the value.`,
+      fix: 'Remove them, or use straight quotes.',
+    };
+  if (typeof value === 'object' && value !== null)
+    for (const [field, inner] of Object.entries(value)) yield* checkQuotes([...path, field], inner);
 }
 
 function unknown(path: string[], what: string, name: string, known: readonly string[]): SystemFault {
@@ -102,6 +122,12 @@ function* checkPlace(path: string[], place: Target, all: Places, system: SystemF
       path: [...path, 'password'],
       message: 'The password field must be the name of a secret, but no such secret is defined.',
       fix: 'Define the secret under secrets, and use its name here. Never store a password in this file.',
+    };
+  if ('ssh' in place && splitSshPort(place.ssh) !== null)
+    yield {
+      path: [...path, 'ssh'],
+      message: `The port in ${place.ssh} is invalid, or differs from the port field.`,
+      fix: 'Specify one port from 1 to 65535.',
     };
   yield* checkParent([...path, 'on'], place, all, [name]);
 }

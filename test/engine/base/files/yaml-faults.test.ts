@@ -8,7 +8,8 @@ import { HotWash } from '../../../../electron/contract/after-action.ts';
 import { exampleForField } from '../../../../electron/engine/base/files/example-value.ts';
 import { parseYamlOrThrow, checkYaml } from '../../../../electron/engine/base/files/read-yaml.ts';
 import { parseBlock } from '../../../../electron/engine/base/files/yaml-block.ts';
-import { Answers } from '../../../../electron/engine/recovery/run/manager/answers.ts';
+import { Answers, AnswersFile } from '../../../../electron/engine/recovery/run/manager/answers.ts';
+import { validateBlock } from '../../../../electron/engine/base/files/validate.ts';
 
 const Sample = z.strictObject({
   text: z.string().optional(),
@@ -33,8 +34,7 @@ describe('a string that YAML would misread', () => {
     ['count: 1\ntext: +49711257\n', '2: text must be a string, but +49711257 is parsed as a number', '"+49711257"'],
     ['text: 1.10\n', '1: text must be a string, but 1.10', '"1.10"'],
     ['text: 0711257\n', '0711257 is parsed', '"0711257"'],
-    ['flag: yes\n', '1: flag must be true or false', 'Use true.'],
-    ['flag: Off\n', '1: flag must be true or false', 'Use false.'],
+    ['flag: maybe\n', '1: flag must be true or false', 'flag: '],
     ['text: Note: it is late\n', '1: The value contains ": "', "text: 'Note: it is late'"],
     ['list:\n  - Ann: she knows\n', '2: list.0 must be a string, but it contains ": "', '"Ann: she knows"'],
     ['inner:\n\tname: a\n', '2: This line is indented with a tab', 'spaces'],
@@ -138,10 +138,19 @@ describe('an invalid field value', () => {
     ['name: last-dump', 'name: last_dump'],
     ['kind: command', 'Did you mean run?'],
   ])('gets a suggested correction: %s', (text, meant) => {
-    const read = checkYaml(Fields, text);
-    expect(read.ok ? null : read.faults[0]?.fix).toBe(meant.endsWith('?') ? meant : `Example: ${meant}`);
+    const read = validateBlock(Fields, parseBlock(text, { contentLine: 1, indent: 0 }));
+    expect(read.ok ? null : read.findings[0]?.fix).toBe(meant.endsWith('?') ? meant : `Example: ${meant}`);
     const [field = ''] = meant.split(' or ');
     expect(meant.endsWith('?') || checkYaml(Fields, field).ok).toBe(true);
+  });
+
+  it('is accepted in a file if it has only one meaning', () => {
+    const typed = '{ within: 30 min, keeps: 3 months, day: 25.4.2026 }';
+    expect(parseYamlOrThrow(Fields, typed, null)).toEqual({ within: '30m', keeps: '3mo', day: '2026-04-25' });
+    expect(parseYamlOrThrow(AnswersFile, 'install_packages: yes', null)).toEqual({ install_packages: true });
+    expect(parseYamlOrThrow(Sample, 'flag: Off', null)).toEqual({ flag: false });
+    const unclear = ["within: '90'", 'keeps: 3 M', 'day: 04/05/2026', 'id: Wiki Restore'];
+    expect(unclear.filter((text) => checkYaml(Fields, text).ok)).toEqual([]);
   });
 
   it('gets a suggestion without homoglyphs', () => {

@@ -156,3 +156,8 @@ it('names the local file that cannot be parsed', async () => {
     /proposal-rules-\w+.compose\.yaml cannot be parsed/u,
   );
 });
+
+it('names the encoding of a UTF-16 file', async () => {
+  const wide = Buffer.from('services: { web: { image: nginx } }\n', 'utf16le').toString();
+  await expect(read(wide)).rejects.toThrow('compose.yaml cannot be parsed: the file is encoded as UTF-16');
+});

@@ -24,7 +24,7 @@ executives:
 empty: []
 `;
 
-function folder(text: string | null = FILE): string {
+function folder(text: string | Buffer | null = FILE): string {
   const made = mkdtempSync(join(tmpdir(), 'bs-contacts-'));
   onTestFinished(() => {
     rmSync(made, { recursive: true, force: true });
@@ -81,6 +81,23 @@ describe('contact cards', () => {
     expect(of(folder('a: [{ name: A, fone: 1 }]'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: Unknown field fone/u);
     expect(of(folder(), 'contacts.yaml#crowd')).toMatch(/has no group "crowd"/u);
     expect(of(folder(), 'contacts.yaml#empty')).toMatch(/This group has no contacts/u);
+  });
+
+  it.each([
+    ['  - { name: Ada, phone: +441632960202 }', ['Ada +441632960202'], null],
+    ['  - name: Ada\n    phone: 01632960201\n    verified:', ['Ada 01632960201'], null],
+    ['  - { name: Ada, phone: 2, verified: 04/05/2026 }', ['Ada 2'], ':4: executives.1.verified'],
+    ['  - { name: Ada, fone: 2 }', ['Ada null'], ':4: Unknown field fone'],
+    ['  - name: Ada\n\tphone: 02', ['Ada 02'], 'indented with a tab'],
+    ['    name: Ada\n    phone: 2', ['Ada 2'], ':4: Duplicate field'],
+    ['  - { name: Jörg, phone: 2 }', ['Jörg 2'], ':4: The file is encoded as Windows-1252'],
+    ["  - { name: Ada, phone: '2 }", [], 'contacts.yaml:'],
+    ['  - Ada', [], ':4: '],
+  ])('keep the people around the entry %j', (entry, kept, fault) => {
+    const text = `executives:\n  - name: Kim\n    phone: 1\n${entry}\n  - { name: Zoe, phone: 3 }\nothers: [{ name: Ben }]\n`;
+    const { people, problem } = readAudienceContacts(book, folder(Buffer.from(text, 'latin1')), BOARD, NOW);
+    expect(people.map(({ name, phone }) => `${name} ${String(phone)}`)).toEqual(['Kim 1', ...kept, 'Zoe 3']);
+    expect(problem ?? 'no problem').toContain(fault ?? 'no problem');
   });
 
   it('hide all contact details in an exercise', () => {

@@ -14,8 +14,8 @@ import type { ProbeRunner } from '../probe.ts';
 export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => {
   const [file = '', group] = probe.path.split('#');
   const path = context.resolve(file);
-  const contacts = readContacts(path);
-  if (typeof contacts === 'string') return fail(contacts, { path });
+  const { contacts, problem } = readContacts(path);
+  if (problem !== null) return fail(problem, { path });
   if (group !== undefined && contacts[group] === undefined)
     return fail(`Group "${group}" was not found in ${basename(path)}.`, { path });
   const people = (group === undefined ? Object.values(contacts).flat() : contacts[group]) ?? [];

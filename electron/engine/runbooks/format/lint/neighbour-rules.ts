@@ -182,13 +182,13 @@ function judgePeople(draft: RunbookDraft): LintFinding[] {
     const at = draft.audiences[index]?.(['people']) ?? { line: 1, column: 1 };
     const path = resolve(folder, file);
     if (!isFile(path)) return [missingFile(at, file)];
-    const contacts = readContacts(path);
-    if (typeof contacts === 'string')
+    const { contacts, problem } = readContacts(path);
+    if (problem !== null)
       return [
         errorAt(
           at,
           'unknown-file',
-          contacts,
+          problem,
           `Fix ${file}. Expected format: GROUP: [{ name: Ann Smith, phone: '+49 711 2345' }].`,
         ),
       ];
