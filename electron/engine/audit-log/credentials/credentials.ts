@@ -32,10 +32,10 @@ import {
   type KeyringState,
   type KitSecrets,
   partsOfCredential,
-  type WritableKeychain,
-} from '../../base/secrets/keychain.ts';
+  type WritableKeychain, type RepositoryLogins } from '../../base/secrets/keychain.ts';
 import { type AskPassphrase, openCredentialFile, type CredentialFile } from './credential-file.ts';
 import { MAX_CREDENTIAL_BYTES } from './credential-file-format.ts';
+import { readHostKeys } from '../journal/host-keys.ts';
 
 /** Overrides the store for one process. The setting in the audit log applies to all processes. */
 const VARIABLE = 'BLACKSTART_CREDENTIALS';
@@ -62,6 +62,11 @@ export class Credentials implements Keychain {
   /** Direct access to the system keyring, for secrets that must not be stored in the credential file. */
   readonly keyring: Keyring;
   readonly kit: KitSecrets | undefined;
+  readonly repositories: RepositoryLogins = {
+    supplied: new Map(),
+    isStored: (entry) => this.list().some(({ name }) => name === entry),
+    acceptedHostKeys: () => readHostKeys(this.#journal),
+  };
   readonly #keytar: Keyring;
   readonly #journal: CredentialsOptions['journal'];
   readonly #env: CredentialsOptions['env'];
@@ -127,6 +132,7 @@ export class Credentials implements Keychain {
       await this.#change({ name, action: 'set', place: to }, actor, async () =>
         this.#at(to).write(service, account, bytes),
       );
+      this.repositories.supplied.delete(name);
       return to;
     } finally {
       bytes.fill(0);
@@ -173,6 +179,7 @@ export class Credentials implements Keychain {
 
   close(): void {
     this.vault.lock();
+    this.repositories.supplied.clear();
   }
 
   #at(place: CredentialStore): WritableKeychain {

@@ -20,6 +20,12 @@ export function createHostKeyReader(journal: Pick<JournalReader, 'events' | 'hea
   };
 }
 
+/** Like `createHostKeyReader`, for a single read. */
+export function readHostKeys(journal: Pick<JournalReader, 'events'>): HostKey[] {
+  const keys = Array.from(journal.events({ types: [ACCEPTED] }), ({ data }) => HostKey.parse(data));
+  return [...new Map(keys.map((key) => [key.host, key])).values()];
+}
+
 /**
  * Accepts a host key outside a run.
  * @throws EngineError `usage` if the name is missing

@@ -4,6 +4,7 @@
 import type { AsyncEntry } from '@napi-rs/keyring';
 import { z } from 'zod';
 import { errorMessage } from '../../../contract/error-message.ts';
+import type { HostKey } from '../../../contract/host-key.ts';
 
 /** The library that accesses the keychain. Both are optional, and recovery works without either. */
 export type KeychainLibrary = 'keyring' | 'keytar';
@@ -28,6 +29,15 @@ export interface Keychain {
   /** Never rejects: an unavailable keychain is returned as a result. The caller owns `bytes` and must zero them. */
   read(service: string, account: string): Promise<KeychainResult>;
   readonly kit?: KitSecrets | undefined;
+  readonly repositories?: RepositoryLogins | undefined;
+}
+
+/** What a login to a remote restic or Borg repository needs, apart from the stored values. */
+export interface RepositoryLogins {
+  /** The variables that are only in memory so far, keyed by their future entry. */
+  readonly supplied: Map<string, Readonly<Record<string, string>>>;
+  isStored(entry: string): boolean;
+  acceptedHostKeys(): HostKey[];
 }
 
 /** The secrets of the imported recovery kit. One that the kit does not carry is `absent`, without any prompt. */
