@@ -19,6 +19,7 @@ import { sourceOf } from './prove/open-backup.ts';
 import { askSecret } from './secret-input.ts';
 import type { Session } from './session.ts';
 import { readSealedCopy, typeSheet } from './type-sheet.ts';
+import { isRemoteLocation } from '../contract/repository-address.ts';
 
 export interface CreateOptions {
   key?: string;
@@ -67,7 +68,7 @@ export async function askBackups(
   if (typed === '') return null;
   const chosen = known.find((_, index) => String(index + 1) === typed);
   if (chosen?.samples != null) return { at: chosen.samples, ...StoreOptions.parse(chosen) };
-  const named = options.backups !== undefined || typed.includes('://') ? typed : session.typedPath(typed);
+  const named = options.backups !== undefined || isRemoteLocation(typed) ? typed : session.typedPath(typed);
   const { at, endpoint, region, credentials, ca, stanza } = sourceOf(session, named, options);
   return { at, endpoint, region, credentials, ca, stanza };
 }

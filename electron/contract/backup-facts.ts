@@ -7,6 +7,7 @@ import { BackupFault, type Evidence } from './readiness.ts';
 import { ProofLevel } from './vocabulary.ts';
 import { RestoreSize } from './restore-size.ts';
 import { toSentence } from './wording.ts';
+import { HostKey } from './host-key.ts';
 
 const Text = z.string();
 const Count = z.number();
@@ -172,6 +173,8 @@ const CONTENT = {
 const MISSING = {
   key_missing: Text,
   missing_secret: Text,
+  /** The SSH host key that must be accepted first. */
+  host_key: HostKey,
   secret: Text,
   needs: Text,
   /** Free disk space. */

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import { errorMessage } from './error-message.ts';
+import { HostKey } from './host-key.ts';
 
 export const ErrorCode = z.enum([
   'usage', // invalid command line or call, or a required parameter is missing
@@ -52,6 +53,8 @@ export const ErrorEnvelope = z.object({
   message: z.string(),
   hint: z.string().optional(),
   at: SourceLocation.optional(),
+  /** The key of a backup server that must be accepted first. */
+  host_key: HostKey.optional(),
 });
 export type ErrorEnvelope = z.infer<typeof ErrorEnvelope>;
 
@@ -61,18 +64,20 @@ export class EngineError extends Error {
   readonly reason: ErrorReason | undefined;
   readonly hint: string | undefined;
   readonly at: SourceLocation | undefined;
+  readonly hostKey: HostKey | undefined;
 
   /** @param detail.hint one sentence that tells the user what to do */
   constructor(
     code: ErrorCode,
     message: string,
-    detail: Pick<ErrorEnvelope, 'reason' | 'hint' | 'at'> & { cause?: unknown } = {},
+    detail: Pick<ErrorEnvelope, 'reason' | 'hint' | 'at' | 'host_key'> & { cause?: unknown } = {},
   ) {
     super(message, { cause: detail.cause });
     this.code = code;
     this.reason = detail.reason;
     this.hint = detail.hint;
     this.at = detail.at;
+    this.hostKey = detail.host_key;
   }
 
   toEnvelope(): ErrorEnvelope {
@@ -82,6 +87,7 @@ export class EngineError extends Error {
       message: this.message,
       ...(this.hint === undefined ? {} : { hint: this.hint }),
       ...(this.at === undefined ? {} : { at: this.at }),
+...(this.hostKey === undefined ? {} : { host_key: this.hostKey }),
     };
   }
 }

@@ -21,7 +21,7 @@ export type Units = z.infer<typeof Units>;
 
 /** The location of a backup and of its credentials. It contains no secrets, so it is safe to record. */
 export const BackupSource = z.object({
-  /** An absolute path, a glob pattern or an `s3://` URL. */
+  /** An absolute path, a glob pattern, a URL, or the address of a restic or Borg repository. */
   at: z.string(),
   endpoint: z.string().optional(),
   region: z.string().optional(),

@@ -25,7 +25,7 @@ const FORMS: Record<RepositoryBackend, string[]> = {
   // Any other sftp:// URL is a location of files, whose path is absolute.
   sftp: [String.raw`sftp://${USER}${SERVER}/(?<path>\.?/[^*?]*)`, `sftp:${USER}${HOST}:(?<path>.*)`],
   s3: [`s3:(?:https?://)?${SERVER}/(?<path>.+)`],
-  rest: [`rest:https?://(?:(?<user>[^:/]*)(?::.*)?@)?${SERVER}(?<path>/.*|)`],
+  rest: [`rest:https?://(?:(?<user>[^:/]*)(?::(?![0-9]+/).*)?@)?${SERVER}(?<path>/.*|)`],
   rclone: [inBucket('rclone')],
   b2: [inBucket('b2')],
   azure: [inBucket('azure')],
@@ -50,7 +50,7 @@ export const isRepositoryAddress = (at: string): boolean => parseRepositoryAddre
 export const isOverSsh = ({ backend }: RepositoryAddress): boolean => backend === 'ssh' || backend === 'sftp';
 
 /** False for a path on this laptop. */
-export const isRemoteLocation = (at: string): boolean => at.includes('://') || isRepositoryAddress(at);
+export const isRemoteLocation = (at: string): boolean => /:\/\/|^rclone::/u.test(at) || isRepositoryAddress(at);
 
 export const withoutLocalScheme = (at: string): string => at.replace(/^(?:local:|file:\/\/(?=\/))/u, '');
 
@@ -59,6 +59,9 @@ export function toBackupLocation(value: string): string {
   if (isRepositoryAddress(value)) return value;
   return withoutLocalScheme(value.replace(WITHOUT_USER, '$&./'));
 }
+
+/** True if typed text must not be resolved as a relative path. */
+export const isTypedAsAddress = (text: string): boolean => isRemoteLocation(text) || toBackupLocation(text) !== text;
 
 /** Separates the login of a `rest:` address. `at` is safe to record. */
 export function splitRestLogin(text: string): { at: string; variables: Record<string, string> } {

@@ -26,7 +26,7 @@ export function qualifyForFetch(
   const isInS3 = /^s3:\/\//iu.test(at);
   if (into !== 'folder') return { obstacle: 'a database is inspected on this laptop before it is loaded' };
   if (engine === 'restic')
-    return isInS3 || at.startsWith('/')
+    return /^(?:s3:|\/)/iu.test(at)
       ? { access: 'repository' }
       : { obstacle: 'the repository is neither in S3 nor at a path that the target could mount' };
   if (engine !== 'tar' || !isInS3) return { obstacle: 'it is neither a restic repository nor a tar archive in S3' };

@@ -6,9 +6,13 @@ import { HostKeyError } from '../../engine/snapshots/sources/host-access.ts';
 import { readNamedKeys } from '../accept-host-keys.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
-import type { AddContext } from './context.ts';
+import type { Session } from '../session.ts';
 
-export type LoginContext = Omit<AddContext<{ acceptHostKey?: string[] }>, 'withProgress'>;
+export interface LoginContext {
+session: Session;
+options: { acceptHostKey?: string[]; by: string };
+dialog: Dialog | null;
+}
 
 export async function withHostKeys<T>({ session, options, dialog }: LoginContext, logIn: () => Promise<T>): Promise<T> {
   const trusted = readNamedKeys(options.acceptHostKey ?? [], options.by, {}).map(({ fingerprint }) => fingerprint);
@@ -16,12 +20,14 @@ export async function withHostKeys<T>({ session, options, dialog }: LoginContext
     try {
       return await logIn();
     } catch (thrown) {
-      if (!(thrown instanceof HostKeyError)) throw thrown;
+if (!(thrown instanceof EngineError)) throw thrown;
+const key = thrown instanceof HostKeyError ? thrown.key : thrown.hostKey;
+if (key === undefined) throw thrown;
       // Each fingerprint is used once, so a host that keeps rejecting it ends the loop.
-      const at = trusted.indexOf(thrown.key.fingerprint);
-      if (at === -1) await askHostKey(dialog, thrown.key);
+      const at = trusted.indexOf(key.fingerprint);
+      if (at === -1) await askHostKey(dialog, key);
       else trusted.splice(at, 1);
-      acceptHostKey(session.writer().journal, thrown.key, { by: options.by, unattended: false });
+      acceptHostKey(session.writer().journal, key, { by: options.by, unattended: false });
     }
   }
 }

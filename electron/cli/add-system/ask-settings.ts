@@ -22,11 +22,12 @@ import { labelOfData, settingLabelsOf, type SettingLabel } from './print-proposa
 import { askHealthCheck } from './ask-health-check.ts';
 import { askTemplateValues } from './ask-template.ts';
 import { isStoreId } from '../../contract/links.ts';
+import { isTypedAsAddress } from '../../contract/repository-address.ts';
 
 const anything = (): null => null;
 
 const locationOf = ({ session }: Dialog, typed: string): string =>
-  typed.includes('://') ? typed : session.typedPath(typed);
+  isTypedAsAddress(typed) ? typed : session.typedPath(typed);
 
 export async function askBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
   const known = draft.proposal.known_backups;
@@ -163,7 +164,7 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
 export async function askAboutStore(dialog: Dialog, draft: Draft, id: string): Promise<void> {
   const canCompare = draft.proposal.buckets?.some((bucket) => bucket.id === id) === true;
   const path = canCompare ? await dialog.ask(`Location of the copy of ${id} (Enter if there is none): `) : '';
-  if (path !== '') return draft.cover(id, path.includes('://') ? path : dialog.session.typedPath(path));
+  if (path !== '') return draft.cover(id, isTypedAsAddress(path) ? path : dialog.session.typedPath(path));
   const reason = await dialog.ask(`Why ${id} survives the loss of this server (Enter to skip): `);
   if (reason !== '') draft.settings = withCover(draft.settings, id, { reason });
 }

@@ -7,6 +7,7 @@ import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import type { WithProgress } from './draft.ts';
 import type { AddOptions } from './options.ts';
+import { withHostKeys } from './ask-host-keys.ts';
 
 export interface AddContext<Options = AddOptions> {
   session: Session;
@@ -19,20 +20,21 @@ export interface AddContext<Options = AddOptions> {
 /** `prove` uses this context too, so the options of `system add` are optional. */
 export type FinishContext = AddContext<Partial<AddOptions>>;
 
-export function contextOf<Options extends { by?: string }>(
+export function contextOf<Options extends { by?: string; acceptHostKey?: string[] }>(
   session: Session,
   options: Options,
   signal: AbortSignal,
 ): AddContext<Options> {
   const by = options.by ?? accountName();
+  const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
+const login = { session, options: { ...options, by }, dialog };
   const withProgress: WithProgress = (work) =>
     withProgressLine(session, (onProgress, pause) => {
       const unlock: BackupSearch['unlock'] = (source, typed, onRecognised) => {
         pause();
-        return openBackup(session, source, signal, typed, onRecognised);
+        return withHostKeys(login, () => openBackup(session, source, signal, typed, onRecognised));
       };
       return work({ by, signal, onProgress, unlock, onPrompt: pause });
     });
-  const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
-  return { session, options: { ...options, by }, dialog, withProgress };
+return { ...login, withProgress };
 }

@@ -27,6 +27,7 @@ import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import { askSecret } from '../secret-input.ts';
 import { correctEntries, typeEntries } from '../type-from-paper.ts';
+import { isRemoteLocation } from '../../contract/repository-address.ts';
 
 interface EnrollOptions {
   key: string;
@@ -148,7 +149,7 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
 
 type Asked = Omit<EnrolmentRequest, 'shares'>;
 
-const backupsAt = (session: Session, named: string): string => (named.includes('://') ? named : session.path(named));
+const backupsAt = (session: Session, named: string): string => (isRemoteLocation(named) ? named : session.path(named));
 
 /** Rejected input is kept in memory so the user can correct a single group instead of retyping everything. */
 async function enrollTyped(session: Session, request: Asked): Promise<FinishedEnrolment> {

@@ -19,6 +19,7 @@ import type { ShareScheme } from '../../contract/escrow.ts';
 import { joinPages } from '../../contract/join-pages.ts';
 import { readShareFiles } from '../../engine/keys/register/escrow-access.ts';
 import { TYPED_SHEET } from '../../contract/sheet-lines.ts';
+import { isRemoteLocation } from '../../contract/repository-address.ts';
 
 interface ReadBackOptions {
   key: string;
@@ -60,7 +61,7 @@ export function escrowReadBackCommand(): CliCommand {
         defineBackupSet(
           host,
           key,
-          { samples: backups.includes('://') ? backups : session.path(backups) },
+          { samples: isRemoteLocation(backups) ? backups : session.path(backups) },
           actorName(by),
         );
       const { status, document } = await readBackSheets(session, readBack, sheets);

@@ -4,7 +4,7 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Size } from '../../contract/scalars.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { withSourceOptions } from '../prove/open-backup.ts';
+import { withSourceOptions, HOST_KEY_OPTION } from '../prove/open-backup.ts';
 import { checkKeepOptions, withKeepOptions } from '../prove/keep-options.ts';
 import {
   type KeepProvingOptions,
@@ -25,9 +25,10 @@ type Options = ProveOptions & KeepProvingOptions & CompareOptions & { list?: boo
 export function proveCommand(): CliCommand {
   const command: CliCommand = withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('test a backup by restoring it on this laptop; no runbook required')
-    .argument('[path...]', 'backup file, folder of dated backups, repository (such as restic) or s3:// URL')
+    .argument('[path...]', 'backup file, folder of dated backups, URL, or restic or Borg repository address')
     .option('--restore-point <name>', 'file, snapshot or backup set to test (default: the latest)')
     .option(...TIME_OPTION)
+.repeatableOption(...HOST_KEY_OPTION)
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
       '--report <file>',

@@ -9,12 +9,14 @@ import { parseTarget } from '../../engine/backups/restore/restore-target.ts';
 import type { RestoreRequest } from '../../engine/checks/restore-test/restore-to-target.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { openBackup, sourceOf, type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
+import { openBackup, sourceOf, type SourceOptions, withSourceOptions, HOST_KEY_OPTION } from '../prove/open-backup.ts';
 import { withProgressLine } from '../prove/print-restore-test.ts';
 import { askSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { toPasteable } from '../own-command.ts';
 import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
+import { withHostKeys } from '../add-system/ask-host-keys.ts';
+import { contextOf } from '../add-system/context.ts';
 
 const PASSWORD_TRIES = 3;
 
@@ -37,6 +39,7 @@ export function restoreCommand(): CliCommand {
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
     .option('--restore-point <name>', 'file, snapshot or backup set to restore (default: the latest)')
     .option(...TIME_OPTION)
+.repeatableOption(...HOST_KEY_OPTION)
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
     .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
@@ -50,7 +53,8 @@ export function restoreCommand(): CliCommand {
       const target = parseTarget(options.to, session.path);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
-        const opened = await openBackup(session, sourceOf(session, path, options), signal);
+        const open = () => openBackup(session, sourceOf(session, path, options), signal);
+const opened = await withHostKeys(contextOf(session, options, signal), open);
         try {
           refuseSeveral(opened.backup, copy);
           session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);

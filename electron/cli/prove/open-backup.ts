@@ -9,6 +9,10 @@ import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { quoteForShell } from '../own-command.ts';
 import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
+import { isRemoteLocation, isRepositoryAddress, parseRepositoryAddress, splitRestLogin, toBackupLocation } from '../../contract/repository-address.ts';
+import { supplyLogin } from '../../engine/backups/sources/repository/repository-login.ts';
+
+export const HOST_KEY_OPTION = ['--accept-host-key <fingerprint>', 'trust this SSH host key of the backup server'] as const;
 
 const TRIES = 3;
 const KEY_QUESTION = 'Key file path, or the key itself (input hidden): ';
@@ -24,6 +28,7 @@ export interface SourceOptions {
   credentials?: string;
   ca?: string;
   wal?: string;
+  acceptHostKey?: string[];
 }
 
 export interface OpenedBackup {
@@ -50,18 +55,26 @@ export function withLocationOptions(command: CliCommand): CliCommand {
     .option('--region <name>', 'object store region (default: from your AWS settings, otherwise us-east-1)')
     .option(
       '--credentials <source>',
-      'object store credentials (a file, an AWS profile or keychain:SERVICE/ACCOUNT), or an SFTP key file',
+      'object store credentials (a file, an AWS profile or keychain:SERVICE/ACCOUNT), a file with restic backend variables, or an SSH key file',
     );
 }
 
-export function sourceOf({ path, io }: Session, named: string, options: SourceOptions): BackupSource {
+/** A password in the address is moved to memory, before anything prints or records it. */
+function locate(session: Session, typed: string): string {
+  const at = existsSync(session.path(typed)) ? session.path(typed) : toBackupLocation(typed);
+  if (!isRemoteLocation(at)) return session.path(at);
+  return splitRestLogin(at).at === at ? at : supplyLogin(session.writer().credentials, at);
+}
+
+export function sourceOf(session: Session, named: string, options: SourceOptions): BackupSource {
+  const { path, io } = session;
   const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, region, credentials, wal } = options;
-  const locate = (at: string): string => (at.includes('://') ? at : path(at));
   // The nightly run does not inherit this environment, so the variable is saved with the backup.
-  const ca = options.ca ?? ([named, wal ?? ''].some(isS3Address) ? io.env['AWS_CA_BUNDLE'] : undefined);
+  const resticCa = /^(?:s3|rest):(?!\/\/)/u.test(named) ? io.env['RESTIC_CACERT'] : undefined;
+  const ca = options.ca ?? resticCa ?? ([named, wal ?? ''].some(isS3Address) ? io.env['AWS_CA_BUNDLE'] : undefined);
   return {
-    at: locate(named),
-    wal: wal === undefined ? undefined : locate(wal),
+    at: locate(session, named),
+    wal: wal === undefined ? undefined : locate(session, wal),
     ca: ca === undefined || ca === '' ? undefined : path(ca),
     endpoint,
     region,
@@ -93,7 +106,7 @@ export async function openBackup(
     session,
   );
   named?.fill(0);
-  let source = named === null ? withResticPassword(session, given) : given;
+  let source = named === null ? withUsualPassword(session, given) : given;
   let passphrase = typed;
   for (let tries = 0; ; tries += 1) {
     const backup = await session.writer().proofs.recognise(source, { passphrase, signal });
@@ -120,9 +133,11 @@ async function askPassphrase(session: Session): Promise<Uint8Array | null> {
   return askPassphrase(session);
 }
 
-/** Falls back to restic's own environment variables, which restic users will already have set. */
-function withResticPassword({ io: { env }, path }: Session, source: BackupSource): BackupSource {
-  if (!existsSync(`${source.at}/snapshots`)) return source;
+/** Falls back to the environment variables of restic and Borg, which their users will already have set. */
+function withUsualPassword({ io: { env }, path }: Session, source: BackupSource): BackupSource {
+  const program = parseRepositoryAddress(source.at)?.program;
+  if (program === 'borg' && env['BORG_PASSPHRASE']) return { ...source, passphrase_env: 'BORG_PASSPHRASE' };
+  if (program !== 'restic' && !existsSync(`${source.at}/snapshots`)) return source;
   if (env['RESTIC_PASSWORD_FILE']) return { ...source, passphrase_file: path(env['RESTIC_PASSWORD_FILE']) };
   return env['RESTIC_PASSWORD'] ? { ...source, passphrase_env: 'RESTIC_PASSWORD' } : source;
 }
@@ -142,7 +157,7 @@ function handleLockedBackup(opened: OpenedBackup): OpenedBackup {
     (opened.passphrase ?? source.key_file ?? source.passphrase_file ?? source.passphrase_env) !== undefined;
   if (wasGiven && copies.length > 0) return opened;
   throw new EngineError(wasGiven ? 'bad' : 'waiting', toSentence(summary), {
-    hint: MISSING_SECRET_HINTS[needs ?? 'passphrase'],
+    hint: needs === 'store-keys' && isRepositoryAddress(source.at) ? 'You can also specify a file with --credentials.' : MISSING_SECRET_HINTS[needs ?? 'passphrase'],
   });
 }
 

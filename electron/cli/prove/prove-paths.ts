@@ -19,6 +19,8 @@ import { VerifiedSystem } from '../../engine/checks/restore-test/verified-system
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
 import { describeNearest } from '../../engine/backups/recognise/select-for-time.ts';
+import { withHostKeys } from '../add-system/ask-host-keys.ts';
+import { contextOf } from '../add-system/context.ts';
 
 export interface ProveOptions extends SourceOptions, KeepOptions, SampleOptions {
   restorePoint?: string;
@@ -57,9 +59,10 @@ export async function provePaths(
     for (const source of inProvingOrder(sources, deferred)) {
       try {
         signal.throwIfAborted();
-        const opened = await openBackup(session, source, signal, typed.at(-1), (backup) => {
+        const open = () => openBackup(session, source, signal, typed.at(-1), (backup) => {
           if (options.restorePoint === undefined) sources.push(...otherSources(source, backup, sources));
         });
+const opened = await withHostKeys(contextOf(session, options, signal), open);
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         // Test roles, maintenance databases and empty tables last: they only pass if another backup alongside them
         // contains data.

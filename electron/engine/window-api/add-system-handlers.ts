@@ -86,7 +86,7 @@ export class AddSystemHandlers {
     },
     'add.backups': ({ source, covers, passphrase }) => {
       const addition = this.#current();
-      const resolved = source && resolveSource(source);
+      const resolved = source && resolveSource(source, this.#folder.credentials);
       return this.#start({}, async (search) => {
         if (resolved !== null && covers !== undefined)
           await addition.cover(covers.row, covers.item, resolved, { ...search, passphrase });

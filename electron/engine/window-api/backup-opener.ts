@@ -9,6 +9,9 @@ import { toSentence } from '../../contract/wording.ts';
 import { parseTypedPath } from '../base/files/typed-path.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import type { BackupRestoreTests } from '../checks/restore-test/proofs.ts';
+import { isRepositoryAddress, toBackupLocation } from '../../contract/repository-address.ts';
+import { supplyLogin } from '../backups/sources/repository/repository-login.ts';
+import type { Keychain } from '../base/secrets/keychain.ts';
 
 const HOLD_MS = 30 * 60_000;
 
@@ -18,11 +21,19 @@ export function resolveTypedPath(typed: string): string {
   return /^\w{2,}:\/\//u.test(text) ? (attempt(() => fileURLToPath(text)) ?? text) : resolve(homedir(), text);
 }
 
-export function resolveSource({ at, key_file, credentials, ca, ...rest }: BackupSource): BackupSource {
+function resolveTypedLocation(typed: string): string {
+  const path = resolveTypedPath(typed);
+  const at = toBackupLocation(parseTypedPath(typed, homedir()));
+  if (existsSync(path) || !isRepositoryAddress(at)) return resolveTypedPath(typed.replace(/^local:/u, ''));
+  return at;
+}
+
+/** A password in the address is moved to `keychain`'s memory. */
+export function resolveSource({ at, key_file, credentials, ca, ...rest }: BackupSource, keychain: Keychain): BackupSource {
   if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
   return {
     ...rest,
-    at: resolveTypedPath(at),
+    at: supplyLogin(keychain, resolveTypedLocation(at)),
     key_file: key_file && resolveTypedPath(key_file),
     ca: ca && resolveTypedPath(ca),
     credentials: credentials && parseTypedPath(credentials, homedir()),
@@ -31,16 +42,18 @@ export function resolveSource({ at, key_file, credentials, ca, ...rest }: Backup
 
 export class BackupOpener {
   readonly #proofs: BackupRestoreTests;
+  readonly #keychain: Keychain;
   #held: { backup: RecognisedBackup; passphrase: Uint8Array; timer: NodeJS.Timeout } | null = null;
 
-  constructor(proofs: BackupRestoreTests) {
+  constructor(proofs: BackupRestoreTests, keychain: Keychain) {
+this.#keychain = keychain;
     this.#proofs = proofs;
   }
 
   /** @param typed Wiped after use. */
   async recognise(given: BackupSource, typed: Uint8Array | undefined): Promise<RecognisedBackup> {
     try {
-      const source = resolveSource(given);
+      const source = resolveSource(given, this.#keychain);
       const backup = await this.#proofs.recognise(source, { passphrase: typed ?? this.#heldFor(source) });
       if (typed !== undefined && backup.needs === null) {
         this.forget();
@@ -62,7 +75,7 @@ export class BackupOpener {
     signal: AbortSignal,
     work: (opened: { backup: RecognisedBackup; passphrase: Uint8Array | undefined }) => Promise<T>,
   ): Promise<T> {
-    const source = resolveSource(given);
+    const source = resolveSource(given, this.#keychain);
     const passphrase = this.#heldFor(source)?.slice();
     try {
       const backup = await this.#proofs.recognise(source, { passphrase, signal });
@@ -85,7 +98,7 @@ export class BackupOpener {
   #heldFor({ at, key_file }: BackupSource): Uint8Array | undefined {
     if (this.#held === null) return undefined;
     const { source, pattern } = this.#held.backup;
-    return source.key_file === key_file && [source.at, pattern].map(resolveTypedPath).includes(at)
+    return source.key_file === key_file && [source.at, pattern].map(resolveTypedLocation).includes(at)
       ? this.#held.passphrase
       : undefined;
   }

@@ -32,7 +32,7 @@ function isRunbook(path: string): boolean {
 export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
   const { clock } = folder.options;
   const { proofs, library } = folder;
-  const opener = new BackupOpener(proofs);
+  const opener = new BackupOpener(proofs, folder.credentials);
   const worker = new ProveWorker(opener, clock, publisher);
   const searches = new Map<string, RestoreTestView['search']>();
   const pickedRows = new Map<string, RestoreTestView['picked_rows']>();

@@ -6,17 +6,17 @@ import { HostKeyError } from '../snapshots/sources/host-access.ts';
 import { resolveSource } from './backup-opener.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 
-function resolveLocation(edit: LocationEdit): LocationEdit {
+function resolveLocation(folder: DataFolder, edit: LocationEdit): LocationEdit {
   if (/^(?:\{\{|$)/u.test(edit.location.at)) return edit;
-  const { at, ca, credentials } = resolveSource(edit.location);
+  const { at, ca, credentials } = resolveSource(edit.location, folder.credentials);
   return { ...edit, location: { ...edit.location, at, ca, credentials } };
 }
 
-function resolvePaths({ locations, assign, ...edit }: SystemEdit): SystemEdit {
+function resolvePaths(folder: DataFolder, { locations, assign, ...edit }: SystemEdit): SystemEdit {
   return {
     ...edit,
-    locations: locations?.map(resolveLocation),
-    assign: assign && { ...assign, source: assign.source && resolveSource(assign.source) },
+    locations: locations?.map((one) => resolveLocation(folder, one)),
+    assign: assign && { ...assign, source: assign.source && resolveSource(assign.source, folder.credentials) },
   };
 }
 
@@ -40,7 +40,7 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
         last = doing;
       };
       try {
-        return await changeSystem(folder, system, resolvePaths(edit), { by, signal, onProgress });
+        return await changeSystem(folder, system, resolvePaths(folder, edit), { by, signal, onProgress });
       } catch (thrown) {
         if (thrown instanceof BackupChoiceError) return { signed: false, warnings: [], choices: thrown.choices };
         throw signal.aborted

@@ -1,6 +1,7 @@
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { Glyph } from './Glyph.tsx';
 import { CONTROLS } from './texts.ts';
+import { TrustHostKey } from './TrustHostKey.tsx';
 
 /** Shows an error with its location and hint until the next attempt. */
 export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
@@ -18,6 +19,7 @@ export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
         <b className="med">{error.message}</b>
         {error.hint !== undefined && <> {error.hint}</>}
         {at !== null && at !== '' && <div className="mono s12 t2">{at}</div>}
+{error.host_key !== undefined && <TrustHostKey key={error.host_key.fingerprint} hostKey={error.host_key} />}
       </div>
     </div>
   );

@@ -244,3 +244,8 @@ export const FINDINGS = {
     'This becomes the reference backup for later comparisons, which cannot be undone. The audit log records your name.',
   reason: { label: 'Reason', hint: 'Why this loss or risk is acceptable' },
 };
+
+export const HOST_KEY_TRUST = {
+  accept: 'Trust host key',
+  accepted: 'The host key is trusted. Try again.',
+};

@@ -1,6 +1,7 @@
 /** Standard commands for downloading a backup from another machine. */
 import { posix } from 'node:path';
 import type { StockCommand, StockCommandInputs } from './stock-command.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export function awsCommand({ endpoint, region, ca }: StockCommandInputs['source']): string[] {
   return [
@@ -15,7 +16,7 @@ export const rcloneTarget = (address: string): string => address.replace(/^rclon
 
 /**
  * @param prefix prefix for the local name of a file
- * @returns no commands for a local path
+ * @returns no commands for a local path, or a repository that its program reads in place
  */
 export function fetchCommands(
   at: string,
@@ -23,7 +24,7 @@ export function fetchCommands(
   source: StockCommandInputs['source'],
   prefix = '',
 ): { commands: StockCommand[]; file: string } {
-  if (!/^\w+:\/\//u.test(at)) return { commands: [], file: at };
+  if (!/^\w+:\/\//u.test(at) || isRepositoryAddress(at)) return { commands: [], file: at };
   const file = `./${prefix}${posix.basename(at)}`;
   if (at.startsWith('rclone://')) return { commands: [{ run: ['rclone', 'copyto', rcloneTarget(at), file] }], file };
   if (at.startsWith('s3://'))

@@ -120,6 +120,8 @@ export interface BackupContext {
   credentialsEnv?: Readonly<Record<string, string | undefined>>;
   /** This laptop's keyring and credential file. */
   keychain?: Keychain | undefined;
+  /** A file with further SSH host keys for rclone. It replaces the kit's. */
+  knownHosts?: string;
   /** Credentials found in them for this probe, in lookup order. */
   stored?: readonly StoredCredentials[];
   /** Executable for Blackstart's own child processes. Always Node, never Electron. */

@@ -20,6 +20,7 @@ import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
 import { type SelectableSnapshot, streamSelection } from './stream-selection.ts';
+import { withoutLocalScheme } from '../../../contract/repository-address.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
 export interface SnapshotReader {
@@ -41,7 +42,7 @@ export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader) => Prom
 export interface OpenedSnapshot {
   /** Minimum number of bytes that a restore writes. */
   size: number;
-  /** Set if the tool can stream files without extracting them. Requires `check`. */
+  /** Set if the tool can stream files without extracting them. Without `check`, it must verify them. */
   pass?: FilePass;
   /** Set if the tool can stream selected files, and authenticates what it outputs. */
   selectable?(needsAttributes: boolean): Promise<SelectableSnapshot>;
@@ -63,7 +64,7 @@ export function localRepositoryPath(spec: BackupSpec, title: string, context: Ba
       'unsupported',
       `Blackstart cannot read a ${title} from an object store. Copy it to this laptop first.`,
     );
-  return context.resolve(spec.at);
+  return context.resolve(withoutLocalScheme(spec.at));
 }
 
 /** Returns the snapshots, latest first. `stanza` selects a backup series, and `restore.set` a single snapshot. */
@@ -153,7 +154,11 @@ async function readLatest(
   }
   reading.begin('restored');
   if (opened.pass !== undefined && selectable === undefined && shouldStream(task, size)) {
-    if (await withStreamedFiles(opened.pass, task, (files) => useStreamed(task, files, reader.program))) return;
+const isRead = await withStreamedFiles(opened.pass, task, (files) => {
+if (!reading.holds('intact')) reading.set('intact', intact);
+return useStreamed(task, files, reader.program);
+});
+if (isRead) return;
   }
   await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();

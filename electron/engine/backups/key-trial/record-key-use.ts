@@ -10,6 +10,7 @@ import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { BackupContext } from '../core/context.ts';
 import { tryKeyAt } from './try-key.ts';
 import { type NamedBackup, sourcesOf } from '../recognise/recognise-named.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export interface UsedKey {
   /** Name of the key in the context's secrets. */
@@ -55,6 +56,6 @@ function isOtherKeyKnown({ keys }: EscrowRegisterState, backup: string): boolean
 export async function recordKeyUseOfCheck(journal: Journal, check: NamedBackup, context: BackupContext): Promise<void> {
   const [source] = sourcesOf(check);
   if (source?.cipher === undefined) return;
-  const place = { ...source, at: source.at.includes('://') ? source.at : context.resolve(source.at) };
+  const place = { ...source, at: isRemoteLocation(source.at) ? source.at : context.resolve(source.at) };
   await recordKeyUse(journal, { secret: source.cipher.secret, place, isNewest: true }, context);
 }

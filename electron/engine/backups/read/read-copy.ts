@@ -22,6 +22,8 @@ import { takeLocalCopy, type TakenFile } from './taken-copy.ts';
 import { readShared } from './read-shared.ts';
 import type { StoredBytes } from '../core/backup-input.ts';
 import { dateBackup, nameWithDate } from '../names/made-at.ts';
+import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
+import { findAddressProblem } from '../sources/repository/address-problem.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
@@ -71,6 +73,7 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   const { spec, context } = task;
   if (spec.stored !== undefined) return readNested(task, spec.stored);
   const format = FORMATS[spec.engine];
+  if ('repository' in format && parseRepositoryAddress(spec.at)?.program === spec.engine) return format.repository.read(task);
   if (isReadAsRemote(spec.at)) return readRemote(task, format);
   if ('repository' in format) return format.repository.read(task);
   if (isS3Address(spec.at)) return readInS3(task, format);
@@ -113,8 +116,18 @@ function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpe
     return unknown('refused', 'The check requests the verification level "asserted" but has no queries. Add `assert`.');
   if (level === 'key-proven' && key === undefined)
     return unknown('refused', 'The check requests the verification level "key-proven" but has no key. Add `key`.');
+  return findAddressRefusal(at, engine);
+}
+
+function findAddressRefusal(at: string, engine: BackupSpec['engine']): Verdict | null {
+  const problem = findAddressProblem(at);
+  if (problem !== null) return unknown('refused', problem);
+  if (isS3Address(at) || isReadAsRemote(at)) return null;
+  const program = parseRepositoryAddress(at)?.program;
+  if (program === engine) return null;
+  if (program !== undefined) return unknown('unsupported', `Only ${program} can read ${at}. Correct the field engine or at.`);
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
-  if (scheme === undefined || isS3Address(at) || isReadAsRemote(at)) return null;
+  if (scheme === undefined) return null;
   return unknown(
     'unsupported',
     `${scheme}:// addresses are not supported for backups. Copy the backup to this laptop first.`,

@@ -10,6 +10,7 @@ import type { BackupContext } from '../core/context.ts';
 import { hasBackupName } from '../names/endings.ts';
 import { isPattern } from '../names/series.ts';
 import { type NamedBackup, sourcesOf } from './recognise-named.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 const LocatedCopy = z.object({
   /** The usual address and the series of the backup. */
@@ -36,7 +37,7 @@ export function saveLocatedCopies(dataDir: string, copies: readonly LocatedCopy[
 }
 
 export const fullAddress = (at: string, laptop: Pick<Laptop, 'resolve'>): string =>
-  (at.includes('://') ? at : posix.normalize(toSlashes(laptop.resolve(at)))).replace(/\/$/u, '');
+  (isRemoteLocation(at) ? at : posix.normalize(toSlashes(laptop.resolve(at)))).replace(/\/$/u, '');
 
 /** Lists the locations that are tried in turn. A located copy comes last, because no backup job keeps it current. */
 export function locationsOf(backup: NamedBackup, laptop: Laptop): NamedBackup[] {
@@ -73,7 +74,7 @@ function withCopies(backup: NamedBackup, copies: readonly LocatedCopy[], laptop:
 }
 
 /** A slash alone does not indicate a path, because the name of a backup in a dated folder also contains one. */
-export const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
+export const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]/u.test(copy) || isRemoteLocation(copy);
 
 /** Returns the backup at a path that the operator has entered. A folder is searched with the backup's own pattern. */
 export function atEnteredPath(backup: NamedBackup, entered: string, laptop: Laptop): NamedBackup {

@@ -4,11 +4,18 @@ import type { RecognisedBackup } from '../../../contract/prove.ts';
 import { describeMove, groupByStay, hostPattern, type HostStay, isSameHost, shortName } from '../names/host-stays.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import { isFileRepository } from '../formats/formats.ts';
+import { isRepositoryAddress, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 type Recognise = (at: string) => Promise<RecognisedBackup>;
 
 /** The server or bucket of a URL is never replaced, because its credentials must not go to another one. */
 const AUTHORITY = /^(?:[a-z][a-z\d+.-]*:\/\/[^/]*)?/iu;
+
+function pathOf(at: string): string {
+  const address = parseRepositoryAddress(at);
+  if (address === null) return at.replace(AUTHORITY, '');
+  return address.backend === 's3' ? address.path.replace(/^[^/]*/u, '') : address.path;
+}
 
 export async function followHosts(
   at: string,
@@ -16,7 +23,7 @@ export async function followHosts(
   recognise: Recognise,
 ): Promise<RecognisedBackup> {
   const current = stays.at(-1);
-  const path = at.replace(AUTHORITY, '');
+  const path = pathOf(at);
   const written = stays.length < 2 ? undefined : hostPattern(stays).exec(path)?.[0];
   if (written === undefined || current === undefined) return recognise(at);
 
@@ -64,7 +71,9 @@ function renameHost(path: string, stays: readonly HostStay[], host: string): str
 async function findFirst(addresses: readonly string[], recognise: Recognise): Promise<RecognisedBackup | null> {
   for (const at of addresses) {
     try {
-      return await recognise(at);
+      const backup = await recognise(at);
+// A repository's credentials are stored for one address.
+if (backup.needs !== 'store-keys' || !isRepositoryAddress(at)) return backup;
     } catch (thrown) {
       if (!isAbsent(thrown)) throw thrown;
     }
@@ -75,7 +84,7 @@ async function findFirst(addresses: readonly string[], recognise: Recognise): Pr
 /** Credentials may only cover the address in the system file. An unreachable store must not hide a newer backup. */
 function isAbsent(thrown: unknown): boolean {
   if (!(thrown instanceof EngineError)) return false;
-  return thrown.cause instanceof InconclusiveError ? thrown.cause.reason === 'denied' : thrown.code === 'not-found';
+  return thrown.cause instanceof InconclusiveError ? ['denied', 'credentials'].includes(thrown.cause.reason) : thrown.code === 'not-found';
 }
 
 function withEarlierHost(backup: RecognisedBackup, host: string, current: HostStay): RecognisedBackup {

@@ -13,6 +13,7 @@ import { sealedFolderOf } from '../sources/kit/copy-index.ts';
 import { recogniseBackup } from './recognise.ts';
 import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
+import { isRemoteLocation, withoutLocalScheme } from '../../../contract/repository-address.ts';
 
 export type NamedBackup = ProbeOf<'backup'>;
 
@@ -54,7 +55,7 @@ export function gaveNoCopy({ outcome, evidence }: Verdict | ProbeResult): boolea
 }
 
 const NOT_REACHED =
-  /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived|time-not-covered)$/u;
+  /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|locked|no-permission|server-error|tool-missing|archived|time-not-covered)$/u;
 
 /**
  * @param context must have the decryption secret in `passwordSecret`
@@ -62,8 +63,8 @@ const NOT_REACHED =
  */
 export async function recogniseNamed(named: NamedBackup, context: BackupContext): Promise<RecognisedBackup | Verdict> {
   const { ca, wal, database } = named;
-  const absolute = (path: string): string => (path.includes('://') ? path : context.resolve(path));
-  const at = absolute(named.at);
+  const absolute = (path: string): string => (isRemoteLocation(path) ? path : context.resolve(path));
+  const at = absolute(withoutLocalScheme(named.at));
   // A recovery kit has a folder of plain files as an archive.
   const engine = named.engine === 'folder' && sealedFolderOf(at) !== null && at.endsWith('.tar') ? 'tar' : named.engine;
   const source: BackupSource = {

@@ -43,6 +43,8 @@ import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
 import { followHosts } from './follow-hosts.ts';
+import { otherMeaningOf } from '../sources/repository/file-location.ts';
+import { describeHostKey, hostKeyAdvice } from '../../../contract/host-key.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MAX_OPENED = 500;
@@ -54,7 +56,22 @@ export function recogniseBackup(
   context: BackupContext,
   engine?: BackupEngine,
 ): Promise<RecognisedBackup> {
-  return followHosts(source.at, context.hosts?.() ?? [], (at) => recogniseAddress({ ...source, at }, context, engine));
+  return followHosts(source.at, context.hosts?.() ?? [], (at) => recogniseEither({ ...source, at }, context, engine));
+}
+
+/** An sftp:// URL has two meanings. The second is tried if the first has no backup, or its program is missing. */
+async function recogniseEither(source: BackupSource, context: BackupContext, engine?: BackupEngine): Promise<RecognisedBackup> {
+  try {
+    return await recogniseAddress(source, context, engine);
+  } catch (thrown) {
+    const at = otherMeaningOf(source.at);
+    if (at === null || !(thrown instanceof EngineError)) throw thrown;
+    const { cause, code } = thrown;
+    const isWorthTrying = cause instanceof InconclusiveError ? /^(?:tool-missing|denied|credentials)$/u.test(cause.reason) : code === 'not-found';
+    const other = isWorthTrying ? await recogniseAddress({ ...source, at }, context, engine).catch(() => null) : null;
+    if (other === null || other.needs === 'store-keys') throw thrown;
+    return other;
+  }
 }
 
 async function recogniseAddress(
@@ -75,6 +92,9 @@ async function recogniseAddress(
         cause,
       });
     if (!(cause instanceof InconclusiveError)) throw cause;
+    const { host_key } = cause.evidence;
+    if (host_key !== undefined)
+      throw new EngineError('waiting', describeHostKey(host_key), { reason: 'host-key', hint: hostKeyAdvice(host_key), host_key, cause });
     const summary = context.redactor.text(cause.message);
     if (cause.reason !== 'credentials-missing')
       throw new EngineError(/missing|unreachable/u.test(cause.reason) ? 'not-found' : 'refused', summary, {

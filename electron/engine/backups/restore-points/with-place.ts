@@ -1,4 +1,4 @@
-/** Resolves an address to its storage location: this laptop, an object store or an rclone remote. */
+/** Resolves an address to its storage location: this laptop, an object store, an rclone remote or a remote repository. */
 import { resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { type BackupSource, storeSettingsOf } from '../../../contract/prove.ts';
@@ -13,9 +13,22 @@ import type { BackupLocation } from '../sources/location.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { isReadAsRemote, openRemote } from '../sources/remote/open-remote.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
+import { isRepositoryAddress, parseRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
+import { findAddressProblem } from '../sources/repository/address-problem.ts';
+
+const WITHOUT_FILES: BackupLocation = {
+  isLocal: false,
+  list: async () => [],
+  neighbours: async () => [],
+  copyBeginning: () => Promise.reject(new Error('A remote repository has no files to read.')),
+};
 
 /** Returns an absolute, slash-separated address. Throws EngineError `refused` for an unsupported scheme. */
-export function normalizeAddress(at: string): string {
+export function normalizeAddress(given: string): string {
+  const at = withoutLocalScheme(given);
+  const problem = findAddressProblem(at);
+  if (problem !== null) throw new EngineError('refused', problem, { hint: 'Correct the address of the backup.' });
+  if (isRepositoryAddress(at)) return at;
   if (isS3Address(at)) return writeS3Address(readS3Address(at));
   if (isRemoteAddress(at)) return at.replace(/\/+$/u, '');
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
@@ -30,6 +43,8 @@ export async function withPlace<T>(
   context: BackupContext,
   work: (place: BackupLocation) => Promise<T>,
 ): Promise<T> {
+  const program = parseRepositoryAddress(source.at)?.program;
+  if (program !== undefined) return work({ ...WITHOUT_FILES, program });
   if (isReadAsRemote(source.at))
     return withStoredCredentials(specFor(source, 'tar'), context, (withKeys) =>
       work(openRemote(source.at, source.credentials, withKeys)),

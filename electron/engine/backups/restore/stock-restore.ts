@@ -15,6 +15,7 @@ import type { Level } from '../plan/opened-path.ts';
 import { printOpening } from '../plan/plan.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { resticRestore } from '../formats/restic/restic-commands.ts';
+import { isRemoteLocation, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export type KeyKind = NewKeyKind | 'openpgp';
 
@@ -61,9 +62,9 @@ export function describeStockRestore(
         ? fileInstructions(backup, kind)
         : genericInstructions(source, kind);
   const programs = commands.flatMap((line) => [...line.matchAll(/(?:^|\| |&& )(\w+) /gu)].map(([, name = '']) => name));
-  const isRemote = source !== null && /^\w+:\/\//u.test(source.at);
+  const isRemote = source !== null && isRemoteLocation(source.at);
   const helpers =
-    source?.at.startsWith('rclone://') === true ? ['rclone'] : source?.at.startsWith('sftp://') === true ? ['scp'] : [];
+    source?.at.startsWith('rclone:') === true ? ['rclone'] : source?.at.startsWith('sftp:') === true ? ['scp'] : [];
   return {
     place: backup?.pattern ?? source?.at ?? null,
     packages: [...new Set([...programs, ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
@@ -76,7 +77,7 @@ export function describeStockRestore(
 
 /** Detects a repository that is still locked by its marker files. */
 function lockedRepositoryAt(at: string): BackupEngine | undefined {
-  return ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
+  return parseRepositoryAddress(at)?.program ?? ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
 }
 
 type Way = Pick<RestoreInstructions, 'advice' | 'commands'>;

@@ -18,6 +18,8 @@ export interface BackupLocation {
   isLocal: boolean;
   /** True for an object store, which has keys instead of directories. */
   isStore?: boolean;
+  /** Set if the address is a repository that only this program can read. It has no files to list. */
+  program?: 'restic' | 'borg';
   list(at: string, scope?: CheckScope): Promise<ListedFile[]>;
   /** Returns the paths of a file's siblings. */
   neighbours(at: string): Promise<string[]>;

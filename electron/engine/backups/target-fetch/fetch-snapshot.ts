@@ -7,14 +7,14 @@ import { levelVerified } from '../core/ladder.ts';
 import { exactTiming } from '../core/reading.ts';
 import { type ListedEntry, planExtraction } from '../formats/plan-extraction.ts';
 import { parseNode } from '../formats/restic/list-nodes.ts';
-import { type Repository, type ResticLocation, withRestic } from '../formats/restic/repository.ts';
+import { type Repository, withRestic } from '../formats/restic/repository.ts';
 import { factsOfSnapshot, fetchSnapshots } from '../formats/restic/snapshots.ts';
 import { pathPattern } from '../names/selection.ts';
-import { isS3Address } from '../sources/s3/s3-address.ts';
 import { parentOf } from '../streamed/entry-tree.ts';
 import { type FetchedBackup, type FetchTask, readPrivateCas, reportBytes } from './fetch-task.ts';
 import { listFetched, sanitizeFetched } from './fetched-tree.ts';
 import { CannotFetch } from './work-folder.ts';
+import type { ResticLocation } from '../formats/restic/remote-location.ts';
 
 const RESTIC = scriptFile(new URL('./restic.sh', import.meta.url));
 const Config = z.object({ id: z.string() });
@@ -30,7 +30,7 @@ export async function fetchSnapshot(task: FetchTask): Promise<FetchedBackup> {
   await work.prepare({
     identity: `${snapshot.id} ${only ?? ''}`,
     programs: ['restic'],
-    readable: isS3Address(spec.at) ? undefined : `${location.repository}/config`,
+    readable: location.repository.startsWith('s3:') ? undefined : `${location.repository}/config`,
     certificates: readPrivateCas(spec, context),
   });
   const restic = { script: RESTIC, input: credentialsOf(task, location) };

@@ -28,6 +28,7 @@ import { RestoreSizes } from './restore-sizes.ts';
 import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
 import { listSuspiciousFiles } from '../comparison/measure-content.ts';
 import { addWarnings, warnOfData } from '../../../contract/backup-facts.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
@@ -72,7 +73,7 @@ export async function verifyBackup(
   const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
   const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };
   if (isComplete) onCounted?.(copy);
-  const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
+  const at = pattern ?? (isRemoteLocation(spec.at) ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
   const options: ComparisonOptions = {
     stamp: stampOf(evidence),

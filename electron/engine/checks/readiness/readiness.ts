@@ -45,6 +45,7 @@ import { blameClock } from './blame-clock.ts';
 import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 import { readAcceptances } from '../../findings/acceptances.ts';
 import { findCoverageProbe, listOtherBackups } from './related-checks.ts';
+import { isBackendVariable } from '../../backups/sources/repository/login-text.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -405,14 +406,14 @@ export class ReadinessChecks {
 }
 
 /**
- * Returns the variables for object stores and remotes. Only the S3 client and rclone receive them, so they do not need
+ * Returns the variables for object stores and remotes. Only the clients of a store receive them, so they do not need
  * to be in `env_pass`.
  */
 export function pickStoreVariables(
   processEnv: Readonly<Record<string, string | undefined>>,
 ): Record<string, string | undefined> {
   return Object.fromEntries(
-    Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_') || isRemoteVariable(name)),
+    Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_') || isRemoteVariable(name) || isBackendVariable(name)),
   );
 }
 

@@ -9,6 +9,7 @@ import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { type CheckSources, fillCheck, valuesFor } from './run-readiness-checks.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export type SystemSources = Pick<CheckSources, 'dataDir' | 'options'> & { readonly library: RunbookLibrary };
 
@@ -47,7 +48,7 @@ function backupsOfRunbook(folder: SystemSources, runbook: Runbook): PlacedSystem
 }
 
 function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): BackupPlace {
-  const absolute = (path: string): string => (path.includes('://') ? path : resolve(base, path).replaceAll(sep, '/'));
+  const absolute = (path: string): string => (isRemoteLocation(path) ? path : resolve(base, path).replaceAll(sep, '/'));
   const isFile = credentials !== undefined && existsSync(absolute(credentials));
   const files = { ca: ca && absolute(ca), credentials: isFile ? absolute(credentials) : credentials };
   return { at: absolute(at), endpoint, region, stanza, ...files };

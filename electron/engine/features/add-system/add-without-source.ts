@@ -33,7 +33,7 @@ import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from '.
 import type { Untried } from '../system-plan/write-plan.ts';
 import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
-import { findSessionCredentials } from './nightly-access.ts';
+import { findSessionCredentials, saveLogins } from './nightly-access.ts';
 import { report } from './report-progress.ts';
 
 type Note = NonNullable<AddedSystem['notes']>[number];
@@ -95,6 +95,8 @@ export async function addWithoutSource(folder: DataFolder, request: KeepRequest)
     await checkPrograms(folder, plan.path);
     const kept = describeKept(folder, plan, backups, rehearsed);
     const { secrets } = folder.library.find(plan.path).runbook.front;
+    const sources = backups.map(({ proof }) => proof.backup.source);
+    const logins = await saveLogins(folder.credentials, sources, folder.options.env, request.by);
     const added: AddedSystem = {
       system: plan.system,
       runbook: plan.id,
@@ -102,7 +104,7 @@ export async function addWithoutSource(folder: DataFolder, request: KeepRequest)
       notes: listNotes(kept),
       files: kept.files,
       sign_paths: [kept.sign_path],
-      unsaved_credentials: [...findSessionCredentials({ secrets }, backups, folder.options.env).keys()],
+      unsaved_credentials: [...findSessionCredentials({ secrets }, backups, folder.options.env).keys(), ...logins],
       rehearsal: kept.rehearsal && { ...kept.rehearsal, problem: kept.rehearsal.ok ? null : kept.untried },
     };
     return { kept, added };

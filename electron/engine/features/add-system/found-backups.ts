@@ -146,7 +146,7 @@ export class FoundBackups {
       return {
         ...found,
         problem: offers.some((offer) => views.includes(offer.tested) && offer.is_match) ? null : found.problem,
-        credentials: [...new Set(views.flatMap((view) => listSessionCredentials(view, env)))],
+        credentials: [...new Set(views.flatMap((view) => listSessionCredentials(view, env, this.#folder.credentials)))],
       };
     });
   }

@@ -10,6 +10,9 @@ import { isEncrypted, type PlannedBackup } from '../system-plan/plan-backup.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { authOf } from '../../runbooks/system-file/health-check-token.ts';
 import type { BucketCopy } from '../../../contract/check.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
+import { entryOfRepository, formatSessionLogin } from '../../backups/sources/repository/repository-login.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
@@ -19,6 +22,7 @@ type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
  * all locations, so a local backup drops them.
  */
 export function withShellSettings(source: BackupSource, env: Env): BackupSource {
+  if (isRepositoryAddress(source.at)) return { ...source, endpoint: undefined };
   if (!`${source.at} ${source.wal ?? ''}`.includes('://')) return { ...source, ...storeSettingsOf({}) };
   if (!isS3Address(source.at)) return source;
   const bundle = env['AWS_CA_BUNDLE'];
@@ -44,10 +48,12 @@ function passphraseOf(opened: Opened, env: Env): Uint8Array | string | undefined
   return opened.passphrase ?? (variable === undefined ? undefined : env[variable]);
 }
 
-export function listSessionCredentials(backup: Opened, env: Env): FoundBackup['credentials'] {
+export function listSessionCredentials(backup: Opened, env: Env, keychain: Keychain): FoundBackup['credentials'] {
+const { pattern, source } = backup.proof.backup;
+const keys = storeKeysOf(pattern, source, env) ?? formatSessionLogin(source, env, keychain);
   return [
     ...(passphraseOf(backup, env) === undefined ? [] : (['passphrase'] as const)),
-    ...(storeKeysOf(backup.proof.backup.pattern, backup.proof.backup.source, env) === undefined
+    ...(keys === undefined
       ? []
       : (['store-keys'] as const)),
   ];
@@ -82,12 +88,27 @@ export async function saveSessionCredentials(
   by: string,
   copies: readonly BucketCopy[] = [],
 ): Promise<string[]> {
-  const unsaved: string[] = [];
   const wanted = findSessionCredentials(definition, backups, env);
   for (const location of copies.flatMap(({ bucket, copy = bucket }) => [bucket, copy])) {
     const keys = storeKeysOf(location.at, location, env);
     if (keys !== undefined) wanted.set(entryOfBucket(readS3Address(location.at).bucket), keys);
   }
+  const sources = backups.map(({ proof }) => proof.backup.source);
+  return [...(await saveAbsent(credentials, wanted, by)), ...(await saveLogins(credentials, sources, env, by))];
+}
+
+/** Saves the backend credentials of remote repositories, by the same rule. */
+export function saveLogins(credentials: DataFolder['credentials'], sources: readonly BackupSource[], env: Env, by: string): Promise<string[]> {
+  const wanted = new Map<string, string>();
+  for (const source of sources) {
+    const login = formatSessionLogin(source, env, credentials);
+    if (login !== undefined) wanted.set(entryOfRepository(source.at), login);
+  }
+  return saveAbsent(credentials, wanted, by);
+}
+
+async function saveAbsent(credentials: DataFolder['credentials'], wanted: ReadonlyMap<string, Uint8Array | string>, by: string): Promise<string[]> {
+  const unsaved: string[] = [];
   for (const [name, value] of wanted) {
     const [service = '', ...account] = name.split('/');
     const bytes = Buffer.from(value);

@@ -21,9 +21,13 @@ import {
 import { isFile, tryReadText } from '../../base/files/file-access.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
-import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
+import { readHostKeys } from '../../audit-log/journal/host-keys.ts';
 import { storeOf } from '../../runbooks/kit/kit-layout.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { isOverSsh, parseRepositoryAddress, type RepositoryAddress } from '../../../contract/repository-address.ts';
+import { entryOfRepository, findLogin } from '../../backups/sources/repository/repository-login.ts';
+import { formatLogin, hasSecret, isTemporaryLogin, secretsOfLogin, userInfoOf } from '../../backups/sources/repository/login-text.ts';
+import { fileLocationOf } from '../../backups/sources/repository/file-location.ts';
 
 export interface StorageAccess {
   /** The content of the kit's file. Null if there are no credentials that would work on another laptop. */
@@ -58,6 +62,7 @@ const leftOut = (why: string): StorageAccess => ({
   ...NOTHING,
   problems: [`The storage credentials are not in the kit. ${toSentence(why)} ${NEEDS_OWN}`],
 });
+const NO_KEY_FILE = leftOut('No key file is named, and your personal SSH key may open other hosts. Name a key under credentials.');
 const missing = (why: string): StorageAccess => ({ ...leftOut(why), isUnreadable: true });
 
 export async function readStorageAccess(folder: DataFolder, request: Request): Promise<StorageAccess> {
@@ -71,7 +76,9 @@ export async function readStorageAccess(folder: DataFolder, request: Request): P
     resolve: (path: string) => resolve(base, path),
   };
   const { kind, name = '' } = storeOf(backup.at) ?? {};
+  const address = parseRepositoryAddress(backup.at);
   try {
+    if (address !== null) return await readRepository(folder, request, address, given);
     return await withStoredCredentials(backup, given, async (context) => {
       if (kind === 's3') return readS3(folder, backup, name, context);
       const carried = readFromKit(context);
@@ -81,6 +88,34 @@ export async function readStorageAccess(folder: DataFolder, request: Request): P
     if (thrown instanceof InconclusiveError) return missing(thrown.message);
     throw thrown;
   }
+}
+
+async function readRepository(
+  folder: DataFolder,
+  request: Request,
+  address: RepositoryAddress,
+  context: Parameters<typeof findLogin>[2],
+): Promise<StorageAccess> {
+  const { at, credentials = '' } = request.backup;
+  const login = await findLogin(request.backup, address.backend, context);
+  if (isTemporaryLogin(login)) return leftOut('They are temporary, because they come from a login.');
+  const info = address.backend === 'rest' ? { REST_LOGIN: userInfoOf(address, login) } : {};
+  const access = {
+    ...NOTHING,
+    // The printed steps read this file even if there is no login.
+    text: formatLogin({ ...login, ...info }) || '# No credentials\n',
+    values: secretsOfLogin(login),
+    files: [context.resolve(credentials)].filter(isFile),
+    entries: [parseKeychainEntry(credentials) ?? entryOfRepository(at)],
+  };
+  if (isOverSsh(address)) {
+    const problems = hasSecret(login) ? [] : NO_KEY_FILE.problems;
+    return withHostKeys(folder, { ...access, problems }, address);
+  }
+  if (hasSecret(login) || address.backend === 'rest') return access;
+  const files = fileLocationOf(at, address);
+  if (files === null) return missing('None are stored on this laptop.');
+  return readStorageAccess(folder, { ...request, backup: { ...request.backup, ...files } });
 }
 
 function readS3(
@@ -112,21 +147,22 @@ function readS3(
 
 function readSftp(folder: DataFolder, { backup, base }: Request, carried: string | null): StorageAccess {
   const { env } = folder.options;
-  const { host, port } = readSftpAddress(backup.at);
-  const name = knownHostName(host, port);
-  const accepted = createHostKeyReader(folder.journal)().map((key) => `${key.host} ${key.type} ${key.key}`);
-  const hostKeys =
-    [tryReadText(ownKnownHosts(env)), tryReadText(folder.credentials.kit?.knownHosts ?? ''), accepted.join('\n')]
-      .map((text) => findKnownHost(text ?? '', name))
-      .find((lines) => lines.length > 0) ?? [];
   const file = findSftpKey(backup.credentials, env, (path) => resolve(base, path));
-  const access =
-    backup.credentials === undefined || file === undefined
-      ? leftOut('No key file is named, and your personal SSH key may open other hosts. Name a key under credentials.')
-      : readKeyFile(file, carried);
+  const access = backup.credentials === undefined || file === undefined ? NO_KEY_FILE : readKeyFile(file, carried);
+  return withHostKeys(folder, { ...access, files: file === undefined ? [] : [file] }, readSftpAddress(backup.at));
+}
+
+function withHostKeys(folder: DataFolder, access: StorageAccess, { host, port = '22' }: Pick<RepositoryAddress, 'host' | 'port'>): StorageAccess {
+  const name = knownHostName(host.replace(/[[\]]/gu, ''), port);
+  const accepted = readHostKeys(folder.journal).map((key) => `${key.host} ${key.type} ${key.key}`);
+  const [own = [], carried = [], latest = []] = [
+    tryReadText(ownKnownHosts(folder.options.env)),
+    tryReadText(folder.credentials.kit?.knownHosts ?? ''),
+    accepted.join('\n'),
+  ].map((text) => findKnownHost(text ?? '', name));
+  const hostKeys = [...new Set([...(own.length > 0 ? own : carried), ...latest])];
   const unknown = `The host key is not in the kit, because ${name} is not in ~/.ssh/known_hosts.`;
-  const problems = [...access.problems, ...(hostKeys.length === 0 ? [unknown] : [])];
-  return { ...access, files: file === undefined ? [] : [file], hostKeys, problems };
+  return { ...access, hostKeys, problems: [...access.problems, ...(hostKeys.length === 0 ? [unknown] : [])] };
 }
 
 function readKeyFile(file: string, carried: string | null): StorageAccess {

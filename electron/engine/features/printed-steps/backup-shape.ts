@@ -12,6 +12,7 @@ import type { Level } from '../../backups/plan/opened-path.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { toWritablePattern } from '../system-plan/writable-text.ts';
+import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export interface BackupShape {
   /** Matches all restore points. */
@@ -141,7 +142,7 @@ export function guessShape(
   { at, engine: given, key }: { at: string; engine?: BackupEngine | undefined; key?: string | undefined },
   staging: ManualStaging,
 ): BackupShape | undefined {
-  const engine = given ?? engineOfName(at, staging);
+  const engine = given ?? parseRepositoryAddress(at)?.program ?? engineOfName(at, staging);
   if (engine === undefined || (key !== undefined && !('repository' in FORMATS[engine]))) return undefined;
   const level = levelOfName(engine, at);
   return { pattern: at, level, parts: [], roots: [], databases: [], isChained: false, hasPrivateKey: false };

@@ -9,6 +9,7 @@ import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { KIT_PATHS, secretPath, storageSecretPath } from '../../runbooks/kit/kit-layout.ts';
 import { decrypt, type Procedure } from './procedure.ts';
 import { hasVariable, KIT, quoteAll } from './shell-syntax.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 /** The same text can mean something else in another folder, or with other defaults. */
 const meaningOf = ({ front, path }: Runbook, written: unknown): string =>
@@ -43,7 +44,7 @@ export function printStorageSecret(procedure: Procedure, at: string): string {
     one.checks
       .flatMap(({ block }) => (block.kind === 'backup' ? sourcesOf(block) : []))
       .filter((other) => storageSecretPath(system, procedure.values.show(other.at)) === path)
-      .map(({ at: address, credentials, endpoint }) => meaningOf(one, [address.split('/')[2], credentials, endpoint])),
+      .map(({ at: address, credentials, endpoint }) => meaningOf(one, [isRepositoryAddress(address) ? address : address.split('/')[2], credentials, endpoint])),
   );
   return differ(meanings) && !hasVariable(at)
     ? printListed(procedure, 'storage', `.at == ${JSON.stringify(at)}`)

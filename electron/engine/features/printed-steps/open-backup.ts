@@ -18,7 +18,7 @@ import {
 import { awsCommand, rcloneTarget, sshArguments } from '../../backups/commands/fetch-commands.ts';
 import { hasAgeIdentity } from '../../backups/commands/layer-commands.ts';
 import type { StockCommand } from '../../backups/commands/stock-command.ts';
-import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { storeOf } from '../../runbooks/kit/kit-layout.ts';
 import { isDataFolder } from '../system-plan/offer-parts.ts';
 import { listPhysicalBackups, replayLog, unpackPhysicalBackup } from '../../backups/plan/physical-backups.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
@@ -39,6 +39,8 @@ import {
 } from './shell-syntax.ts';
 import { NoPrintedCommand, StepList } from './printed-step.ts';
 import { OPEN_KIT_BACKUPS } from './kit-backups.ts';
+import { isRemoteLocation, isRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
+import { loadLogin, PREPARE_SSH, withoutRestAddress } from './repository-login.ts';
 
 const UNPACK_FUNCTIONS = scriptFile(new URL('./unpack-functions.sh', import.meta.url));
 
@@ -80,8 +82,8 @@ export class BackupOpener {
     const backup = system?.backups?.[name] ?? { at: '' };
     const fill = (text = ''): string | undefined => values.fill(text) || undefined;
     const absolute = (path: string): string =>
-      /^\/|:\/\//u.test(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
-    const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
+      path.startsWith('/') || isRemoteLocation(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
+    const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(withoutLocalScheme(path)));
     if (at === undefined) throw new NoPrintedCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
     const reachable = (path: string, what = name): string =>
@@ -211,7 +213,7 @@ export class BackupOpener {
 
   #lines(commands: readonly StockCommand[]): string[] {
     return commands.map((command) => {
-      if (!('variables' in command)) return this.#procedure.line(command);
+      if (!('variables' in command)) return this.#procedure.line(withoutRestAddress(command));
       const filled = Object.entries(command.variables).map(
         ([name, one]) => [name, CREDENTIALS.get(one) ?? one] as const,
       );
@@ -309,6 +311,7 @@ export class BackupOpener {
             ['sftp', ...sshArguments(`${folder}/`)],
           ],
         });
+      case 'repository':
       case undefined:
         return `ls -ld ${quotePattern(at)}`;
     }
@@ -319,7 +322,7 @@ export class BackupOpener {
     return (
       new Set(
         all.flatMap(({ at, wal = at, key, credentials, endpoint }) =>
-          [at, wal].map((one) => JSON.stringify([storeOf(one), key, credentials, endpoint])),
+          [at, wal].map((one) => JSON.stringify([isRepositoryAddress(one) ? one : storeOf(one), key, credentials, endpoint])),
         ),
       ).size === 1
     );
@@ -331,6 +334,9 @@ export class BackupOpener {
     if (store === null) return [];
     const print = printStorageSecret(this.#procedure, at);
     switch (store.kind) {
+case 'repository':
+if (at.startsWith('rclone:')) this.#procedure.needs('rclone');
+return [`${print} > "$RAM"/login`, ...loadLogin(at)];
       case 's3':
         return [
           // Otherwise the settings of an earlier backup would apply to this one.
@@ -343,8 +349,7 @@ export class BackupOpener {
         return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
       case 'sftp':
         return [
-          `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`,
-          '[ -n "$SSH_AUTH_SOCK" ] || eval "$(ssh-agent)"',
+...PREPARE_SSH,
           this.#backup.credentials === undefined
             ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
             : `${print} | ssh-add -`,

@@ -10,6 +10,7 @@ import {
 } from '../../runbooks/system-file/site-of.ts';
 import { nameOfBackup } from '../../runbooks/system-file/backups.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
+import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export interface BackupPlace {
   /** Equal names are the same place. */
@@ -32,6 +33,8 @@ function onHost(address: string, name?: string): BackupPlace | null {
 }
 
 function locationOfUrl(at: string, endpoint: string): BackupPlace | null {
+  const { backend, host = '' } = parseRepositoryAddress(at) ?? {};
+  if (backend !== undefined) return ['s3', 'rest'].includes(backend) ? onHost(host) : named(`${backend}://${host}`);
   const store = /^(?:s3|rclone):\/\/[^/]+/iu.exec(at)?.[0];
   if (store === undefined) return null;
   const server = /^s3:/iu.test(store) ? URL.parse(endpoint) : null;

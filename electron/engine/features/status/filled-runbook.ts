@@ -5,6 +5,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import type { Param } from '../../../contract/front-matter.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export interface FilledRunbook {
   runbook: Runbook;
@@ -36,4 +37,4 @@ export function fillLastingValues(runbook: Runbook, dataDir: string): FilledRunb
 }
 
 /** A single letter before the colon is a Windows drive. */
-export const isUrl = (at: string): boolean => /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at);
+export const isUrl = (at: string): boolean => /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at) || isRepositoryAddress(at);

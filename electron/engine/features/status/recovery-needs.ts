@@ -11,6 +11,7 @@ import { variablesIn } from '../../runbooks/format/template.ts';
 import { listSitesOfSystem, siteOfBackup } from '../../runbooks/system-file/site-of.ts';
 import type { EscrowedKey } from './escrow-facts.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 /** For `paper`, `name` is the id of an escrowed key. `isOutdated` is set if it may no longer decrypt the backups. */
 export type NeedSource = (Keeper | { kind: 'paper' | 'laptop'; name: string }) & { isOutdated?: boolean };
@@ -113,7 +114,7 @@ function backupsDecryptedBy(filled: FilledRunbook, secret: string): LocatedBacku
     const at = filled.fill(block.at);
     return {
       id: `${filled.runbook.front.id}/${id}`,
-      at: at.includes('://') ? at : filled.pathOf(at).replaceAll(sep, '/'),
+      at: isRemoteLocation(at) ? at : filled.pathOf(at).replaceAll(sep, '/'),
       stanza: filled.fill(block.stanza ?? '') || undefined,
     };
   });

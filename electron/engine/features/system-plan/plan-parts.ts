@@ -24,6 +24,7 @@ import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
 import { describePointInTime } from './describe-point-in-time.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
@@ -146,7 +147,7 @@ function addCopyValue(plan: SystemPlan, { name, proof: { backup, copy } }: Plann
   const value = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (repositoryOf(backup.engine) !== null)
     return value('snapshot', { type: 'string', default: 'latest', prompt: `Snapshot of ${name} to restore` });
-  if (backup.pattern.includes('://')) return undefined;
+  if (isRemoteLocation(backup.pattern)) return undefined;
   const type = isFolder(copy.at ?? backup.pattern) ? 'directory' : 'file';
   return value('backup', { type, default: '', prompt: `Backup of ${name} to restore (default: latest)` });
 }

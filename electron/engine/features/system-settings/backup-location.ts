@@ -9,6 +9,7 @@ import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts
 import { withTopField } from '../../runbooks/authoring/extend-text.ts';
 import { editSystemFile, invalid, readEditedSystem } from '../tasks/edit-system.ts';
 import { locationsOf } from './view-settings.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 type Location = LocationEdit['location'];
 
@@ -43,7 +44,7 @@ export function setLocation(files: RunbookFileEditor, { backup: name, field, loc
 
 /** A folder usually has several series, and one dated file would never be followed by a newer backup. */
 function withPattern(typed: string, known: string): string {
-  if (hasWildcard(typed)) return typed;
+  if (hasWildcard(typed) || isRepositoryAddress(typed)) return typed;
   const parts = known.split('/');
   const ending = parts.slice(parts.findIndex(hasWildcard)).join('/');
   const inside = `${typed.replace(/\/+$/u, '')}/${ending}`;
@@ -57,7 +58,7 @@ function withPattern(typed: string, known: string): string {
 
 function withStoreSettings(typed: Location, old: Location | null): Location {
   const wal = (typed.wal ?? old?.wal) || undefined;
-  const isRemote = /:\/\/|\{\{/u.test(`${typed.at} ${wal ?? ''}`);
+  const isRemote = isRepositoryAddress(typed.at) || /:\/\/|\{\{/u.test(`${typed.at} ${wal ?? ''}`);
   const location: Location = { at: typed.at, wal };
   for (const name of ['endpoint', 'region', 'credentials', 'ca'] as const)
     location[name] = (isRemote && (typed[name] ?? old?.[name])) || undefined;

@@ -10,7 +10,7 @@ import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
 import { targetOfContext } from '../add-system/cluster-targets.ts';
 import { type BackupSearch, FoundBackups } from '../add-system/found-backups.ts';
 import { requireMaskable } from '../add-system/health-check.ts';
-import { saveSessionCredentials, saveToken } from '../add-system/nightly-access.ts';
+import { saveSessionCredentials, saveToken, saveLogins } from '../add-system/nightly-access.ts';
 import { optionalJobs } from '../system-plan/plan-added.ts';
 import { sandboxOf, withSandbox } from '../system-plan/sandbox-target.ts';
 import {
@@ -170,6 +170,9 @@ async function save(folder: DataFolder, system: string, edit: SystemEdit & Teste
   const signed = await files.save(by);
   const saved = requireStored(folder, system);
   const unsaved = await saveSessionCredentials(folder, saved.definition, added, by, Object.values(edit.copies));
+  // These locations are not tested, so the environment may be meant for others.
+  const moved = locations.map(({ location }) => location);
+  unsaved.push(...(await saveLogins(folder.credentials, moved, {}, by)));
   if (token !== undefined) unsaved.push(...(await saveToken(folder, saved.definition, token, by)));
   for (const name of unsaved) warnings.push(`Credential ${name} was not saved. The nightly run needs it.`);
   return { signed, warnings: [...warnings, ...listDoubts(saved, edit)] };

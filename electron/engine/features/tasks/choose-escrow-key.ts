@@ -25,6 +25,7 @@ import { SEALED_FILES } from '../../snapshots/store/paths.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
 import { accountName } from '../../base/platform/account-name.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export type BackupsLocation = Omit<BackupLocationOptions, 'system'> & { at: string };
 
@@ -79,7 +80,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   if ('snapshots' in choice.from) return chooseSnapshotKey(folder, choice);
   try {
     const before = requireKeyForAction(host, choice);
-    if (choice.backups !== null && !isAbsolute(choice.backups.at) && !choice.backups.at.includes('://'))
+    if (choice.backups !== null && !isAbsolute(choice.backups.at) && !isRemoteLocation(choice.backups.at))
       throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, {
         hint: 'Specify an absolute path.',
       });

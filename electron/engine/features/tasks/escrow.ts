@@ -19,6 +19,7 @@ import { type EscrowRegisterHost, requireKey, requireKeyVersion } from '../../ke
 import { GFSPLIT_SHARE, isGfsplitShare } from '../../keys/share/binary-share.ts';
 import { defineBackupSet } from '../../keys/register/backup-sets.ts';
 import { verifyKey } from '../../keys/register/verify.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export interface EnrolmentRequest extends EnrolmentDetails {
   scheme: EscrowFormat;
@@ -81,7 +82,7 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
  * @throws EngineError `not-found` or `usage` if the location has no backups.
  */
 export async function requireBackups(host: EscrowRegisterHost, at: string): Promise<void> {
-  if (!isAbsolute(at) && !at.includes('://'))
+  if (!isAbsolute(at) && !isRemoteLocation(at))
     throw new EngineError('usage', `"${at}" is not an absolute path.`, {
       hint: 'Specify the absolute path of the backup.',
     });

@@ -5,6 +5,7 @@ import type { SystemBackup } from './backup-access.ts';
 import { RegisteredBackupSet } from './events.ts';
 import type { EscrowRegisterState, RegisteredKey } from './register-state.ts';
 import { type EscrowRegisterHost, requireKey, toEscrowEvent } from './register.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export type NewBackupSet = Omit<Partial<RegisteredBackupSet>, 'id' | 'title' | 'answer'> & {
   id?: string | undefined;
@@ -45,7 +46,7 @@ export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = 
     throw new EngineError('usage', 'A backup location is required.', {
       hint: 'Specify a file, pattern, folder, repository or URL. On the command line, use --backups PLACE.',
     });
-  const relative = [samples, oldest, newest].find((at) => at !== null && !isAbsolute(at) && !at.includes('://'));
+  const relative = [samples, oldest, newest].find((at) => at !== null && !isAbsolute(at) && !isRemoteLocation(at));
   if (relative !== undefined)
     throw new EngineError('usage', `"${relative ?? ''}" is not an absolute path.`, {
       hint: 'Specify an absolute path.',

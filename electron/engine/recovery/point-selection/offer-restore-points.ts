@@ -41,6 +41,7 @@ import {
 import { isFile } from '../../base/files/file-access.ts';
 import { mergeFindings } from '../../../contract/findings.ts';
 import { type ComparedPoint, findingsOfTest } from './point-findings.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -215,7 +216,7 @@ async function listFurther(
     usual.length === 0 ||
     usual.some(({ standing }) => standing === 'failed');
   const wanted = (first.untried ?? []).filter(
-    ([at]) => isInDoubt || !at.includes('://') || nameAtLocation(value, at) !== null,
+    ([at]) => isInDoubt || !isRemoteLocation(at) || nameAtLocation(value, at) !== null,
   );
   const listings = wanted.map(async ([location, source]): Promise<Listing[]> => {
     const found = await recogniseOnce(source, use.runbook, sources).catch(() => null);

@@ -8,6 +8,7 @@ import { isFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { KIT_PATHS, staysOnDrive, storeOf } from './kit-layout.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 const SecretFile = z.string().regex(/^secrets\/[a-z][a-z0-9-]*\/\w[\w.-]*\.age$/u);
 
@@ -91,8 +92,12 @@ export function findSecretFile(
 }
 
 const GLOB = /[*?[{].*$/su;
-const folderOfAddress = (at: string): string =>
-  GLOB.test(at) ? at.replace(GLOB, '').replace(/[^/]*$/u, '') : at.replace(/\/*$/u, '/');
+
+function folderOfAddress(written: string): string {
+  // Both meanings of an sftp:// URL have the same login.
+  const at = written.replace(/^(sftp:\/\/[^/]+\/)\.?\//u, '$1');
+  return GLOB.test(at) && !isRepositoryAddress(at) ? at.replace(GLOB, '').replace(/[^/]*$/u, '') : at.replace(/\/*$/u, '/');
+}
 
 /** Credentials may be limited to a prefix, so the entry with the longest matching prefix wins. */
 export function findStorageFile({ storage }: KitContents, at: string): string | null {

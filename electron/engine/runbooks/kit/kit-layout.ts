@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { kitRoot } from '../../base/files/kit-place.ts';
+import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export const KIT_PATHS = {
   /** The public device key of the laptop that packed the kit. */
@@ -48,10 +49,12 @@ export const kitSnapshotPath = (system: string, id: string): string => `${kitSys
 /** `age -d` prints the value of the system's secret, without a trailing newline. */
 export const secretPath = (system: string, secret: string): string => `${KIT_PATHS.secrets}/${system}/${secret}.age`;
 
-export type StorageKind = 's3' | 'sftp' | 'rclone';
+export type StorageKind = 's3' | 'sftp' | 'rclone' | 'repository';
 
 /** Returns the bucket, host or rclone remote of a backup's address, or null for a path. */
 export function storeOf(at: string): { kind: StorageKind; name: string } | null {
+  const host = parseRepositoryAddress(at)?.host;
+  if (host !== undefined) return { kind: 'repository', name: host };
   const [, scheme = '', name = ''] = /^(\w+):\/\/(?:[^/]*@)?([^/:]+)/u.exec(at) ?? [];
   const kind = (['s3', 'sftp', 'rclone'] as const).find((known) => known === scheme.toLowerCase());
   return kind === undefined ? null : { kind, name };
@@ -64,6 +67,8 @@ export function storeOf(at: string): { kind: StorageKind; name: string } | null 
  *   they came with the keys
  * - `sftp://`: the private SSH key
  * - `rclone://`: an rclone configuration file
+ * - the address of a restic or Borg repository: an rclone configuration file, or the private SSH key, if any, and shell
+ *   assignments of the backend's variables
  */
 export function storageSecretPath(system: string, at: string): string | null {
   const store = storeOf(at);

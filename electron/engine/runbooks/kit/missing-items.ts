@@ -19,6 +19,7 @@ import { findMoved } from '../../base/files/find-moved.ts';
 import { nameOfBackup } from '../system-file/backups.ts';
 import { readKitContents } from './kit-contents.ts';
 import { KIT_PATHS } from './kit-layout.ts';
+import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 
 export interface MissingItemSources {
   runbooks: readonly Runbook[];
@@ -185,7 +186,7 @@ function lackingOf(
   facts: MissingItemSources,
 ): string[] {
   const named = filled('program' in thing ? thing.program : thing.path, values);
-  if (named === null || /^(?:$|~|[a-z][a-z0-9+.-]+:\/\/)/iu.test(named)) return [];
+  if (named === null || isRepositoryAddress(named) || /^(?:$|~|[a-z][a-z0-9+.-]+:\/\/)/iu.test(named)) return [];
   if ('program' in thing && !/[\\/]/u.test(named)) return hasProgram(named, facts) ? [] : [named];
   return pathsFor(named, runbook, block, facts).some(pathExists) ? [] : [toRunbookPath(named, facts.root)];
 }

@@ -7,6 +7,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { Target, SystemFile } from '../../../contract/system.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { defaultsOf, fillValues } from './health-check-address.ts';
+import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
 /** HOST, HOST:PORT unless SSH uses port 22, kubernetes://CONTEXT, or `LAPTOP_SITE`. It can be shown as it is. */
 export type Site = string;
@@ -17,8 +18,6 @@ type Values = Readonly<Record<string, string>>;
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1|\[::1\])$/u;
 /** Matches sftp://USER@HOST:PORT/PATH, and ssh:// as Borg writes it. */
 const SSH_URL = /^(?:sftp|ssh):\/\/([^/]+)/iu;
-/** Matches restic's sftp:USER@HOST:PATH, and Borg's USER@HOST:PATH. */
-const SCP_ADDRESS = /^(?:sftp:(?:[^@/]+@)?|[^@/:]+@)(\[[^\]]+\]|[^:/]+):/iu;
 
 /** Returns null if the address is invalid, which includes a parameter without a value. */
 export function siteOfHost(address: string, port = ''): Site | null {
@@ -100,6 +99,7 @@ function siteOfCluster(context: string, kubeconfig: string): Site | null {
 
 /** Returns the host of a backup that is read over SSH. Returns null for a path, an object store or an rclone remote. */
 export function siteOfBackup(at: string): Site | null {
-  const address = SSH_URL.exec(at)?.[1] ?? SCP_ADDRESS.exec(at)?.[1];
+  const repository = parseRepositoryAddress(at);
+  const address = SSH_URL.exec(at)?.[1] ?? (repository !== null && isOverSsh(repository) ? repository.host : undefined);
   return address === undefined ? null : siteOfHost(address);
 }

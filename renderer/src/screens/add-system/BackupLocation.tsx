@@ -29,7 +29,7 @@ export function BackupLocation({ location: { source, field }, children, ...path 
         <PathField {...DATA.where} folder {...path} {...field('at')} />
         {children}
       </div>
-      {isInStore(source.at) && <StoreFields field={field} />}
+      {isInStore(source.at) && <StoreFields at={source.at} field={field} />}
     </>
   );
 }

@@ -4,12 +4,21 @@ import { PassphraseField, TextField } from '../../components/Fields.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { ACCESS, CHOOSE } from './texts.ts';
 import type { BackupAccess } from './use-backup.ts';
+import { isRepositoryAddress, toBackupLocation } from '../../../../electron/contract/repository-address.ts';
 
-export const isInStore = (at: string): boolean => /^\W*s3:/iu.test(at);
+export const isInBucket = (at: string): boolean => /^\W*s3:\/\//iu.test(at);
+export const isInStore = (at: string): boolean => isInBucket(at) || isRepositoryAddress(toBackupLocation(at.trim()));
 
 type StoreField = (name: keyof StoreSettings) => { value: string; onChange(value: string): void };
 
-export function StoreFields({ field }: { field: StoreField }) {
+export function StoreFields({ at, field }: { at: string; field: StoreField }) {
+  if (!isInBucket(at))
+    return (
+      <div className="field-columns">
+        <TextField mono {...ACCESS.login} {...field('credentials')} />
+        {/^\s*(?:s3|rest|swift):/u.test(at) && <TextField mono {...ACCESS.ca} {...field('ca')} />}
+      </div>
+    );
   return (
     <div className="field-columns">
       <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
@@ -47,7 +56,7 @@ export function AccessCard({ access: { backup, source, field, passphrase, wasTri
     <Card title={ACCESS.where}>
       <div className="body stack loose">
         <PathField label={CHOOSE.address} {...field('at')} />
-        {isInStore(source.at) && <StoreFields field={field} />}
+        {isInStore(source.at) && <StoreFields at={source.at} field={field} />}
       </div>
     </Card>
   );

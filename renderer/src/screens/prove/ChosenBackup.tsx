@@ -12,7 +12,7 @@ import { firstMissing } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { AccessCard, isInStore } from './AccessCard.tsx';
+import { AccessCard, isInBucket } from './AccessCard.tsx';
 import { ActivityLine } from './ActivityLine.tsx';
 import { CopiesCard } from './CopiesCard.tsx';
 import { RestorePointPicker, type RestorePointPick } from './RestorePointPicker.tsx';
@@ -25,7 +25,7 @@ import { useDroppedOrPastedBackup } from './DropZone.tsx';
 export function ChosenBackup({ first, others }: { first: BackupSource; others: readonly string[] }) {
   const { go } = useNavigation();
   // An s3:// URL does not identify the provider, so send no request until the user has confirmed the endpoint.
-  const access = useBackup(first, !isInStore(first.at) || first.endpoint !== undefined);
+  const access = useBackup(first, !isInBucket(first.at) || first.endpoint !== undefined);
   const { backup, source, error, open } = access;
   const [by, setBy] = useYourName(access.by);
   const [pick, setPick] = useState<RestorePointPick>({});

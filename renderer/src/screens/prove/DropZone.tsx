@@ -9,7 +9,7 @@ import { CHOOSE } from './texts.ts';
 import { useDroppedFiles } from '../../app/use-dropped-files.ts';
 
 /** Accept only paths and URLs. Other pasted text could be a passphrase meant for a field, and must not be displayed. */
-const ADDRESS = /^["']?(?:s3:\/\/|file:\/\/|~?\/|[a-z]:\\|\\\\).+$/iu;
+const ADDRESS = /^["']?(?:(?:s3|ssh|sftp|rest|rclone|b2|azure|gs|swift|local):|file:\/\/|~?\/|[a-z]:\\|\\\\).+$/iu;
 
 /**
  * Opens a backup that is dropped on the window or whose path or URL is pasted.

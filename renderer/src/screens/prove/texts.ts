@@ -48,7 +48,7 @@ export const CHOOSE = {
   title: 'Test a backup',
   detail: 'Blackstart restores the backup on this laptop and verifies its contents. The backup is never modified.',
   drop: 'Drop a backup here',
-  kinds: 'Drop a dump, database file, backup folder or repository, or paste an s3:// URL.',
+  kinds: 'Drop a dump, database file, backup folder or repository, or paste its address.',
   file: 'Choose file…',
   folder: 'Choose folder…',
   address: 'Backup path or URL',
@@ -79,6 +79,7 @@ export const ACCESS = {
     label: 'Access keys',
     hint: 'A credentials file or an AWS profile. Defaults to the credentials on this laptop.',
   },
+  login: { label: 'Credentials', hint: 'An SSH key file, or a file with the backend variables. Defaults to the credentials on this laptop.' },
   database: 'Database (if the backup contains several)',
 };
 

@@ -1,4 +1,4 @@
-// @needs age, aws, barman-cloud, ceph, conda, duplicity, gpg, postgres, rclone, restic, root, sshd
+// @needs age, aws, barman-cloud, borg, ceph, conda, duplicity, gpg, postgres, rclone, restic, root, sshd
 /** Tests a backup, packs a kit, and types the printed commands: for each kind of storage, and for whole servers. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,6 +26,8 @@ import { freePort, SshLab } from '../../../support/ssh-host.ts';
 import { flatSteps, followSteps, stepsIn } from '../../../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
+import { serveRest } from '../../../support/rest-server.ts';
+import { resticInitStandIn } from '../../../support/restic.ts';
 
 useCheapScryptStandIn();
 
@@ -78,7 +80,7 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
       return ['at', 'only'].includes(name) ? [] : [`--${name}`, String(value)];
     });
     // Without an endpoint, the restore test and the commands would go to AWS.
-    const isInBucket = backup.at.startsWith('s3:');
+    const isInBucket = backup.at.startsWith('s3://');
     if (isInBucket) expect(backup['endpoint'] ?? env['AWS_ENDPOINT_URL']).toContain('127.0.0.1');
     await run('prove', backup.at, ...options, '--no-save');
     const fields = {
@@ -167,6 +169,27 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     expect(invoice()).toBe('restored\n');
   });
 
+  it('come from restic at an s3: address', async () => {
+    const store = await openBucket('steps-address');
+    const { shell, recover, invoice } = laptop({ AWS_ACCESS_KEY_ID: store.keys.id, AWS_SECRET_ACCESS_KEY: store.keys.secret });
+    const at = `s3:${store.endpoint}/steps-address/shop`;
+    shell(backUpWithRestic(at));
+    await recover({ backup: { at, key: 'backup_key', only: '.' }, chosen: 'latest', listed: '1 snapshots' });
+    expect(invoice()).toBe('restored\n');
+  });
+
+  it('come from restic at a rest: address', async () => {
+    const password = "it's/the@nas";
+    const { at, shell, recover, invoice } = laptop({ RESTIC_REST_USERNAME: 'backup', RESTIC_REST_PASSWORD: password });
+    const lab = new SshLab();
+    onTestFinished(() => lab.close());
+    resticInitStandIn(at('nas'), PASSPHRASE);
+    shell('cd source; restic --no-cache -q -p ../key -r ../nas backup .');
+    const backup = { at: `${await serveRest(lab, at(), password)}/nas/`, key: 'backup_key', only: '.' };
+    await recover({ backup, chosen: 'latest', listed: '1 snapshots' });
+    expect(invoice()).toBe('restored\n');
+  });
+
   const REMOTE = [
     {
       kind: 'an archive',
@@ -178,9 +201,15 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     { kind: 'restic', make: backUpWithRestic('$PWD/nas'), path: 'nas', chosen: 'latest', listed: '1 snapshots' },
   ].map((row) => ({ ...row, fields: { only: '.', ...(row.kind === 'restic' ? { key: 'backup_key' } : {}) } }));
 
-  it.each(isLongRun ? REMOTE : REMOTE.slice(0, 1))(
-    'come from $kind over SFTP',
-    async ({ make, path, fields, kind: _, ...choice }) => {
+  const BORG = {
+    kind: 'a Borg address',
+    make: 'export BORG_PASSPHRASE="$(cat key)"; borg init -e repokey nas; cd source; borg create ../nas::night .',
+    path: 'nas', chosen: 'night', listed: 'night', fields: { only: '.', key: 'backup_key' },
+  };
+
+  it.each([BORG, ...(isLongRun ? REMOTE : REMOTE.slice(0, 1))])(
+    'come from $kind over SSH',
+    async ({ make, path, fields, kind, ...choice }) => {
       const { at, home, shell, write, recover, invoice } = laptop();
       const lab = new SshLab();
       onTestFinished(() => lab.close());
@@ -193,7 +222,9 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
         writeFileSync(at('bin', name), `#!/bin/sh\nexec /usr/bin/${name} -F ${at('ssh_config')} "$@"\n`, {
           mode: 0o755,
         });
-      const backup = { at: `sftp://root@127.0.0.1:${host.port}${at(path)}`, credentials: lab.identity, ...fields };
+      writeFileSync(join(home, '.ssh/config'), readFileSync(at('ssh_config')));
+      const scheme = kind === BORG.kind ? 'ssh' : 'sftp';
+      const backup = { at: `${scheme}://root@127.0.0.1:${host.port}${at(path)}`, credentials: lab.identity, ...fields };
       await recover({ backup, ...choice, env: { PATH: `${at('bin')}:${PATH}` } });
       expect(invoice()).toBe('restored\n');
     },

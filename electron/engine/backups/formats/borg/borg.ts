@@ -1,4 +1,4 @@
-/** The `borg` format: a local Borg 1 repository. Listing, checking and restoring are delegated to Borg. */
+/** The `borg` format: a Borg 1 repository, local or over SSH. Listing, checking and restoring are delegated to Borg. */
 import { writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
@@ -18,16 +18,17 @@ import {
   listSnapshots,
   type OpenedSnapshot,
   type SnapshotWork,
-  readSnapshots,
-} from '../read-snapshots.ts';
+  readSnapshots, type SnapshotReader } from '../read-snapshots.ts';
 import { RecentResult } from '../recent-result.ts';
-import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
+import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 import { openSelectable } from './selected-pass.ts';
 import { type BorgListing, listArchive } from './list-archive.ts';
+import { isRepositoryAddress, parseRepositoryAddress } from '../../../../contract/repository-address.ts';
+import { withBackend } from '../../sources/repository/with-backend.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
@@ -46,7 +47,7 @@ export const borg: RepositoryFormat = {
   },
   content: FILES,
   stockCommands: ({ input, copy, folder }) => [
-    { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) ? '' : '../'}${input.file}::${copy}`] },
+    { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) || isRepositoryAddress(input.file) ? '' : '../'}${input.file}::${copy}`] },
   ],
   mayHavePassword: true,
   repository: {
@@ -70,53 +71,68 @@ export const borg: RepositoryFormat = {
 
 async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | Verdict> {
   const at = localRepositoryPath(spec, 'Borg repository', context);
-  if (!isFile(join(at, 'config')))
+  const address = parseRepositoryAddress(spec.at);
+  if (address === null && !isFile(join(at, 'config')))
     return backupFailed(
       'missing',
       `No Borg repository was found at ${at}: the config file is missing.`,
       emptyBackupFacts(spec, at),
     );
+  // Each reader has its own home folder, so parallel steps do not compete for the lock of Borg's cache.
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 4096), (hidden) =>
     removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
-      const shadow = join(home, 'repository');
-      const run = borgRunner(shadow, home, hidden, context);
-      await makeShadowRepository(at, shadow);
-      const ids = new Map<string, string>();
-      return work(
-        { ...spec, at },
-        {
-          program: 'borg',
-          noun: 'archive',
-          intact: 'borg check read all segments and found no missing chunks in any archive',
-          hosts: context.hosts,
-          list: async () => {
-            await run.importPaperKey();
-            const archives = await listArchives(run, shadow, ids);
-            const stays = context.hosts?.() ?? [];
-            return stays.length < 2 ? archives : withHosts(archives, run, stays);
-          },
-          open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home, `${at} ${ids.get(name)}`),
-          check: async () => void (await run(['check'])),
-        },
-      );
+      if (address === null) return work({ ...spec, at }, await localReader(at, { home, hidden }, context));
+      return withBackend(spec, address, context, (backend) => {
+        const run = borgRunner(spec.at, { home, hidden }, context, backend);
+        return work(spec, archiveReader(run, spec.at, home, context));
+      });
     }),
   );
 }
 
+/** It has no `check`, because `borg check` locks out every other process and writes to the repository. */
+function archiveReader(run: BorgRunner, at: string, home: string, { hosts }: BackupContext): SnapshotReader {
+  const ids = new Map<string, string>();
+  return {
+    program: 'borg',
+    noun: 'archive',
+    intact: 'Borg read and verified every chunk of this archive',
+    hosts,
+    list: async () => {
+      await run.importPaperKey();
+      const archives = await listArchives(run, ids);
+      const stays = hosts?.() ?? [];
+      return stays.length < 2 ? archives : withHosts(archives, run, stays);
+    },
+    open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home, `${at} ${ids.get(name)}`),
+  };
+}
+
+async function localReader(at: string, folders: BorgFolders, context: BackupContext): Promise<SnapshotReader> {
+  const shadow = join(folders.home, 'repository');
+  const run = borgRunner(shadow, folders, context);
+  await makeShadowRepository(at, shadow);
+  const reader = archiveReader(run, at, folders.home, context);
+  return {
+    ...reader,
+    intact: 'borg check read all segments and found no missing chunks in any archive',
+    list: async () => {
+      const indexed = lastTransaction(shadow);
+      const archives = await reader.list();
+      // If the last segments are missing, Borg silently rolls back to an earlier state.
+      if (lastTransaction(shadow) >= indexed) return archives;
+      throw new FaultError(
+        'the repository is truncated: the last segments in its index are missing or incomplete',
+        'cut-off',
+      );
+    },
+    check: async () => void (await run(['check'])),
+  };
+}
+
 /** @param ids Receives the id of each archive, which is a digest of its content. */
-async function listArchives(
-  run: BorgRunner,
-  shadow: string,
-  ids: Map<string, string>,
-): Promise<RepositoryRestorePoint[]> {
-  const indexed = lastTransaction(shadow);
+async function listArchives(run: BorgRunner, ids: Map<string, string>): Promise<RepositoryRestorePoint[]> {
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
-  // If the last segments are missing, Borg silently rolls back to an earlier state.
-  if (lastTransaction(shadow) < indexed)
-    throw new FaultError(
-      'the repository is truncated: the last segments in its index are missing or incomplete',
-      'cut-off',
-    );
   for (const { name, id } of archives) ids.set(name, id);
   return archives.map(({ name, start }) => ({
     name,

@@ -12,11 +12,23 @@ import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import type { Backend } from '../../sources/repository/with-backend.ts';
+import { CANNOT_LOCK, classifyRemoteError } from './remote-errors.ts';
 
 /** Large enough for a listing of several million files. */
 const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
+
+/** Readers share Borg's lock, but take turns to acquire it. */
+const LOCK_WAIT = '--lock-wait=10';
+const BYPASS_LOCK = '--bypass-lock';
+
+export interface BorgFolders {
+home: string;
+/** For secrets. */
+hidden: string;
+}
 
 export interface BorgRunner {
   /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
@@ -36,9 +48,9 @@ export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/
 /**
  * The secret is either the passphrase or the key (exported or printed). The passphrase of a key is read from
  * NAME_passphrase.
- * @param hidden A private directory.
+ * @param backend Set for a remote repository.
  */
-export function borgRunner(repository: string, home: string, hidden: string, context: BackupContext): BorgRunner {
+export function borgRunner(repository: string, { home, hidden }: BorgFolders, context: BackupContext, backend?: Backend): BorgRunner {
   const program = findProgramPath('borg', context.env);
   if (program === null)
     throw new InconclusiveError(
@@ -54,7 +66,10 @@ export function borgRunner(repository: string, home: string, hidden: string, con
   const passphrase = isKey ? context.secrets.get(`${name}_passphrase`)?.bytes() : secret;
   if (isFile) writeFileSync(join(hidden, 'key'), secret, { mode: 0o600 });
   writeFileSync(join(hidden, 'passphrase'), passphrase ?? '', { mode: 0o600 });
+  const ssh = backend?.ssh;
+  const options = ssh ? [LOCK_WAIT] : [];
   const env = {
+...(ssh && { ...backend.env, BORG_RSH: ssh.line }),
     BORG_REPO: withoutPlaceholders(repository),
     BORG_BASE_DIR: home,
     BORG_PASSPHRASE_FD: '0',
@@ -65,9 +80,11 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     LC_ALL: 'C.UTF-8',
   };
   const key = { name, hasPassphrase: passphrase !== undefined, isKey };
+  const classify = (text: string, command = '', known = key): Error =>
+(ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
   const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await runProgram(host, {
-      argv: [program, ...args],
+      argv: [program, ...options, ...args],
       cwd,
       env,
       stdin: { file: join(hidden, 'passphrase') },
@@ -75,25 +92,27 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     });
     if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
-    throw classifyBorgError(stderr.text, key, args[0] ?? '');
+if (options.at(-1) !== LOCK_WAIT || !CANNOT_LOCK.test(stderr.text)) throw classify(stderr.text, args[0]);
+options.push(BYPASS_LOCK);
+return run(args, host, cwd);
   };
   const printer = (...words: string[]) => ({
     program,
-    words,
+    words: [...options, ...words],
     cwd: home,
     env,
     stdin: passphrase,
-    classify: (text: string) => classifyBorgError(text, key, words[0] ?? ''),
+    classify: (text: string) => classify(text, words[0]),
   });
   const print: BorgRunner['print'] = (args) => printedBy(printer(...args), context);
-  const passOver: BorgRunner['passOver'] = (archive, options = []) =>
-    streamTarOutput(printer('export-tar', ...options, archive, '-'));
+  const passOver: BorgRunner['passOver'] = (archive, filters = []) =>
+    streamTarOutput(printer('export-tar', ...filters, archive, '-'));
   const importPaperKey = async (): Promise<void> => {
     if (paper === null) return;
     writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
     const argv = [program, 'key', 'import', '--paper'];
     const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
-    if (!ok) throw classifyBorgError(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
+    if (!ok) throw classify(stderr.text, 'key import', { ...key, hasPassphrase: true });
   };
   return Object.assign(run, { print, passOver, importPaperKey });
 }

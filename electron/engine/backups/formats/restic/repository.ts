@@ -21,6 +21,9 @@ import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { ReadTask } from '../../core/reading.ts';
 import { errorOfOutput } from './restic-errors.ts';
+import { parseRepositoryAddress, withoutLocalScheme } from '../../../../contract/repository-address.ts';
+import { type Backend, withBackend } from '../../sources/repository/with-backend.ts';
+import { hasRepository, keyVariablesOf, locateRemote, type ResticLocation, resticOptions } from './remote-location.ts';
 
 const ASK_EVERY_MS = 60_000;
 
@@ -51,6 +54,8 @@ export async function withRestic<T>(spec: BackupSpec, context: BackupContext, wo
       'refused',
       'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
     );
+  const remote = parseRepositoryAddress(spec.at);
+  if (remote?.program === 'restic') return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work));
   if (isRemoteAddress(spec.at)) {
     const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
     return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);
@@ -65,12 +70,22 @@ export async function withRestic<T>(spec: BackupSpec, context: BackupContext, wo
       return backupFailed('missing', `No restic repository was found at ${spec.at}.`, facts);
     const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
-      env: storeEnv(store),
+      env: { AWS_DEFAULT_REGION: store.region, ...keyVariablesOf(store) },
       options: storeOptions(store, spec, context),
       facts: { endpoint: store.endpoint, credentials: store.source },
     };
     return withStoreHeartbeat(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
   });
+}
+
+async function withRemoteRestic<T>(spec: BackupSpec, backend: Backend, work: Work<T>): Promise<T | Verdict> {
+  const place = await locateRemote(spec, backend);
+  const ask = (): Promise<boolean> => hasRepository(place, backend);
+  if (!(await ask()))
+    return backupFailed('missing', `No restic repository was found at ${spec.at}.`, emptyBackupFacts(spec));
+  // ssh notices a silent server itself.
+  if (backend.ssh !== null) return withUnlocked(spec, backend.context, place, work);
+  return withStoreHeartbeat(ask, backend.context, (watched) => withUnlocked(spec, watched, place, work));
 }
 
 /**
@@ -99,7 +114,7 @@ async function withStoreHeartbeat<T>(
 }
 
 async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
-  const path = context.resolve(spec.at);
+  const path = context.resolve(withoutLocalScheme(spec.at));
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)
     return backupFailed('missing', `No restic repository was found at ${path}.`, emptyBackupFacts(spec, path));
@@ -110,27 +125,6 @@ async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work
       emptyBackupFacts(spec, path),
     );
   return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
-}
-
-export interface ResticLocation {
-  repository: string;
-  env: Readonly<Record<string, string>>;
-  options: readonly string[];
-  facts?: BackupFacts;
-}
-
-function storeEnv({ access, region }: S3Store): Record<string, string> {
-  const keys = access.credentials;
-  return {
-    AWS_DEFAULT_REGION: region,
-    ...(keys === null
-      ? {}
-      : {
-          AWS_ACCESS_KEY_ID: keys.accessKeyId,
-          AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
-          ...(keys.sessionToken === undefined ? {} : { AWS_SESSION_TOKEN: keys.sessionToken }),
-        }),
-  };
 }
 
 function storeOptions({ endpoint }: S3Store, { ca = '' }: BackupSpec, context: BackupContext): string[] {
@@ -161,16 +155,16 @@ async function withUnlocked<T>(
   try {
     const password = join(hidden, 'password');
     writeFileSync(password, secret.bytes(), { mode: 0o600 });
-    const always = ['--repo', place.repository, '--password-file', password, '--no-lock', '--no-cache'];
+    const always = [...resticOptions(place), '--password-file', password];
     const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
     const call: Repository['call'] = (host, ...args) =>
-      runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
+      runProgram(host, { argv: [program, ...always, ...args], cwd: scratch, env });
     const printer = (...args: string[]) => ({
       program,
-      words: [...always, ...place.options, ...args],
+      words: [...always, ...args],
       cwd: scratch,
       env,
-      classify: (output: string) => errorOfOutput(spec, output),
+      classify: (output: string) => errorOfOutput(spec, context.redactor.text(output)),
     });
     return await work({
       spec,

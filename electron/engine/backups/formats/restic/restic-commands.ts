@@ -1,6 +1,7 @@
 /** Builds the restic command for a manual restore. */
 import { rcloneTarget } from '../../commands/fetch-commands.ts';
 import type { StockCommandInputs } from '../../commands/stock-command.ts';
+import { isRepositoryAddress } from '../../../../contract/repository-address.ts';
 
 type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
 
@@ -21,6 +22,7 @@ export function resticRestore({ at, source, keyFile, copy, folder }: Repository)
 }
 
 function resticAddress(at: string, endpoint = 'https://s3.amazonaws.com'): string {
+  if (isRepositoryAddress(at)) return at;
   if (at.startsWith('rclone://')) return `rclone:${rcloneTarget(at)}`;
   // restic resolves a path relative to the home folder unless it starts with a second slash.
   if (at.startsWith('sftp://'))

@@ -1,18 +1,22 @@
 /** Tells a fault of a restic repository from a problem of this laptop or the network. */
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import { findErrorLine } from '../../core/run-program.ts';
-import { isRemoteAddress } from '../../sources/remote/remote-address.ts';
-import { isS3Address } from '../../sources/s3/s3-address.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { levelFailed, type FailedLevel } from '../../core/ladder.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
+import { isRemoteLocation } from '../../../../contract/repository-address.ts';
 
 const NETWORK_ERROR =
   /connection refused|no such host|no route to host|broken pipe|timed out|deadline exceeded|Bad Gateway|Service Unavailable|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|dial tcp|network is down|connection abort|Gateway Time-?out|reduce your request rate|EOF$/imu;
 const PROXY_OR_CA_ERROR = /x509: |proxyconnect |Proxy Authentication Required|": Forbidden/u;
+const SERVER_ERROR = /(?:response \(|: |Error |RESPONSE )(?:429|50[0-4])[):]/u;
+export const SSH_ENDED = /unable to start the sftp session|ssh command exited/u;
+const REMOTE_ERRORS = [NETWORK_ERROR, PROXY_OR_CA_ERROR, SERVER_ERROR, SSH_ENDED];
+export const ACCESS_DENIED =
+  /access ?denied|permission denied|SignatureDoesNotMatch|signature we calculated|InvalidAccessKeyId|Access Key Id you provided|token has expired|(?:response \(|: |Error |RESPONSE )40[13][):]|Auth(?:entication|orization) ?Fail/iu;
 const LOST_MOUNT = /stale (?:NFS )?file handle|host is down|transport endpoint is not connected/iu;
 
 export const outputOf = ({ stderr, stdout, reason }: ToolOutcome): string =>
@@ -35,8 +39,8 @@ export function classifyResticError(
   if (/runtime: (?:out of|cannot allocate) memory/u.test(text))
     throw new InconclusiveError('no-memory', 'This laptop has too little memory for restic. Close other programs.');
   // A truncated pack also produces an EOF error.
-  const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
-  if (LOST_MOUNT.test(text) || (mayBeNetwork && (NETWORK_ERROR.test(text) || PROXY_OR_CA_ERROR.test(text))))
+  const mayBeNetwork = isRemoteLocation(at) && !/unexpected file size/iu.test(text);
+  if (LOST_MOUNT.test(text) || (mayBeNetwork && REMOTE_ERRORS.some((error) => error.test(text))))
     throw new InconclusiveError('unreachable', `The repository is unreachable: ${errorLine(text)}.`);
   if (/unsupported repository version/iu.test(text))
     throw new InconclusiveError(
@@ -48,7 +52,7 @@ export function classifyResticError(
       'no-permission',
       'Permission denied: some files in the repository belong to another account. Grant read access (chmod -R a+rX), or run as root.',
     );
-  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId|token has expired/iu.test(text))
+  if (ACCESS_DENIED.test(text))
     throw new InconclusiveError('denied', `Access to the repository was denied: ${errorLine(text)}.`);
   return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(text)}`));
 }

@@ -21,6 +21,8 @@ import { extractSnapshot } from './extract-snapshot.ts';
 import { streamSelection } from '../stream-selection.ts';
 import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
+import { isRemoteLocation } from '../../../../contract/repository-address.ts';
+import { requireNoExclusiveLock } from './exclusive-lock.ts';
 
 const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
 
@@ -162,13 +164,18 @@ function stream(
 }
 
 /** Reads and authenticates every byte of every pack. */
-async function check({ call, spec, context, reading }: RepositoryTask): Promise<LevelResult> {
+async function check(task: RepositoryTask): Promise<LevelResult> {
+const { call, spec, context, reading } = task;
   reading.begin('intact');
   const address = `${spec.endpoint ?? ''} ${spec.at}`;
   if (context.reads?.intact.has(address) !== true) {
     context.progress('verifying all packs in the repository');
     const outcome = await call(context, 'check', '--read-data');
-    if (!outcome.ok) return classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
+    if (!outcome.ok) {
+const failure = classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
+if (isRemoteLocation(spec.at)) await requireNoExclusiveLock(task);
+return failure;
+}
     context.reads?.intact.add(address);
   }
   return levelVerified('restic check --read-data', 'all packs were read and match their checksums');

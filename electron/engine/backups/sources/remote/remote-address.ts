@@ -51,7 +51,7 @@ export function readRemoteAddress(at: string, credentials: string | undefined, c
   const { user, host, port, path } = readSftpAddress(at);
   const keyFile = findSftpKey(credentials, { ...context.env, ...env }, (file) => context.resolve(file));
   const carried = fromKit(context, () => credentials !== undefined && isFile(context.resolve(credentials)));
-  const hostFiles = [ownKnownHosts(context.env), context.keychain?.kit?.knownHosts ?? []].flat();
+  const hostFiles = [ownKnownHosts(context.env), context.knownHosts ?? context.keychain?.kit?.knownHosts ?? []].flat();
   const hasHost = (file: string): boolean =>
     findKnownHost(tryReadText(file) ?? '', knownHostName(host, port)).length > 0;
   const options = {

@@ -1,6 +1,6 @@
 /** The credentials of a repository's backend, and their form in a file, the credential store and a kit. */
 import { quoteValue, shellText } from '../../../../contract/quoting.ts';
-import type { RepositoryBackend } from '../../../../contract/repository-address.ts';
+import type { RepositoryAddress, RepositoryBackend } from '../../../../contract/repository-address.ts';
 import { parseSettings } from '../../../base/files/read-settings.ts';
 
 /**
@@ -34,6 +34,8 @@ export const secretsOfLogin = (login: RepositoryLogin): string[] =>
 
 export const hasSecret = (login: RepositoryLogin): boolean => secretsOfLogin(login).length > 0;
 
+export const isTemporaryLogin = (login: RepositoryLogin): boolean => Object.keys(login).some((name) => name.endsWith('_TOKEN'));
+
 export function pickLogin(backend: RepositoryBackend, env: Partial<RepositoryLogin>): RepositoryLogin {
   const own = Object.entries(env).filter(([name]) => VARIABLES[backend].test(name));
   return Object.fromEntries(own.flatMap(([name, value]) => (value ? [[name, value]] : [])));
@@ -44,6 +46,14 @@ export function formatLogin({ SSH_PRIVATE_KEY: key, RCLONE_CONFIG_TEXT: config, 
   const lines = Object.entries(rest).map(([name, value]) => `${name}=${shellText(value.replace(/[\r\n]/gu, ''))}`);
   return [(key ?? config)?.trim() ?? [], lines.toSorted(), ''].flat().join('\n');
 }
+
+/** Returns USER:PASSWORD@ for a `rest:` address. Before 0.16.1, restic only takes the login from there. */
+export function userInfoOf(address: RepositoryAddress, login: RepositoryLogin): string {
+  const { RESTIC_REST_USERNAME: user = address.user ?? '', RESTIC_REST_PASSWORD: password = '' } = login;
+  return `${user}${password}` === '' ? '' : `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`;
+}
+
+export const withUserInfo = (at: string, info: string): string => at.replace(/\/\/(?:[^/]*@)?/u, `//${info}`);
 
 /** Also reads an environment file, and the key file of a Google service account. */
 export function parseLogin(backend: RepositoryBackend, text: string): RepositoryLogin {

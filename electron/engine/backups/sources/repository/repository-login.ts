@@ -9,7 +9,7 @@ import { z } from 'zod';
 import type { BackupContext } from '../../core/context.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { parseKeychainEntry } from '../s3/stored-credentials.ts';
-import { formatLogin, GOOGLE_KEY_FILE, hasSecret, parseLogin, pickLogin, type RepositoryLogin } from './login-text.ts';
+import { formatLogin, GOOGLE_KEY_FILE, hasSecret, parseLogin, pickLogin, type RepositoryLogin, isTemporaryLogin } from './login-text.ts';
 
 type Env = Partial<RepositoryLogin>;
 type LoginContext = Pick<BackupContext, 'secrets' | 'keychain' | 'env' | 'credentialsEnv' | 'resolve'>;
@@ -56,8 +56,7 @@ export function formatSessionLogin({ at, credentials }: BackupSource, env: Env, 
   if (backend === undefined) return undefined;
   const login = findSessionLogin(at, backend, env, keychain);
   const isUsed = backend === 'ssh' || (hasSecret(login) && (credentials ?? 'env') === 'env');
-  const isTemporary = Object.keys(login).some((name) => name.endsWith('_TOKEN'));
-  return isUsed && !isTemporary ? formatLogin(login) || undefined : undefined;
+  return isUsed && !isTemporaryLogin(login) ? formatLogin(login) || undefined : undefined;
 }
 
 /**

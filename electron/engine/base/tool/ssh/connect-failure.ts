@@ -65,6 +65,6 @@ function fingerprintInOwnFile(stderr: string): string | null {
   return key === undefined ? `the key in ${file}, line ${line}` : fingerprintOf(key);
 }
 
-function fingerprintOf(key: string): string {
+export function fingerprintOf(key: string): string {
   return `SHA256:${createHash('sha256').update(Buffer.from(key, 'base64')).digest('base64').replace(/=+$/u, '')}`;
 }

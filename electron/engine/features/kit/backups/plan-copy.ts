@@ -24,7 +24,7 @@ import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { indexMarks, isFaulty, isProof, readRestoreTestMarks } from '../../../recovery/point-selection/proof-marks.ts';
 import { refusePathCollisions } from '../../../runbooks/format/manifest.ts';
 import { archiveFolder } from './archive-folder.ts';
-import { type Origin, type SourceFile, type SourceStore, withSourceStore } from './source-store.ts';
+import { type Origin, type SourceFile, type SourceStore, withSourceStore, requireFileLocation } from './source-store.ts';
 import type { SystemBackup } from './system-backups.ts';
 
 interface Content {
@@ -135,7 +135,7 @@ async function listFolder(at: string, store: SourceStore): Promise<Content> {
 
 /** The restore points of a repository share their data, so all of them are copied. */
 async function listRepository({ at, engine }: BackupSpec, store: SourceStore): Promise<Content> {
-  const all = await listFolder(at, store);
+  const all = await listFolder(requireFileLocation(at).at, store);
   const isEncrypted = engine === 'restic' || (engine === 'borg' && (await isEncryptedBorg(all, store)));
   if (!isEncrypted) return all;
   const own = engine === 'restic' ? RESTIC_FILES : BORG_FILES;

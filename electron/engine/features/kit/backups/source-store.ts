@@ -1,6 +1,6 @@
 /** Reads the stored bytes of a backup from this laptop, a bucket or a remote, with the secrets of its runbook. */
 import { resolve } from 'node:path';
-import { storeSettingsOf } from '../../../../contract/prove.ts';
+import { storeSettingsOf, type BackupSource } from '../../../../contract/prove.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
@@ -20,6 +20,11 @@ import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../../data-folder/open/run-readiness-checks.ts';
 import { runbookFolder } from '../../../recovery/run/manager/start.ts';
 import { hostsOfSystem } from '../../../snapshots/store/catalog.ts';
+import { parseRepositoryAddress } from '../../../../contract/repository-address.ts';
+import { fileLocationOf } from '../../../backups/sources/repository/file-location.ts';
+import { hasSecret } from '../../../backups/sources/repository/login-text.ts';
+import { listTrustedKeys } from '../../../backups/sources/repository/ssh-command.ts';
+import { withBackend } from '../../../backups/sources/repository/with-backend.ts';
 
 export interface SourceStore {
   context: BackupContext;
@@ -69,6 +74,29 @@ export function withSourceStore<T>(
   given: BackupContext,
   work: (store: SourceStore) => Promise<T>,
 ): Promise<T> {
+  const address = parseRepositoryAddress(source.at);
+  if (address === null) return withFileStore(source, given, work);
+  const files = { ...source, ...requireFileLocation(source.at) };
+  return withBackend(source, address, given, ({ context, login, env, keyFile, write }) => {
+    const trusted = listTrustedKeys(context.keychain).map(({ host, type, key }) => `${host} ${type} ${key}`);
+    const knownHosts = write('known_hosts', trusted.join('\n'));
+    const credentials = hasSecret(login) ? keyFile : source.credentials;
+    return withFileStore({ ...files, credentials }, { ...context, knownHosts, credentialsEnv: { ...context.credentialsEnv, ...env } }, work);
+  });
+}
+
+/** A kit has the files of a repository, which restic and Borg do not hand out. */
+export function requireFileLocation(at: string): Pick<BackupSource, 'at' | 'endpoint'> {
+  const address = parseRepositoryAddress(at);
+  const files = address === null ? { at } : fileLocationOf(at, address);
+  if (files !== null) return files;
+  throw new InconclusiveError(
+    'unsupported',
+    `The files of ${at} cannot be copied. Add its folder or an rclone: address as the second location.`,
+  );
+}
+
+function withFileStore<T>(source: NamedBackup, given: BackupContext, work: (store: SourceStore) => Promise<T>): Promise<T> {
   return withStoredCredentials(source, given, async (context) => {
     if (isReadAsRemote(source.at)) return work(onRemote(source, context));
     if (!isS3Address(source.at)) return work(onLaptop(context));

@@ -9,6 +9,7 @@ import { listWholeBackup } from '../../../backups/core/restored-files.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import type { SnapshotCatalog } from '../../store/catalog.ts';
 import { findUnrestoredFiles } from './find-unrestored-files.ts';
+import { isRemoteLocation } from '../../../../contract/repository-address.ts';
 
 interface BackupTest {
   check: string;
@@ -47,7 +48,7 @@ function listSystemsOfServer(catalog: SnapshotCatalog, system: string, context: 
 
 function locate(probe: ProbeOf<'backup'>, context: ProbeContext): string[] {
   const { at, stanza } = probe;
-  const address = /^[\w+]{2,}:/u.test(at) ? at.replace(/(?<=:\/\/[^/:@]*):[^/]*(?=@)/u, '') : context.resolve(at);
+  const address = isRemoteLocation(at) ? at.replace(/(?<=:\/\/[^/:@]*):[^/]*(?=@)/u, '') : context.resolve(at);
   const options = Object.entries({ stanza, ...storeSettingsOf(probe) });
   return [address, ...options.flatMap(([name, value]) => (value ? [`--${name}`, value] : []))];
 }

@@ -31,7 +31,7 @@ export function LocationsForm({ settings, field, ...dialog }: SettingProps & Pic
         return (
           <Fragment key={name}>
             <PathField label={BACKUPS.named(name)} folder autoFocus={index === 0} {...input('at')} />
-            {isInStore(location.at) && <StoreFields field={input} />}
+            {isInStore(location.at) && <StoreFields at={location.at} field={input} />}
           </Fragment>
         );
       })}
