@@ -87,7 +87,7 @@ export class EngineError extends Error {
       message: this.message,
       ...(this.hint === undefined ? {} : { hint: this.hint }),
       ...(this.at === undefined ? {} : { at: this.at }),
-...(this.hostKey === undefined ? {} : { host_key: this.hostKey }),
+      ...(this.hostKey === undefined ? {} : { host_key: this.hostKey }),
     };
   }
 }

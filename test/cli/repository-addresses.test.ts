@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
-import { type CommandFolder, errorOf } from '../support/command-folder.ts';
+import { errorOf } from '../support/command-folder.ts';
 import { makeBench } from '../support/probe.ts';
 import { proveIn } from '../support/prove.ts';
 import { resticInitStandIn } from '../support/restic.ts';
@@ -17,6 +17,8 @@ import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { freePort, type SshHost, SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { serveRest } from '../support/rest-server.ts';
+import { ENROLL } from '../support/hosts/operator.ts';
+import { runWell } from '../support/planned-company.ts';
 
 useCheapScryptStandIn();
 
@@ -30,16 +32,15 @@ let server: string;
 let rest: string;
 
 const shell = (script: string): string =>
-  execFileSync('sh', ['-ec', script], { cwd: host.home, stdio: 'pipe', env: { PATH: process.env['PATH'], ...ENV } }).toString();
+  execFileSync('sh', ['-ec', script], {
+    cwd: host.home,
+    stdio: 'pipe',
+    env: { PATH: process.env['PATH'], ...ENV },
+  }).toString();
 const digests = (): string => shell('find borg restic -type f -printf "%p %s %T@\\n" | sort');
 const withLogin = (password: string): string => rest.replace('//', `//backup:${encodeURIComponent(password)}@`);
-const errorAt = async (...args: string[]): Promise<string> => errorOf(await laptop.run('prove', ...args, '--json')).message;
-
-async function succeed(cli: CommandFolder, ...args: string[]): Promise<string> {
-  const { status, stdout, stderr } = await cli.run(...args);
-  expect(status, stdout + stderr).toBe(0);
-  return stdout + stderr;
-}
+const errorAt = async (...args: string[]): Promise<string> =>
+  errorOf(await laptop.run('prove', ...args, '--json')).message;
 
 beforeAll(async () => {
   host = await lab.onLoopback();
@@ -52,7 +53,7 @@ beforeAll(async () => {
   rest = `${await serveRest(lab, host.home, REST_PASSWORD)}/restic/`;
   const at = `sftp:nas:${host.home}/restic`;
   expect(await errorAt(at)).toContain(`is new: ${host.fingerprint()}`);
-  await succeed(laptop, 'prove', at, '--no-save', '--accept-host-key', host.fingerprint());
+  await runWell(laptop, 'prove', at, '--no-save', '--accept-host-key', host.fingerprint());
 });
 afterAll(() => {
   lab.close();
@@ -85,7 +86,7 @@ describe('Borg over SSH', () => {
 
 describe('restic', () => {
   it('is restored from a local: address', async () => {
-    await succeed(laptop, 'restore', `local:${host.home}/restic`, '--to', 'restored');
+    await runWell(laptop, 'restore', `local:${host.home}/restic`, '--to', 'restored');
     expect(readFileSync(join(laptop.folder, 'restored/order.txt'), 'utf8')).toBe('lanterns\n');
   });
 
@@ -98,10 +99,10 @@ describe('restic', () => {
 
   it('keeps the password of a rest: address in the credential store, for the nightly run', async () => {
     const own = freshLaptop(ENV);
-    const output = await succeed(own, 'prove', withLogin(REST_PASSWORD), '--save', 'shop');
-    expect(await succeed(own, 'credentials', 'list')).toContain('blackstart-repository/127.0.0.1-');
+    const output = await runWell(own, 'prove', withLogin(REST_PASSWORD), '--save', '--no-rehearse');
+    expect(await runWell(own, 'credentials', 'list')).toContain('blackstart-repository/127.0.0.1-');
     const night = await own.run('prove', '--all', '--json');
-    expect(night.json(), night.stdout).toMatchObject({ proofs: [{ outcome: 'pass' }] });
+    expect(night.json(), night.stdout).toMatchObject({ backups: [{ outcome: 'pass' }] });
     expect(output + night.stdout).not.toContain('the-nas');
     expect(filesWith(own.folder, 's-the-nas')).toEqual([]);
   });
@@ -109,7 +110,12 @@ describe('restic', () => {
   it('refuses a password in the address of a check', async () => {
     const bench = makeBench();
     onTestFinished(() => bench.remove());
-    const found = await bench.probe({ kind: 'backup', engine: 'restic', level: 'listed', at: withLogin(REST_PASSWORD) });
+    const found = await bench.probe({
+      kind: 'backup',
+      engine: 'restic',
+      level: 'listed',
+      at: withLogin(REST_PASSWORD),
+    });
     expect(found.evidence['reason']).toBe('refused');
     expect(JSON.stringify(found)).not.toContain('the-nas');
   });
@@ -133,16 +139,33 @@ it('restores in parallel on a laptop that only has the kit', { timeout: 180_000 
     rest: { at: rest, credentials: files.rest, key: 'password' },
     rclone: { at: 'rclone:off-site:restic', credentials: files.rclone, key: 'password' },
   };
-  const steps = ['borg', ...Object.keys(backups)].map((backup, index) => ({ id: `step-${index}`, kind: 'restore', backup, on: `live-${index}`, needs: [] }));
+  const steps = ['borg', ...Object.keys(backups)].map((backup, index) => ({
+    id: `step-${index}`,
+    kind: 'restore',
+    backup,
+    on: `live-${index}`,
+    needs: [],
+  }));
   const places = Object.fromEntries(steps.map(({ on }) => [on, { folder: join(second.folder, on) }]));
   const fields = { secrets: { password: { sources: [{ file: files.password }] } }, backups, places };
-  const system = writeSystem(join(laptop.folder, 'shop'), fields, { 'shop-restore': runbookText('shop-restore', steps) });
-  await succeed(laptop, 'runbook', 'add', system, '--link', '--sign', '--by', 'Kim');
-  await succeed(laptop, 'credentials', 'set', SNAPSHOT_CREDENTIAL, '--value-env', 'SAMPLE_KEY');
+  const system = writeSystem(join(laptop.folder, 'shop'), fields, {
+    'shop-restore': runbookText('shop-restore', steps),
+  });
+  await runWell(laptop, 'runbook', 'add', system, '--link', '--sign', '--by', 'Kim');
+  await runWell(laptop, 'credentials', 'set', SNAPSHOT_CREDENTIAL, '--value-env', 'SAMPLE_KEY');
   const drive = join(second.folder, 'kit');
   const { gaps } = await pack(laptop, drive, '--with-backups');
-  expect(listKitBackups(drive).map(({ backup }) => backup), JSON.stringify(gaps)).toEqual(['borg', 'sftp', 'rclone']);
+  expect(
+    listKitBackups(drive).map(({ backup }) => backup),
+    JSON.stringify(gaps),
+  ).toEqual(['borg', 'sftp', 'rclone']);
   for (const file of Object.values(files)) rmSync(file);
-  //OPEN
-  for (const { folder } of Object.values(places)) expect(readFileSync(join(folder, 'order.txt'), 'utf8')).toBe('lanterns\n');
+  await runWell(second, 'kit', 'setup', drive, '--trust', join(drive, 'signer.vkey'));
+  await runWell(second, 'kit', 'open', '--secret-file', second.write('key', SAMPLE_KEY));
+  await runWell(second, ...ENROLL);
+  // Without the copies, every step must reach its repository.
+  rmSync(drive, { recursive: true });
+  await runWell(second, 'recover', 'shop', '--operator', 'Kim', '--proceed-not-ready', 'a test');
+  for (const { folder } of Object.values(places))
+    expect(readFileSync(join(folder, 'order.txt'), 'utf8')).toBe('lanterns\n');
 });

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { parseRepositoryAddress, splitRestLogin, toBackupLocation } from '../../electron/contract/repository-address.ts';
+import {
+  parseRepositoryAddress,
+  splitRestLogin,
+  toBackupLocation,
+} from '../../electron/contract/repository-address.ts';
 
 it.each([
   ['ssh://u1@nas.invalid:23/./office', 'ssh', 'nas.invalid'],

@@ -9,9 +9,9 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 
 export interface LoginContext {
-session: Session;
-options: { acceptHostKey?: string[]; by: string };
-dialog: Dialog | null;
+  session: Session;
+  options: { acceptHostKey?: string[]; by: string };
+  dialog: Dialog | null;
 }
 
 export async function withHostKeys<T>({ session, options, dialog }: LoginContext, logIn: () => Promise<T>): Promise<T> {
@@ -20,9 +20,9 @@ export async function withHostKeys<T>({ session, options, dialog }: LoginContext
     try {
       return await logIn();
     } catch (thrown) {
-if (!(thrown instanceof EngineError)) throw thrown;
-const key = thrown instanceof HostKeyError ? thrown.key : thrown.hostKey;
-if (key === undefined) throw thrown;
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const key = thrown instanceof HostKeyError ? thrown.key : thrown.hostKey;
+      if (key === undefined) throw thrown;
       // Each fingerprint is used once, so a host that keeps rejecting it ends the loop.
       const at = trusted.indexOf(key.fingerprint);
       if (at === -1) await askHostKey(dialog, key);

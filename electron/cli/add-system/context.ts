@@ -27,7 +27,7 @@ export function contextOf<Options extends { by?: string; acceptHostKey?: string[
 ): AddContext<Options> {
   const by = options.by ?? accountName();
   const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
-const login = { session, options: { ...options, by }, dialog };
+  const login = { session, options: { ...options, by }, dialog };
   const withProgress: WithProgress = (work) =>
     withProgressLine(session, (onProgress, pause) => {
       const unlock: BackupSearch['unlock'] = (source, typed, onRecognised) => {
@@ -36,5 +36,5 @@ const login = { session, options: { ...options, by }, dialog };
       };
       return work({ by, signal, onProgress, unlock, onPrompt: pause });
     });
-return { ...login, withProgress };
+  return { ...login, withProgress };
 }

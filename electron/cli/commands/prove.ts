@@ -28,7 +28,7 @@ export function proveCommand(): CliCommand {
     .argument('[path...]', 'backup file, folder of dated backups, URL, or restic or Borg repository address')
     .option('--restore-point <name>', 'file, snapshot or backup set to test (default: the latest)')
     .option(...TIME_OPTION)
-.repeatableOption(...HOST_KEY_OPTION)
+    .repeatableOption(...HOST_KEY_OPTION)
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
       '--report <file>',

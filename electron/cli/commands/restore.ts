@@ -39,7 +39,7 @@ export function restoreCommand(): CliCommand {
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
     .option('--restore-point <name>', 'file, snapshot or backup set to restore (default: the latest)')
     .option(...TIME_OPTION)
-.repeatableOption(...HOST_KEY_OPTION)
+    .repeatableOption(...HOST_KEY_OPTION)
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
     .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
@@ -54,7 +54,7 @@ export function restoreCommand(): CliCommand {
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
         const open = () => openBackup(session, sourceOf(session, path, options), signal);
-const opened = await withHostKeys(contextOf(session, options, signal), open);
+        const opened = await withHostKeys(contextOf(session, options, signal), open);
         try {
           refuseSeveral(opened.backup, copy);
           session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);

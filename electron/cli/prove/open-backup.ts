@@ -9,10 +9,19 @@ import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { quoteForShell } from '../own-command.ts';
 import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
-import { isRemoteLocation, isRepositoryAddress, parseRepositoryAddress, splitRestLogin, toBackupLocation } from '../../contract/repository-address.ts';
+import {
+  isRemoteLocation,
+  isRepositoryAddress,
+  parseRepositoryAddress,
+  splitRestLogin,
+  toBackupLocation,
+} from '../../contract/repository-address.ts';
 import { supplyLogin } from '../../engine/backups/sources/repository/repository-login.ts';
 
-export const HOST_KEY_OPTION = ['--accept-host-key <fingerprint>', 'trust this SSH host key of the backup server'] as const;
+export const HOST_KEY_OPTION = [
+  '--accept-host-key <fingerprint>',
+  'trust this SSH host key of the backup server',
+] as const;
 
 const TRIES = 3;
 const KEY_QUESTION = 'Key file path, or the key itself (input hidden): ';
@@ -157,7 +166,10 @@ function handleLockedBackup(opened: OpenedBackup): OpenedBackup {
     (opened.passphrase ?? source.key_file ?? source.passphrase_file ?? source.passphrase_env) !== undefined;
   if (wasGiven && copies.length > 0) return opened;
   throw new EngineError(wasGiven ? 'bad' : 'waiting', toSentence(summary), {
-    hint: needs === 'store-keys' && isRepositoryAddress(source.at) ? 'You can also specify a file with --credentials.' : MISSING_SECRET_HINTS[needs ?? 'passphrase'],
+    hint:
+      needs === 'store-keys' && isRepositoryAddress(source.at)
+        ? 'You can also specify a file with --credentials.'
+        : MISSING_SECRET_HINTS[needs ?? 'passphrase'],
   });
 }
 

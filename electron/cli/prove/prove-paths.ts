@@ -59,10 +59,11 @@ export async function provePaths(
     for (const source of inProvingOrder(sources, deferred)) {
       try {
         signal.throwIfAborted();
-        const open = () => openBackup(session, source, signal, typed.at(-1), (backup) => {
-          if (options.restorePoint === undefined) sources.push(...otherSources(source, backup, sources));
-        });
-const opened = await withHostKeys(contextOf(session, options, signal), open);
+        const open = () =>
+          openBackup(session, source, signal, typed.at(-1), (backup) => {
+            if (options.restorePoint === undefined) sources.push(...otherSources(source, backup, sources));
+          });
+        const opened = await withHostKeys(contextOf(session, options, signal), open);
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         // Test roles, maintenance databases and empty tables last: they only pass if another backup alongside them
         // contains data.

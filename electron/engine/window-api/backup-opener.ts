@@ -29,7 +29,10 @@ function resolveTypedLocation(typed: string): string {
 }
 
 /** A password in the address is moved to `keychain`'s memory. */
-export function resolveSource({ at, key_file, credentials, ca, ...rest }: BackupSource, keychain: Keychain): BackupSource {
+export function resolveSource(
+  { at, key_file, credentials, ca, ...rest }: BackupSource,
+  keychain: Keychain,
+): BackupSource {
   if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
   return {
     ...rest,
@@ -46,7 +49,7 @@ export class BackupOpener {
   #held: { backup: RecognisedBackup; passphrase: Uint8Array; timer: NodeJS.Timeout } | null = null;
 
   constructor(proofs: BackupRestoreTests, keychain: Keychain) {
-this.#keychain = keychain;
+    this.#keychain = keychain;
     this.#proofs = proofs;
   }
 

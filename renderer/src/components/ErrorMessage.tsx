@@ -19,7 +19,7 @@ export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
         <b className="med">{error.message}</b>
         {error.hint !== undefined && <> {error.hint}</>}
         {at !== null && at !== '' && <div className="mono s12 t2">{at}</div>}
-{error.host_key !== undefined && <TrustHostKey key={error.host_key.fingerprint} hostKey={error.host_key} />}
+        {error.host_key !== undefined && <TrustHostKey key={error.host_key.fingerprint} hostKey={error.host_key} />}
       </div>
     </div>
   );

@@ -154,11 +154,11 @@ async function readLatest(
   }
   reading.begin('restored');
   if (opened.pass !== undefined && selectable === undefined && shouldStream(task, size)) {
-const isRead = await withStreamedFiles(opened.pass, task, (files) => {
-if (!reading.holds('intact')) reading.set('intact', intact);
-return useStreamed(task, files, reader.program);
-});
-if (isRead) return;
+    const isRead = await withStreamedFiles(opened.pass, task, (files) => {
+      if (!reading.holds('intact')) reading.set('intact', intact);
+      return useStreamed(task, files, reader.program);
+    });
+    if (isRead) return;
   }
   await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();

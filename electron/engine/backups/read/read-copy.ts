@@ -73,7 +73,8 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   const { spec, context } = task;
   if (spec.stored !== undefined) return readNested(task, spec.stored);
   const format = FORMATS[spec.engine];
-  if ('repository' in format && parseRepositoryAddress(spec.at)?.program === spec.engine) return format.repository.read(task);
+  if ('repository' in format && parseRepositoryAddress(spec.at)?.program === spec.engine)
+    return format.repository.read(task);
   if (isReadAsRemote(spec.at)) return readRemote(task, format);
   if ('repository' in format) return format.repository.read(task);
   if (isS3Address(spec.at)) return readInS3(task, format);
@@ -125,7 +126,8 @@ function findAddressRefusal(at: string, engine: BackupSpec['engine']): Verdict |
   if (isS3Address(at) || isReadAsRemote(at)) return null;
   const program = parseRepositoryAddress(at)?.program;
   if (program === engine) return null;
-  if (program !== undefined) return unknown('unsupported', `Only ${program} can read ${at}. Correct the field engine or at.`);
+  if (program !== undefined)
+    return unknown('unsupported', `Only ${program} can read ${at}. Correct the field engine or at.`);
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
   if (scheme === undefined) return null;
   return unknown(

@@ -72,8 +72,8 @@ async function findFirst(addresses: readonly string[], recognise: Recognise): Pr
   for (const at of addresses) {
     try {
       const backup = await recognise(at);
-// A repository's credentials are stored for one address.
-if (backup.needs !== 'store-keys' || !isRepositoryAddress(at)) return backup;
+      // A repository's credentials are stored for one address.
+      if (backup.needs !== 'store-keys' || !isRepositoryAddress(at)) return backup;
     } catch (thrown) {
       if (!isAbsent(thrown)) throw thrown;
     }
@@ -84,7 +84,9 @@ if (backup.needs !== 'store-keys' || !isRepositoryAddress(at)) return backup;
 /** Credentials may only cover the address in the system file. An unreachable store must not hide a newer backup. */
 function isAbsent(thrown: unknown): boolean {
   if (!(thrown instanceof EngineError)) return false;
-  return thrown.cause instanceof InconclusiveError ? ['denied', 'credentials'].includes(thrown.cause.reason) : thrown.code === 'not-found';
+  return thrown.cause instanceof InconclusiveError
+    ? ['denied', 'credentials'].includes(thrown.cause.reason)
+    : thrown.code === 'not-found';
 }
 
 function withEarlierHost(backup: RecognisedBackup, host: string, current: HostStay): RecognisedBackup {

@@ -37,7 +37,7 @@ export async function recogniseRepository(
     ...known,
   };
   if (listed.state === 'failed' && place.program !== undefined && listed.result.evidence.fault === 'missing')
-throw new EngineError('not-found', `No ${title} was found at ${at}.`, { hint: 'Check the address.' });
+    throw new EngineError('not-found', `No ${title} was found at ${at}.`, { hint: 'Check the address.' });
   if (listed.state === 'failed')
     throw new EngineError('bad', listed.result.summary, { hint: 'Check the job that creates this backup.' });
   if (listed.state === 'locked') {

@@ -60,14 +60,21 @@ export function recogniseBackup(
 }
 
 /** An sftp:// URL has two meanings. The second is tried if the first has no backup, or its program is missing. */
-async function recogniseEither(source: BackupSource, context: BackupContext, engine?: BackupEngine): Promise<RecognisedBackup> {
+async function recogniseEither(
+  source: BackupSource,
+  context: BackupContext,
+  engine?: BackupEngine,
+): Promise<RecognisedBackup> {
   try {
     return await recogniseAddress(source, context, engine);
   } catch (thrown) {
     const at = otherMeaningOf(source.at);
     if (at === null || !(thrown instanceof EngineError)) throw thrown;
     const { cause, code } = thrown;
-    const isWorthTrying = cause instanceof InconclusiveError ? /^(?:tool-missing|denied|credentials)$/u.test(cause.reason) : code === 'not-found';
+    const isWorthTrying =
+      cause instanceof InconclusiveError
+        ? /^(?:tool-missing|denied|credentials)$/u.test(cause.reason)
+        : code === 'not-found';
     const other = isWorthTrying ? await recogniseAddress({ ...source, at }, context, engine).catch(() => null) : null;
     if (other === null || other.needs === 'store-keys') throw thrown;
     return other;
@@ -94,7 +101,12 @@ async function recogniseAddress(
     if (!(cause instanceof InconclusiveError)) throw cause;
     const { host_key } = cause.evidence;
     if (host_key !== undefined)
-      throw new EngineError('waiting', describeHostKey(host_key), { reason: 'host-key', hint: hostKeyAdvice(host_key), host_key, cause });
+      throw new EngineError('waiting', describeHostKey(host_key), {
+        reason: 'host-key',
+        hint: hostKeyAdvice(host_key),
+        host_key,
+        cause,
+      });
     const summary = context.redactor.text(cause.message);
     if (cause.reason !== 'credentials-missing')
       throw new EngineError(/missing|unreachable/u.test(cause.reason) ? 'not-found' : 'refused', summary, {

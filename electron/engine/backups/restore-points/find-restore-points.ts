@@ -55,7 +55,10 @@ export async function findRestorePoints(
 ): Promise<FoundRestorePoints> {
   const engine = spec?.engine;
   const at = place.program === undefined ? address.replace(/\/+$/u, '') : address;
-  const items: JoinedItem[] = place.program === undefined ? await listItems(address, at, place, spec) : [{ at: address, size: 0, mtimeMs: 0, folder: { engine: place.program, marks: [] } }];
+  const items: JoinedItem[] =
+    place.program === undefined
+      ? await listItems(address, at, place, spec)
+      : [{ at: address, size: 0, mtimeMs: 0, folder: { engine: place.program, marks: [] } }];
   const named = items.find((item) => item.at === at && item.closed === undefined);
   const base = baseOf(at, named === undefined ? items : null);
   // For backward compatibility, a local check breaks ties by taking the first name.

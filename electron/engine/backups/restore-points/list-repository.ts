@@ -56,7 +56,8 @@ export async function listRepository(
   const about = { known, spec };
   const hasSecret = context.secrets.get(secret) !== null;
   // Nobody should be asked for the password of a repository that cannot be reached.
-  if (isEncrypted && !hasSecret && place.program === undefined) return { ...about, state: 'locked', lack: 'passphrase' };
+  if (isEncrypted && !hasSecret && place.program === undefined)
+    return { ...about, state: 'locked', lack: 'passphrase' };
   const listed = await withStoredCredentials(spec, { ...context, passwordSecret: secret }, (withKeys) =>
     isReadAsRemote(spec.at)
       ? listRemoteRestorePoints(spec, format, withKeys)

@@ -13,7 +13,11 @@ import type { BackupLocation } from '../sources/location.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { isReadAsRemote, openRemote } from '../sources/remote/open-remote.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
-import { isRepositoryAddress, parseRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
+import {
+  isRepositoryAddress,
+  parseRepositoryAddress,
+  withoutLocalScheme,
+} from '../../../contract/repository-address.ts';
 import { findAddressProblem } from '../sources/repository/address-problem.ts';
 
 const WITHOUT_FILES: BackupLocation = {

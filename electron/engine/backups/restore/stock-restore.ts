@@ -77,7 +77,9 @@ export function describeStockRestore(
 
 /** Detects a repository that is still locked by its marker files. */
 function lockedRepositoryAt(at: string): BackupEngine | undefined {
-  return parseRepositoryAddress(at)?.program ?? ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
+  return (
+    parseRepositoryAddress(at)?.program ?? ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0)
+  );
 }
 
 type Way = Pick<RestoreInstructions, 'advice' | 'commands'>;

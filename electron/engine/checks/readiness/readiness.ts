@@ -413,7 +413,9 @@ export function pickStoreVariables(
   processEnv: Readonly<Record<string, string | undefined>>,
 ): Record<string, string | undefined> {
   return Object.fromEntries(
-    Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_') || isRemoteVariable(name) || isBackendVariable(name)),
+    Object.entries(processEnv).filter(
+      ([name]) => name.startsWith('AWS_') || isRemoteVariable(name) || isBackendVariable(name),
+    ),
   );
 }
 

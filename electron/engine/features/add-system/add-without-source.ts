@@ -96,7 +96,7 @@ export async function addWithoutSource(folder: DataFolder, request: KeepRequest)
     const kept = describeKept(folder, plan, backups, rehearsed);
     const { secrets } = folder.library.find(plan.path).runbook.front;
     const sources = backups.map(({ proof }) => proof.backup.source);
-    const logins = await saveLogins(folder.credentials, sources, folder.options.env, request.by);
+    const logins = await saveLogins(folder.credentials, sources, folder.options.env, plan.author.owner);
     const added: AddedSystem = {
       system: plan.system,
       runbook: plan.id,

@@ -49,13 +49,11 @@ function passphraseOf(opened: Opened, env: Env): Uint8Array | string | undefined
 }
 
 export function listSessionCredentials(backup: Opened, env: Env, keychain: Keychain): FoundBackup['credentials'] {
-const { pattern, source } = backup.proof.backup;
-const keys = storeKeysOf(pattern, source, env) ?? formatSessionLogin(source, env, keychain);
+  const { pattern, source } = backup.proof.backup;
+  const keys = storeKeysOf(pattern, source, env) ?? formatSessionLogin(source, env, keychain);
   return [
     ...(passphraseOf(backup, env) === undefined ? [] : (['passphrase'] as const)),
-    ...(keys === undefined
-      ? []
-      : (['store-keys'] as const)),
+    ...(keys === undefined ? [] : (['store-keys'] as const)),
   ];
 }
 
@@ -98,7 +96,12 @@ export async function saveSessionCredentials(
 }
 
 /** Saves the backend credentials of remote repositories, by the same rule. */
-export function saveLogins(credentials: DataFolder['credentials'], sources: readonly BackupSource[], env: Env, by: string): Promise<string[]> {
+export function saveLogins(
+  credentials: DataFolder['credentials'],
+  sources: readonly BackupSource[],
+  env: Env,
+  by: string,
+): Promise<string[]> {
   const wanted = new Map<string, string>();
   for (const source of sources) {
     const login = formatSessionLogin(source, env, credentials);
@@ -107,7 +110,11 @@ export function saveLogins(credentials: DataFolder['credentials'], sources: read
   return saveAbsent(credentials, wanted, by);
 }
 
-async function saveAbsent(credentials: DataFolder['credentials'], wanted: ReadonlyMap<string, Uint8Array | string>, by: string): Promise<string[]> {
+async function saveAbsent(
+  credentials: DataFolder['credentials'],
+  wanted: ReadonlyMap<string, Uint8Array | string>,
+  by: string,
+): Promise<string[]> {
   const unsaved: string[] = [];
   for (const [name, value] of wanted) {
     const [service = '', ...account] = name.split('/');

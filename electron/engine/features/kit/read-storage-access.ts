@@ -26,7 +26,13 @@ import { storeOf } from '../../runbooks/kit/kit-layout.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { isOverSsh, parseRepositoryAddress, type RepositoryAddress } from '../../../contract/repository-address.ts';
 import { entryOfRepository, findLogin } from '../../backups/sources/repository/repository-login.ts';
-import { formatLogin, hasSecret, isTemporaryLogin, secretsOfLogin, userInfoOf } from '../../backups/sources/repository/login-text.ts';
+import {
+  formatLogin,
+  hasSecret,
+  isTemporaryLogin,
+  secretsOfLogin,
+  userInfoOf,
+} from '../../backups/sources/repository/login-text.ts';
 import { fileLocationOf } from '../../backups/sources/repository/file-location.ts';
 
 export interface StorageAccess {
@@ -62,7 +68,9 @@ const leftOut = (why: string): StorageAccess => ({
   ...NOTHING,
   problems: [`The storage credentials are not in the kit. ${toSentence(why)} ${NEEDS_OWN}`],
 });
-const NO_KEY_FILE = leftOut('No key file is named, and your personal SSH key may open other hosts. Name a key under credentials.');
+const NO_KEY_FILE = leftOut(
+  'No key file is named, and your personal SSH key may open other hosts. Name a key under credentials.',
+);
 const missing = (why: string): StorageAccess => ({ ...leftOut(why), isUnreadable: true });
 
 export async function readStorageAccess(folder: DataFolder, request: Request): Promise<StorageAccess> {
@@ -152,7 +160,11 @@ function readSftp(folder: DataFolder, { backup, base }: Request, carried: string
   return withHostKeys(folder, { ...access, files: file === undefined ? [] : [file] }, readSftpAddress(backup.at));
 }
 
-function withHostKeys(folder: DataFolder, access: StorageAccess, { host, port = '22' }: Pick<RepositoryAddress, 'host' | 'port'>): StorageAccess {
+function withHostKeys(
+  folder: DataFolder,
+  access: StorageAccess,
+  { host, port = '22' }: Pick<RepositoryAddress, 'host' | 'port'>,
+): StorageAccess {
   const name = knownHostName(host.replace(/[[\]]/gu, ''), port);
   const accepted = readHostKeys(folder.journal).map((key) => `${key.host} ${key.type} ${key.key}`);
   const [own = [], carried = [], latest = []] = [

@@ -44,7 +44,9 @@ export function printStorageSecret(procedure: Procedure, at: string): string {
     one.checks
       .flatMap(({ block }) => (block.kind === 'backup' ? sourcesOf(block) : []))
       .filter((other) => storageSecretPath(system, procedure.values.show(other.at)) === path)
-      .map(({ at: address, credentials, endpoint }) => meaningOf(one, [isRepositoryAddress(address) ? address : address.split('/')[2], credentials, endpoint])),
+      .map(({ at: address, credentials, endpoint }) =>
+        meaningOf(one, [isRepositoryAddress(address) ? address : address.split('/')[2], credentials, endpoint]),
+      ),
   );
   return differ(meanings) && !hasVariable(at)
     ? printListed(procedure, 'storage', `.at == ${JSON.stringify(at)}`)

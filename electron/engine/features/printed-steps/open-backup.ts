@@ -83,7 +83,9 @@ export class BackupOpener {
     const fill = (text = ''): string | undefined => values.fill(text) || undefined;
     const absolute = (path: string): string =>
       path.startsWith('/') || isRemoteLocation(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
-    const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(withoutLocalScheme(path)));
+    const [at, ca, wal] = [backup.at, backup.ca, backup.wal]
+      .map(fill)
+      .map((path) => path && absolute(withoutLocalScheme(path)));
     if (at === undefined) throw new NoPrintedCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
     const reachable = (path: string, what = name): string =>
@@ -322,7 +324,9 @@ export class BackupOpener {
     return (
       new Set(
         all.flatMap(({ at, wal = at, key, credentials, endpoint }) =>
-          [at, wal].map((one) => JSON.stringify([isRepositoryAddress(one) ? one : storeOf(one), key, credentials, endpoint])),
+          [at, wal].map((one) =>
+            JSON.stringify([isRepositoryAddress(one) ? one : storeOf(one), key, credentials, endpoint]),
+          ),
         ),
       ).size === 1
     );
@@ -334,9 +338,9 @@ export class BackupOpener {
     if (store === null) return [];
     const print = printStorageSecret(this.#procedure, at);
     switch (store.kind) {
-case 'repository':
-if (at.startsWith('rclone:')) this.#procedure.needs('rclone');
-return [`${print} > "$RAM"/login`, ...loadLogin(at)];
+      case 'repository':
+        if (at.startsWith('rclone:')) this.#procedure.needs('rclone');
+        return [`${print} > "$RAM"/login`, ...loadLogin(at)];
       case 's3':
         return [
           // Otherwise the settings of an earlier backup would apply to this one.
@@ -349,7 +353,7 @@ return [`${print} > "$RAM"/login`, ...loadLogin(at)];
         return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
       case 'sftp':
         return [
-...PREPARE_SSH,
+          ...PREPARE_SSH,
           this.#backup.credentials === undefined
             ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
             : `${print} | ssh-add -`,

@@ -19,7 +19,7 @@ export function withoutRestAddress(command: StockCommand): StockCommand {
 
 /** They follow the command that writes "$RAM"/login. */
 export function loadLogin(at: string): string[] {
-const backend = parseRepositoryAddress(at)?.backend;
+  const backend = parseRepositoryAddress(at)?.backend;
   switch (backend) {
     case 'ssh':
     case 'sftp':
@@ -37,13 +37,17 @@ const backend = parseRepositoryAddress(at)?.backend;
         'export GOOGLE_APPLICATION_CREDENTIALS="$RAM"/google.json',
       ];
     case 'rest':
-      return ['unset REST_LOGIN RESTIC_REST_USERNAME RESTIC_REST_PASSWORD', LOAD, `export RESTIC_REPOSITORY=${quote(withUserInfo(at, variable('REST_LOGIN')))}`];
+      return [
+        'unset REST_LOGIN RESTIC_REST_USERNAME RESTIC_REST_PASSWORD',
+        LOAD,
+        `export RESTIC_REPOSITORY=${quote(withUserInfo(at, variable('REST_LOGIN')))}`,
+      ];
     case 's3':
       return ['unset AWS_DEFAULT_REGION AWS_SESSION_TOKEN', LOAD];
     case 'b2':
     case 'azure':
     case 'swift':
-case undefined:
+    case undefined:
       return [LOAD];
   }
 }

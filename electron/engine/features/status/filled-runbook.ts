@@ -37,4 +37,5 @@ export function fillLastingValues(runbook: Runbook, dataDir: string): FilledRunb
 }
 
 /** A single letter before the colon is a Windows drive. */
-export const isUrl = (at: string): boolean => /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at) || isRepositoryAddress(at);
+export const isUrl = (at: string): boolean =>
+  /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at) || isRepositoryAddress(at);

@@ -96,7 +96,9 @@ const GLOB = /[*?[{].*$/su;
 function folderOfAddress(written: string): string {
   // Both meanings of an sftp:// URL have the same login.
   const at = written.replace(/^(sftp:\/\/[^/]+\/)\.?\//u, '$1');
-  return GLOB.test(at) && !isRepositoryAddress(at) ? at.replace(GLOB, '').replace(/[^/]*$/u, '') : at.replace(/\/*$/u, '/');
+  return GLOB.test(at) && !isRepositoryAddress(at)
+    ? at.replace(GLOB, '').replace(/[^/]*$/u, '')
+    : at.replace(/\/*$/u, '/');
 }
 
 /** Credentials may be limited to a prefix, so the entry with the longest matching prefix wins. */

@@ -79,7 +79,10 @@ export const ACCESS = {
     label: 'Access keys',
     hint: 'A credentials file or an AWS profile. Defaults to the credentials on this laptop.',
   },
-  login: { label: 'Credentials', hint: 'An SSH key file, or a file with the backend variables. Defaults to the credentials on this laptop.' },
+  login: {
+    label: 'Credentials',
+    hint: 'An SSH key file, or a file with the backend variables. Defaults to the credentials on this laptop.',
+  },
   database: 'Database (if the backup contains several)',
 };
 

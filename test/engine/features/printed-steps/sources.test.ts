@@ -171,7 +171,10 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
 
   it('come from restic at an s3: address', async () => {
     const store = await openBucket('steps-address');
-    const { shell, recover, invoice } = laptop({ AWS_ACCESS_KEY_ID: store.keys.id, AWS_SECRET_ACCESS_KEY: store.keys.secret });
+    const { shell, recover, invoice } = laptop({
+      AWS_ACCESS_KEY_ID: store.keys.id,
+      AWS_SECRET_ACCESS_KEY: store.keys.secret,
+    });
     const at = `s3:${store.endpoint}/steps-address/shop`;
     shell(backUpWithRestic(at));
     await recover({ backup: { at, key: 'backup_key', only: '.' }, chosen: 'latest', listed: '1 snapshots' });
@@ -204,7 +207,10 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
   const BORG = {
     kind: 'a Borg address',
     make: 'export BORG_PASSPHRASE="$(cat key)"; borg init -e repokey nas; cd source; borg create ../nas::night .',
-    path: 'nas', chosen: 'night', listed: 'night', fields: { only: '.', key: 'backup_key' },
+    path: 'nas',
+    chosen: 'night',
+    listed: 'night',
+    fields: { only: '.', key: 'backup_key' },
   };
 
   it.each([BORG, ...(isLongRun ? REMOTE : REMOTE.slice(0, 1))])(

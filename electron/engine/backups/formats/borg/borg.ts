@@ -18,7 +18,9 @@ import {
   listSnapshots,
   type OpenedSnapshot,
   type SnapshotWork,
-  readSnapshots, type SnapshotReader } from '../read-snapshots.ts';
+  readSnapshots,
+  type SnapshotReader,
+} from '../read-snapshots.ts';
 import { RecentResult } from '../recent-result.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
@@ -47,7 +49,14 @@ export const borg: RepositoryFormat = {
   },
   content: FILES,
   stockCommands: ({ input, copy, folder }) => [
-    { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) || isRepositoryAddress(input.file) ? '' : '../'}${input.file}::${copy}`] },
+    {
+      cwd: folder,
+      run: [
+        'borg',
+        'extract',
+        `${isAbsolute(input.file) || isRepositoryAddress(input.file) ? '' : '../'}${input.file}::${copy}`,
+      ],
+    },
   ],
   mayHavePassword: true,
   repository: {

@@ -8,7 +8,11 @@ import type { SshCommand } from '../../sources/repository/ssh-command.ts';
 export const CANNOT_LOCK = /Failed to create\/acquire the lock .*(?:Read-only file system|Permission denied)/u;
 
 export function classifyRemoteError(text: string, at: string, ssh: SshCommand): Error | null {
-  if (/Connection closed by remote host|Connection to remote host is broken|BrokenPipeError|unexpected RPC data/u.test(text))
+  if (
+    /Connection closed by remote host|Connection to remote host is broken|BrokenPipeError|unexpected RPC data/u.test(
+      text,
+    )
+  )
     return ssh.explain(at);
   if (/Failed to create\/acquire the lock .*\(timeout\)/u.test(text))
     return new InconclusiveError(

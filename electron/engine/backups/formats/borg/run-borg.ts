@@ -25,9 +25,9 @@ const LOCK_WAIT = '--lock-wait=10';
 const BYPASS_LOCK = '--bypass-lock';
 
 export interface BorgFolders {
-home: string;
-/** For secrets. */
-hidden: string;
+  home: string;
+  /** For secrets. */
+  hidden: string;
 }
 
 export interface BorgRunner {
@@ -50,7 +50,12 @@ export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/
  * NAME_passphrase.
  * @param backend Set for a remote repository.
  */
-export function borgRunner(repository: string, { home, hidden }: BorgFolders, context: BackupContext, backend?: Backend): BorgRunner {
+export function borgRunner(
+  repository: string,
+  { home, hidden }: BorgFolders,
+  context: BackupContext,
+  backend?: Backend,
+): BorgRunner {
   const program = findProgramPath('borg', context.env);
   if (program === null)
     throw new InconclusiveError(
@@ -69,7 +74,7 @@ export function borgRunner(repository: string, { home, hidden }: BorgFolders, co
   const ssh = backend?.ssh;
   const options = ssh ? [LOCK_WAIT] : [];
   const env = {
-...(ssh && { ...backend.env, BORG_RSH: ssh.line }),
+    ...(ssh && { ...backend.env, BORG_RSH: ssh.line }),
     BORG_REPO: withoutPlaceholders(repository),
     BORG_BASE_DIR: home,
     BORG_PASSPHRASE_FD: '0',
@@ -81,7 +86,7 @@ export function borgRunner(repository: string, { home, hidden }: BorgFolders, co
   };
   const key = { name, hasPassphrase: passphrase !== undefined, isKey };
   const classify = (text: string, command = '', known = key): Error =>
-(ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
+    (ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
   const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await runProgram(host, {
       argv: [program, ...options, ...args],
@@ -92,9 +97,9 @@ export function borgRunner(repository: string, { home, hidden }: BorgFolders, co
     });
     if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
-if (options.at(-1) !== LOCK_WAIT || !CANNOT_LOCK.test(stderr.text)) throw classify(stderr.text, args[0]);
-options.push(BYPASS_LOCK);
-return run(args, host, cwd);
+    if (options.at(-1) !== LOCK_WAIT || !CANNOT_LOCK.test(stderr.text)) throw classify(stderr.text, args[0]);
+    options.push(BYPASS_LOCK);
+    return run(args, host, cwd);
   };
   const printer = (...words: string[]) => ({
     program,

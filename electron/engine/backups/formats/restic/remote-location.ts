@@ -67,7 +67,9 @@ async function environmentOf(spec: BackupSpec, backend: Backend): Promise<Record
       return { ...readRemoteAddress(`rclone://${address.host}`, undefined, context).env, ...env };
     case 's3': {
       const region = spec.region ?? env['AWS_DEFAULT_REGION'] ?? env['AWS_REGION'];
-      const keys = hasSecret(login) ? env : await findBucketKeys({ ...spec, ...fileLocationOf(spec.at, address) }, context);
+      const keys = hasSecret(login)
+        ? env
+        : await findBucketKeys({ ...spec, ...fileLocationOf(spec.at, address) }, context);
       return { ...keys, ...(region === undefined ? {} : { AWS_DEFAULT_REGION: region }) };
     }
     case 'b2':
@@ -98,7 +100,10 @@ const noCredentials = (at: string): InconclusiveError =>
  * restic looks for the repository before it reads the password, so this needs none.
  * @throws InconclusiveError if the store cannot be asked
  */
-export async function hasRepository(location: ResticLocation, { context, ssh, login, address }: Backend): Promise<boolean> {
+export async function hasRepository(
+  location: ResticLocation,
+  { context, ssh, login, address }: Backend,
+): Promise<boolean> {
   const { repository: at } = location;
   const { stderr } = await runProgram(context, {
     argv: [requireProgram('restic', context), ...resticOptions(location), 'cat', 'config'],

@@ -55,7 +55,8 @@ export async function withRestic<T>(spec: BackupSpec, context: BackupContext, wo
       'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
     );
   const remote = parseRepositoryAddress(spec.at);
-  if (remote?.program === 'restic') return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work));
+  if (remote?.program === 'restic')
+    return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work));
   if (isRemoteAddress(spec.at)) {
     const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
     return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);

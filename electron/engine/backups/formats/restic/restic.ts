@@ -165,17 +165,17 @@ function stream(
 
 /** Reads and authenticates every byte of every pack. */
 async function check(task: RepositoryTask): Promise<LevelResult> {
-const { call, spec, context, reading } = task;
+  const { call, spec, context, reading } = task;
   reading.begin('intact');
   const address = `${spec.endpoint ?? ''} ${spec.at}`;
   if (context.reads?.intact.has(address) !== true) {
     context.progress('verifying all packs in the repository');
     const outcome = await call(context, 'check', '--read-data');
     if (!outcome.ok) {
-const failure = classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
-if (isRemoteLocation(spec.at)) await requireNoExclusiveLock(task);
-return failure;
-}
+      const failure = classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
+      if (isRemoteLocation(spec.at)) await requireNoExclusiveLock(task);
+      return failure;
+    }
     context.reads?.intact.add(address);
   }
   return levelVerified('restic check --read-data', 'all packs were read and match their checksums');

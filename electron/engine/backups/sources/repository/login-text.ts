@@ -34,7 +34,8 @@ export const secretsOfLogin = (login: RepositoryLogin): string[] =>
 
 export const hasSecret = (login: RepositoryLogin): boolean => secretsOfLogin(login).length > 0;
 
-export const isTemporaryLogin = (login: RepositoryLogin): boolean => Object.keys(login).some((name) => name.endsWith('_TOKEN'));
+export const isTemporaryLogin = (login: RepositoryLogin): boolean =>
+  Object.keys(login).some((name) => name.endsWith('_TOKEN'));
 
 export function pickLogin(backend: RepositoryBackend, env: Partial<RepositoryLogin>): RepositoryLogin {
   const own = Object.entries(env).filter(([name]) => VARIABLES[backend].test(name));

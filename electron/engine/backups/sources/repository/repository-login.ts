@@ -1,7 +1,11 @@
 /** Finds the credentials of a repository's backend. The repository's own password is not among them. */
 import { hash } from 'node:crypto';
 import type { BackupSource } from '../../../../contract/prove.ts';
-import { parseRepositoryAddress, type RepositoryBackend, splitRestLogin } from '../../../../contract/repository-address.ts';
+import {
+  parseRepositoryAddress,
+  type RepositoryBackend,
+  splitRestLogin,
+} from '../../../../contract/repository-address.ts';
 import { tryReadText } from '../../../base/files/file-access.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { type Keychain, type KeychainResult, partsOfCredential } from '../../../base/secrets/keychain.ts';
@@ -9,7 +13,15 @@ import { z } from 'zod';
 import type { BackupContext } from '../../core/context.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { parseKeychainEntry } from '../s3/stored-credentials.ts';
-import { formatLogin, GOOGLE_KEY_FILE, hasSecret, parseLogin, pickLogin, type RepositoryLogin, isTemporaryLogin } from './login-text.ts';
+import {
+  formatLogin,
+  GOOGLE_KEY_FILE,
+  hasSecret,
+  parseLogin,
+  pickLogin,
+  type RepositoryLogin,
+  isTemporaryLogin,
+} from './login-text.ts';
 
 type Env = Partial<RepositoryLogin>;
 type LoginContext = Pick<BackupContext, 'secrets' | 'keychain' | 'env' | 'credentialsEnv' | 'resolve'>;
@@ -51,7 +63,11 @@ function findSessionLogin(at: string, backend: RepositoryBackend, env: Env, keyc
 }
 
 /** Returns what was supplied or is in the environment, for the credential store. A token would soon expire. */
-export function formatSessionLogin({ at, credentials }: BackupSource, env: Env, keychain: Keychain): string | undefined {
+export function formatSessionLogin(
+  { at, credentials }: BackupSource,
+  env: Env,
+  keychain: Keychain,
+): string | undefined {
   const backend = parseRepositoryAddress(at)?.backend;
   if (backend === undefined) return undefined;
   const login = findSessionLogin(at, backend, env, keychain);
@@ -76,7 +92,8 @@ export async function findLogin(
   const unnamed = [
     async () => findSessionLogin(at, backend, credentialsEnv, keychain),
     // A query can open a dialog, so only a known entry is read.
-    async () => (keychain?.repositories?.isStored(entry) ? parse(await keychain.read(...partsOfCredential(entry))) : {}),
+    async () =>
+      keychain?.repositories?.isStored(entry) ? parse(await keychain.read(...partsOfCredential(entry))) : {},
   ];
   let login = isNamed ? parseLogin(backend, await readNamed(credentials, context)) : {};
   // Borg's remote path is not in a named key file.

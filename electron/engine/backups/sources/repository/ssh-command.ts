@@ -38,7 +38,9 @@ export class SshCommand {
     const { problem } = explainFailure({ destination, folder, stderr, accepted: this.#accepted });
     if (problem.kind === 'host-key') {
       const advice = `If it is correct, accept it with: blackstart prove ${shellWord(destination)} --accept-host-key ${problem.key.fingerprint}`;
-      return new InconclusiveError('unreachable', `${describeHostKey(problem.key)} ${advice}`, { host_key: problem.key });
+      return new InconclusiveError('unreachable', `${describeHostKey(problem.key)} ${advice}`, {
+        host_key: problem.key,
+      });
     }
     if (/Permission denied \(|authentication failures/u.test(stderr))
       return new InconclusiveError(

@@ -24,7 +24,13 @@ import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { indexMarks, isFaulty, isProof, readRestoreTestMarks } from '../../../recovery/point-selection/proof-marks.ts';
 import { refusePathCollisions } from '../../../runbooks/format/manifest.ts';
 import { archiveFolder } from './archive-folder.ts';
-import { type Origin, type SourceFile, type SourceStore, withSourceStore, requireFileLocation } from './source-store.ts';
+import {
+  type Origin,
+  type SourceFile,
+  type SourceStore,
+  withSourceStore,
+  requireFileLocation,
+} from './source-store.ts';
 import type { SystemBackup } from './system-backups.ts';
 
 interface Content {

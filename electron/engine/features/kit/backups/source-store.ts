@@ -81,7 +81,11 @@ export function withSourceStore<T>(
     const trusted = listTrustedKeys(context.keychain).map(({ host, type, key }) => `${host} ${type} ${key}`);
     const knownHosts = write('known_hosts', trusted.join('\n'));
     const credentials = hasSecret(login) ? keyFile : source.credentials;
-    return withFileStore({ ...files, credentials }, { ...context, knownHosts, credentialsEnv: { ...context.credentialsEnv, ...env } }, work);
+    return withFileStore(
+      { ...files, credentials },
+      { ...context, knownHosts, credentialsEnv: { ...context.credentialsEnv, ...env } },
+      work,
+    );
   });
 }
 
@@ -96,7 +100,11 @@ export function requireFileLocation(at: string): Pick<BackupSource, 'at' | 'endp
   );
 }
 
-function withFileStore<T>(source: NamedBackup, given: BackupContext, work: (store: SourceStore) => Promise<T>): Promise<T> {
+function withFileStore<T>(
+  source: NamedBackup,
+  given: BackupContext,
+  work: (store: SourceStore) => Promise<T>,
+): Promise<T> {
   return withStoredCredentials(source, given, async (context) => {
     if (isReadAsRemote(source.at)) return work(onRemote(source, context));
     if (!isS3Address(source.at)) return work(onLaptop(context));
