@@ -64,7 +64,7 @@ describe('Borg over SSH', () => {
   it('is verified without a copy or a change', async () => {
     const before = digests();
     const { proof } = await proveIn(laptop, 'root@nas:~/borg', '--no-save');
-    expect(proof, proof.summary).toMatchObject({ outcome: 'pass', evidence: { files: 2 } });
+    expect(proof, proof.summary).toMatchObject({ outcome: 'pass', evidence: { level: 'restored', snapshot: 'night' } });
     expect(proof.evidence).not.toHaveProperty('fetch_ms');
     expect(digests()).toBe(before);
   });

@@ -25,8 +25,9 @@ export class SshCommand {
     this.#folder = writeClientConfig(context.env['HOME'] ?? homedir(), this.#accepted);
     const identity = keyFile === undefined ? [] : ['-i', keyFile, '-o', 'IdentitiesOnly=yes'];
     const argv = [program, '-a', '-F', join(this.#folder, 'config'), ...identity];
-    // Both programs may exit before they have passed on what ssh printed.
-    writeFileSync(join(this.#folder, 'ssh'), `exec ${argv.map(shellWord).join(' ')} "$@" 2>> "$0.log"\n`);
+    // Both programs may exit before they have passed on what ssh printed. The shell stays, because Borg takes a
+    // closed stderr for the end of the connection.
+    writeFileSync(join(this.#folder, 'ssh'), `(exec ${argv.map(shellWord).join(' ')} "$@" 2>> "$0.log")\nexit\n`);
     this.line = `/bin/sh ${this.#folder}/ssh`;
     this.env = loginVariables(context.credentialsEnv ?? context.env);
   }
