@@ -48,6 +48,10 @@ export type ProposedFinding = z.infer<typeof ProposedFinding>;
 export const NextServer = z.object({ host: z.string(), from: z.string(), needed_by: z.array(z.string()) });
 export type NextServer = z.infer<typeof NextServer>;
 
+/** A repository that a job on the server writes to. Production names it, so it is not contacted without consent. */
+export const ProposedBackup = z.object({ at: z.string(), job: z.string(), description: z.string() });
+export type ProposedBackup = z.infer<typeof ProposedBackup>;
+
 export const ServerProposal = z.object({
   /** The host or cluster. Null if a local file was read. */
   server: z.string().nullable(),
@@ -59,6 +63,8 @@ export const ServerProposal = z.object({
   backups: z.array(FoundBackup),
   /** Backups that were tested on this laptop before, and may belong to these systems. */
   known_backups: z.array(z.string()),
+  /** Those that have not been searched yet. */
+  proposed_backups: z.array(ProposedBackup).optional(),
   /** True if there is data, and no location has been searched for its backups yet. */
   needs_backups: z.boolean(),
   next_servers: z.array(NextServer),
@@ -95,6 +101,9 @@ export const listChanged = ({ linked, with_new_sandbox: others = [] }: AddedServ
 
 export const selectedDetails = ({ rows }: Pick<ServerProposal, 'rows'>): NonNullable<ProposedRow['details']>[] =>
   rows.flatMap(({ details }) => details ?? []);
+
+export const lacksBackups = ({ needs_backups, findings }: ServerProposal): boolean =>
+  needs_backups || findings.some(({ decision }) => decision?.kind === 'data');
 
 /** Splits the findings into those that need a decision, and all others. */
 export function viewProposal({ findings }: Pick<ServerProposal, 'findings'>) {

@@ -34,8 +34,9 @@ it(
     await button(GET_STARTED.server.title).click(SLOW);
     await page.getByLabel(SOURCE.address.label).fill(server.url);
     await button(SOURCE.scan).click();
-    await page.getByRole('textbox', { name: DATA.where.label }).fill(repository, SLOW);
-    await button(DATA.find).click();
+    await page.getByText(`rest:http://${lab.address}:8000/restic/`, { exact: true }).waitFor(SLOW);
+    await takePictures(opened, join(ROOT, 'screenshots', 'server-proposal'), 'proposed-backup');
+    await button(DATA.connect).click();
     await button(ADD_SYSTEM.add).waitFor(SLOW);
     await takePictures(opened, join(ROOT, 'screenshots', 'server-proposal'), 'proposal');
     await expectAccessible(page, 'proposal');

@@ -9,6 +9,7 @@ import {
   uncoveredData,
   withCover,
 } from '../../contract/add-system.ts';
+import { lacksBackups } from '../../contract/add-server.ts';
 import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.ts';
 import { untilAccepted } from '../ask-line.ts';
 import { askDependencies } from '../ask-dependencies.ts';
@@ -29,7 +30,21 @@ const anything = (): null => null;
 const locationOf = ({ session }: Dialog, typed: string): string =>
   isTypedAsAddress(typed) ? typed : session.typedPath(typed);
 
+async function offerProposedBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
+  for (const { at, description } of draft.proposal.proposed_backups ?? []) {
+    dialog.say(`\nProposed backup: ${at}\n${description}`);
+    await dialog.discardTypedLines();
+    await untilAccepted(dialog.session, async () => {
+      if (await dialog.agrees('Connect to this repository and test it?')) await draft.search([at]);
+    });
+    if (!lacksBackups(draft.proposal)) return;
+  }
+}
+
 export async function askBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
+  const found = draft.proposal.backups.length;
+  await offerProposedBackups(dialog, draft);
+  if (draft.proposal.backups.length > found) return;
   const known = draft.proposal.known_backups;
   dialog.say(
     '\nOne folder, repository or s3:// URL is enough: every backup in it is tested and compared with production.',

@@ -34,7 +34,7 @@ export function contextOf<Options extends { by?: string; acceptHostKey?: string[
         pause();
         return withHostKeys(login, () => openBackup(session, source, signal, typed, onRecognised));
       };
-      return work({ by, signal, onProgress, unlock, onPrompt: pause });
+      return work({ by, signal, onProgress, unlock, logIn: (open) => withHostKeys(login, open), onPrompt: pause });
     });
   return { ...login, withProgress };
 }

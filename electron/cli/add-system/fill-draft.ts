@@ -1,4 +1,5 @@
 /** Applies the options of `system add` to the selected systems, and searches for their backups. */
+import type { ServerProposal } from '../../contract/add-server.ts';
 import { settingsProblem, uncoveredData } from '../../contract/add-system.ts';
 import { pickCheck } from '../../contract/check-settings.ts';
 import { EngineError } from '../../contract/errors.ts';
@@ -64,6 +65,16 @@ async function completeRow({ draft, options, pairs, lacksUrl }: PreparedRow): Pr
   draft.settings = { ...draft.settings, url };
 }
 
+/** --yes is no consent to contact an address that only production names. */
+function listLocations({ terminal }: Session, options: AddOptions, proposal: ServerProposal): string[] {
+  const { backups = [], backupsFromJobs } = options;
+  if (backupsFromJobs !== true) return backups;
+  const { proposed_backups: proposed = [] } = proposal;
+  if (proposed.length === 0) terminal.progress("No new restic or Borg repository was found in the server's jobs.");
+  for (const { at, description } of proposed) terminal.progress(`Using ${at}`, description);
+  return [...new Set([...backups, ...proposed.map(({ at }) => at)])];
+}
+
 export async function fillDraft({ session, options, dialog }: AddContext, server: ServerDraft): Promise<void> {
   const asker = options.yes === true ? null : dialog;
   const { rto, rpo } = options;
@@ -82,7 +93,8 @@ export async function fillDraft({ session, options, dialog }: AddContext, server
   const lacksBackups = rows.some(
     ({ draft, pairs }) => pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0,
   );
-  if (options.backups !== undefined && rows.length > 0) await server.search(options.backups);
+  const locations = listLocations(session, options, proposal);
+  if (locations.length > 0 && rows.length > 0) await server.search(locations);
   else if (lacksBackups) await (asker === null ? server.search([]) : askBackups(asker, server));
   for (const row of rows) await completeRow(row);
   if (asker !== null && named !== undefined) await askOpenQuestions(asker, named);

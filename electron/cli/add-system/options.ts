@@ -40,6 +40,7 @@ export interface AddOptions extends SourceOptions, CheckOptions {
   sandboxRegistry?: string;
   acceptHostKey: string[];
   backups?: string[];
+  backupsFromJobs?: boolean;
   backupFor: string[];
   databaseLogin: string[];
   replaceBackup?: boolean;
@@ -124,6 +125,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--kubeconfig <file>', 'kubeconfig that defines the context (default: KUBECONFIG, or ~/.kube/config)')
     .repeatableOption('--accept-host-key <fingerprint>', 'trust the host key with this SHA256 fingerprint')
     .option('--backups <path...>', 'backup files, folders or repositories (default: those already tested here)')
+    .option('--backups-from-jobs', "contact the repositories that the server's backup jobs name, without asking")
     .repeatableOption(
       '--backup-for <data=path>',
       'the backup of one database, volume or folder; snapshot:NAME for a managed database',

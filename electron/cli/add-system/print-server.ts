@@ -4,6 +4,7 @@ import {
   viewProposal,
   describeObjectives,
   describeServer,
+  lacksBackups,
   type ProposedRow,
   selectedDetails,
   type ServerProposal,
@@ -105,6 +106,7 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
 function printNamed(terminal: Terminal, named: Draft, proposal: ServerProposal): void {
   printProposal(terminal, named.proposal, named.settings);
   printProposedFindings(terminal, proposal, named.server.options);
+  printProposedBackups(terminal, proposal);
   const advice = isCluster(proposal.server)
     ? 'The cluster runs more. To add all of it, use --all instead of a name, and leave out the namespace.'
     : 'The server runs more. To add all of it, use --all instead of a name.';
@@ -118,6 +120,17 @@ export function describeNightly(nightly: ServerProposal['nightly'], { wantsNight
   return 'No nightly test will be scheduled. To schedule one, add --nightly.';
 }
 
+function printProposedBackups(terminal: Terminal, proposal: ServerProposal): void {
+  if (!lacksBackups(proposal)) return;
+  for (const { at, description } of proposal.proposed_backups ?? [])
+    terminal.line(
+      '',
+      terminal.paint('amber', `Proposed backup, not tested: ${at}`),
+      `    ${description}`,
+      `    To connect to it, add --backups ${shellWord(at)}, or --backups-from-jobs.`,
+    );
+}
+
 export function printDraft(terminal: Terminal, draft: ServerDraft): void {
   const { proposal, named } = draft;
   if (named === undefined) {
@@ -125,6 +138,7 @@ export function printDraft(terminal: Terminal, draft: ServerDraft): void {
     terminal.line('', terminal.paint('bold', headline), detail);
     for (const note of describeUnusable(proposal.backups)) terminal.line('', terminal.paint('amber', note));
     printProposedFindings(terminal, proposal, draft.options);
+    printProposedBackups(terminal, proposal);
     printTable(terminal, proposal);
     printTotals(terminal, proposal);
   } else printNamed(terminal, named, proposal);

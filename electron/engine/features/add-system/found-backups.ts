@@ -42,7 +42,11 @@ import { SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
+import { jobsOf } from '../../platforms/jobs/paused-state.ts';
 import { listRepositoryPasswords } from '../../platforms/jobs/repositories.ts';
+import { JobRepositories } from './job-repositories.ts';
+import { proposeRepositories } from './propose-repositories.ts';
+import type { ProposedBackup } from '../../../contract/add-server.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -58,6 +62,8 @@ export interface BackupSearch extends Work {
   /** Tests the last restore point before this time instead of the latest. */
   time?: string | undefined;
   unlock?: Unlock | undefined;
+  /** Repeats the work after the user has accepted the host key of a backup server. */
+  logIn?: (<T>(work: () => Promise<T>) => Promise<T>) | undefined;
   /** Called before the credential store may prompt for its passphrase. */
   onPrompt?: (() => void) | undefined;
 }
@@ -96,6 +102,7 @@ export class FoundBackups {
   /** The backups that were matched with the data of an earlier scan. */
   #outdated: TestedBackup[] = [];
   readonly #folder: DataFolder;
+  readonly #jobs: JobRepositories;
   readonly #found = new Map<string, Found>();
   readonly #passphrases: Uint8Array[] = [];
   readonly #suggested: Uint8Array[] = [];
@@ -104,6 +111,7 @@ export class FoundBackups {
 
   constructor(folder: DataFolder) {
     this.#folder = folder;
+    this.#jobs = new JobRepositories(folder);
     this.images = new EarlyImages(folder.dataDir);
     this.reads = new SharedReads(folder.dataDir);
   }
@@ -112,14 +120,25 @@ export class FoundBackups {
    * A backup that no server on this laptop matches is then tested in the scanned system's database image.
    * @param stored Used instead of fetching that image from production.
    */
-  useScan(key: string, { reading, source, measured, existing }: Scan, stored?: ProductionImages): void {
+  useScan(key: string, { reading, source, measured, existing, host }: Scan, stored?: ProductionImages): void {
     const { deployment } = reading;
     const earlier = this.#systems.get(key);
     if (earlier === undefined || subjectOf(deployment) !== subjectOf(earlier.deployment))
       this.#outdated = [...this.#found.values()].flatMap(({ tested }) => tested?.values().next().value ?? []);
     const images = stored ?? this.images.offer(deployment, () => openSource(this.#folder, source));
     this.#systems.set(key, { deployment, measured, images, existing: existing?.definition.system });
+    if (jobsOf(deployment).length > 0) this.useJobs({ reading, host, source });
+  }
+
+  /** Their repositories are only proposed. Passing an address to `search` is the consent to contact it. */
+  useJobs({ reading, host, source }: Pick<Scan, 'reading' | 'host' | 'source'>): void {
+    // The backup of a lost server is already open, and the server's own login may have been revoked.
+    if (source.copy === undefined) this.#jobs.use(proposeRepositories(reading, host));
     for (const { password } of listRepositoryPasswords(reading)) this.#suggest(Buffer.from(password));
+  }
+
+  proposed(): ProposedBackup[] {
+    return this.#jobs.list([...this.#found.values()].map(({ source }) => source.at));
   }
 
   /** It is tried on a locked backup before anybody is asked. */
@@ -164,7 +183,7 @@ export class FoundBackups {
    * @throws EngineError if the location has no backup.
    */
   async search(asked: BackupSource, search: BackupSearch): Promise<string[]> {
-    const given = withShellSettings(asked, this.#folder.options.env);
+    const given = withShellSettings(this.#jobs.withLogin(asked), this.#folder.options.env);
     // A location that could not be listed is known under its own address, and its backups under theirs.
     if (this.#found.get(keyOf(given))?.needs === 'store-keys') this.#found.delete(keyOf(given));
     const {
@@ -184,10 +203,8 @@ export class FoundBackups {
       const seen: RecognisedBackup[] = [];
       try {
         report(search, `Looking for backups in ${source.at}`);
-        const isGiven = search.passphrase !== undefined || namesKey(source);
-        // Unlocking reports whatever prevents the search for a passphrase.
-        const known = isGiven ? undefined : await this.#findPassphrase(source, search).catch(() => undefined);
-        const opened = await unlock(source, known ?? last, (backup) => {
+        const known = await this.#tryKeys(source, search);
+        const opened = await unlock(known.source, known.passphrase ?? last, (backup) => {
           seen.push(backup);
           sources.push(...otherSources(source, backup, sources));
         });
@@ -311,18 +328,37 @@ export class FoundBackups {
     return alike?.credential ?? sharedCredentialOf(backup);
   }
 
-  /** Returns the stored or suggested passphrase that opens a locked backup. */
-  async #findPassphrase(source: BackupSource, { signal, onPrompt }: BackupSearch): Promise<Uint8Array | undefined> {
+  /** Unlocking reports whatever else prevents the search for a passphrase. */
+  #tryKeys(source: BackupSource, search: BackupSearch) {
+    const find = () =>
+      this.#findKey(source, search).catch((thrown: unknown) => {
+        if (!(thrown instanceof EngineError) || thrown.hostKey === undefined) return { source, passphrase: undefined };
+        search.onPrompt?.();
+        throw thrown;
+      });
+    return search.logIn?.(find) ?? find();
+  }
+
+  /** Returns the stored or suggested passphrase that opens a locked backup, and adds a job's key file if it needs one. */
+  async #findKey(given: BackupSource, { signal, onPrompt, passphrase: typed }: BackupSearch) {
     const { proofs } = this.#folder;
-    const locked = await proofs.recognise(source, { signal });
-    if (locked.needs !== 'passphrase') return undefined;
-    const stored = await readSharedPassphrase(this.#folder, locked, onPrompt);
+    const unchanged = { source: given, passphrase: undefined };
+    const hasPassphrase = (typed ?? given.passphrase_file ?? given.passphrase_env) !== undefined;
+    if (hasPassphrase && !this.#jobs.hasKeys) return unchanged;
+    const locked = await proofs.recognise(given, { passphrase: typed, signal });
+    const withKeys = locked.needs === 'key' ? this.#jobs.withKeys(given, locked) : [];
+    const sources = locked.needs === 'passphrase' ? [given] : withKeys;
+    if (sources.length === 0) return unchanged;
+    const stored = hasPassphrase ? null : await readSharedPassphrase(this.#folder, locked, onPrompt);
     if (stored !== null) this.#suggested.unshift(stored);
-    for (const passphrase of this.#suggested) {
-      const { needs } = await proofs.recognise(source, { passphrase, signal });
-      if (needs === null) return passphrase;
-    }
-    return undefined;
+    for (const source of sources)
+      for (const passphrase of hasPassphrase ? [typed] : this.#suggested) {
+        const { needs } = await proofs.recognise(source, { passphrase, signal });
+        if (needs === null) return { source, passphrase };
+      }
+    // With a single key, only its passphrase is left to ask for.
+    const [only = given] = sources.length === 1 ? sources : [];
+    return { ...unchanged, source: only };
   }
 
   /** Restores the backups again, because only a sample of their data was kept. */
@@ -371,6 +407,7 @@ export class FoundBackups {
 
   forget(): void {
     for (const passphrase of [...this.#passphrases, ...this.#suggested, ...this.#ownKeys.keys()]) passphrase?.fill(0);
+    this.#jobs.forget();
     void this.reads.close();
     this.#found.clear();
     this.images.remove();

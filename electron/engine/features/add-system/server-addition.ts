@@ -111,6 +111,7 @@ export class ServerAddition {
       addition.#lost = lost;
       if (found.selected === null) await addition.#selectAll(request, search);
       else await addition.#selectFirst(search);
+      await addition.#findBackupJobs(search);
       if (lost === undefined) await addition.#update(search);
       else await addition.addBackups([lost.source], { ...search, ...lost.access });
       return addition;
@@ -120,6 +121,19 @@ export class ServerAddition {
       await lost?.copy.stop();
       throw thrown;
     }
+  }
+
+  /** The server's jobs also back up the systems that are added without them. */
+  async #findBackupJobs(search: BackupSearch): Promise<void> {
+    const row = this.#rows.filter(isSelected).find(({ reading }) => reading.deployment.data.length > 0);
+    const ofJobs = this.#rows.filter((one) => isServerRow(one) || 'jobs' in one.subject.source.settings);
+    if (row === undefined || ofJobs.length === 0 || ofJobs.some(isSelected)) return;
+    const { source, host } = row.subject;
+    const settings = { jobs: 'all', on: source.settings.on } as const;
+    const subject = { ...row.subject, name: 'the backup jobs', source: { ...source, settings } };
+    const jobs: Row = ofJobs.find(({ reading }) => reading !== undefined) ?? { id: '', subject, isSelected: false };
+    if (jobs.reading === undefined) await this.#glanceAt(jobs, search);
+    if (jobs.reading !== undefined) this.#backups.useJobs({ reading: jobs.reading, host, source });
   }
 
   #wasSelected({ id }: Row): boolean | undefined {
@@ -266,6 +280,7 @@ export class ServerAddition {
       rows,
       backups: this.#backups.list(this.#additions().flatMap((addition) => addition.offers())),
       known_backups: [...new Set(known.map(({ at }) => at))],
+      proposed_backups: this.#backups.proposed(),
       needs_backups: selected.some(
         ({ proposal, settings }) => !hasSearched(proposal) && uncoveredData(proposal, settings).length > 0,
       ),

@@ -21,6 +21,7 @@ import { systemFolder } from '../../snapshots/store/paths.ts';
 import { removeSnapshots } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { credentialsOf } from './view-settings.ts';
+import { listCopiedKeys } from '../add-system/job-repositories.ts';
 
 const refusal = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
@@ -48,6 +49,9 @@ export function planRemoval(folder: DataFolder, system: string): SystemRemoval {
   const unused = isUseUnknown ? [] : named.filter((name) => !shared.includes(name));
   const identities = ownRunbooksIn(others).map((runbook) => runbook.system?.definition.snapshot?.identity);
   const keys = isUseUnknown ? [] : [join(dataDir, 'ssh', system), join(dataDir, 'kubeconfigs', system)];
+  const sharedKeys = listCopiedKeys(dataDir, ownRunbooksIn(others));
+  if (!isUseUnknown)
+    keys.push(...listCopiedKeys(dataDir, ownRunbooksIn(entries)).filter((path) => !sharedKeys.includes(path)));
   const graph = dependenciesInUse(dataDir, ownRunbooksIn(all));
   const isLinkedByFile = additions.every(({ from, linked }) => linked && entries.some(({ path }) => path === from));
   return {

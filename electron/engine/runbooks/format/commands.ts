@@ -48,6 +48,9 @@ const WRAPPERS: Readonly<Record<string, Wrapper>> = {
   xargs: { valued: ['-n', '-P', '-I', '-L', '-d', '-a', '-s'] },
   strace: { valued: ['-e', '-o', '-p', '-s'] },
   'systemd-run': { valued: ['-p', '-u', '--unit'] },
+  'systemd-inhibit': { valued: ['--what', '--who', '--why', '--mode'] },
+  'systemd-cat': { valued: ['-t', '-p'] },
+  chronic: { valued: [] },
   command: { valued: [] },
   exec: { valued: ['-a'] },
 };

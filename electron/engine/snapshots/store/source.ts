@@ -84,6 +84,21 @@ export type FetchFiles = (
   signal: AbortSignal,
 ) => AsyncGenerator<ArchivePiece>;
 
+/** A repository that a job writes to. All of it is untrusted, and the address may contain a password too. */
+export interface JobRepository {
+  job: string;
+  program: 'restic' | 'borg';
+  /** As the server reaches it, without SSH aliases. */
+  address: string;
+  /** An SSH address in the job's own form. */
+  written?: string;
+  password: string | undefined;
+  /** The contents of the Borg key files that the job can use. */
+  keys: string[];
+  /** The variables with which it logs in to the backend. */
+  login: Readonly<Record<string, string>>;
+}
+
 /** The state of production at one time. Two readings of an unchanged system differ only in data sizes and start times. */
 export interface Reading {
   deployment: Deployment;
@@ -97,6 +112,8 @@ export interface Reading {
   runningProxies?: string[];
   /** The fixed host names under which the server's scheduled jobs write backups. */
   backupNames?: string[];
+  /** Missing if the server's jobs were not read. The snapshot only has the files that these come from. */
+  repositories?: JobRepository[];
   /** The well-known config files in its data, each with the id of its item. They are not stored. */
   textsInData?: { path: string; text: string; inData: string | null }[];
 }

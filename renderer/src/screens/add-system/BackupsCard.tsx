@@ -1,6 +1,6 @@
 /** Finds the backups of all selected systems, and lists those that cannot be used. */
 import { useState } from 'react';
-import type { ServerProposal } from '../../../../electron/contract/add-server.ts';
+import { lacksBackups, type ServerProposal } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import type { FoundBackup } from '../../../../electron/contract/add-system.ts';
 import type { BackupSource } from '../../../../electron/contract/prove.ts';
@@ -27,7 +27,7 @@ export function useBackupSearch(view: AddView, proposal: ServerProposal, onStart
     setSearched(null);
     if (view.error === null && searched.at === at) location.field('at').onChange('');
   }
-  const isOffered = proposal.needs_backups || proposal.findings.some(({ decision }) => decision?.kind === 'data');
+  const isOffered = lacksBackups(proposal);
   const isNext = proposal.needs_backups || (isOffered && at.trim() !== '');
   return { location, find, isOffered, isNext };
 }
@@ -41,7 +41,7 @@ interface Props {
 }
 
 export function BackupsCard({ proposal, search: { location, find, isOffered }, onStarted }: Props) {
-  const { needs_backups: isFirst, known_backups: known } = proposal;
+  const { needs_backups: isFirst, known_backups: known, proposed_backups: proposed = [] } = proposal;
   const [unlocking, setUnlocking] = useState<FoundBackup | null>(null);
   const unusable = proposal.backups.filter(({ problem }) => problem !== null);
   if (!isOffered && unusable.length === 0) return null;
@@ -58,6 +58,17 @@ export function BackupsCard({ proposal, search: { location, find, isOffered }, o
           </BackupLocation>
         </div>
       )}
+      {isOffered &&
+        proposed.map(({ at, description }) => (
+          <div key={at} className="body row below s13">
+            <p className="grow anywhere">
+              <b className="med">{at}</b>
+              <br />
+              {description}
+            </p>
+            <Button onPress={() => find.run({ at })}>{DATA.connect}</Button>
+          </div>
+        ))}
       {unusable.map((backup) => (
         <div key={`${backup.source.at} ${backup.source.stanza ?? ''}`} className="body row below s13">
           <Glyph tone="amber" />

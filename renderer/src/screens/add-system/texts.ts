@@ -166,6 +166,7 @@ export const DATA = {
     hint: 'Every backup in it is tested and compared with production.',
   },
   find: 'Find backups',
+  connect: 'Connect and test',
   takeKnown: (count: number) => `Use ${pluralize(count, 'tested backup', 'tested backups')}`,
   missing: 'Not backed up',
   notSelected: 'No backup selected',

@@ -45,7 +45,7 @@ it.each([
   ['$(dirname "$(readlink -f "$0")")', '/opt/desk/bin'],
   ['$(cd "$(dirname "$0")/.." && pwd)', '/opt/desk'],
   ['${CONFIG:-${0%/*}/env}', '/opt/desk/bin/env'],
-  ['$(hostname)', '…'],
+  ['$(date)', '…'],
 ])('expands %s', (text, value) => expect(expandWord(text, new Map([['0', '/opt/desk/bin/run']]))).toBe(value));
 
 it('expects a job to come back paused, with its schedule', () => {

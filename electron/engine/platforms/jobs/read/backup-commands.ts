@@ -6,6 +6,13 @@ import { readArguments } from '../../../snapshots/inventory/read-arguments.ts';
 import { CONTENT_OF, UNKNOWN } from './expand-word.ts';
 import { withoutCredentials } from '../../../snapshots/sources/network-mounts.ts';
 
+export interface RepositoryClient {
+  program: 'restic' | 'borg';
+  sshCommand: string | undefined;
+  /** Borg's name on the backup server. */
+  remotePath?: string | undefined;
+}
+
 /** A value that starts with `CONTENT_OF` is in a file. */
 export interface BackupCommand {
   /** A `dump` is often only the input of the others. */
@@ -14,6 +21,7 @@ export interface BackupCommand {
   password?: string | undefined;
   /** The host name that it records instead of the server's. */
   hostName?: string | undefined;
+  client?: RepositoryClient;
   mayPrune: boolean;
 }
 
@@ -21,10 +29,12 @@ export interface BackupCommand {
 const CONFIGURED =
   /^(?:borgmatic|kopia|duplicity|duply|rsnapshot|rdiff-backup|pgbackrest|barman|wal-g|resticprofile|autorestic)$/u;
 const PRUNES = /^(?:forget|prune|delete|compact|rewrite|recreate)$/u;
+const WRITES = /^(?:backup|copy|create)$/u;
 const MAX_DESTINATIONS = 3;
 
 const contentOf = (file: string | undefined): string | undefined => file && CONTENT_OF + file;
-const outputOf = (command = ''): string | undefined => contentOf(/^(?:\S*\/)?cat (\S+)$/u.exec(command)?.[1]);
+const outputOf = (command = ''): string | undefined =>
+  contentOf(/^(?:\S*\/)?cat +(?:"([^"]+)"|'([^']+)'|([^\s;|&]+))$/u.exec(command.trim())?.slice(1).join(''));
 
 /** @param output The file that the command's output is redirected to. */
 export function readBackupCommand(
@@ -38,8 +48,8 @@ export function readBackupCommand(
   // A script may pass the verb through a function.
   const isUnclear = copy === null && args.includes(UNKNOWN);
   if (['restic', 'borg'].includes(program)) {
-    if (copy === null && !mayPrune && !isUnclear && !args.includes('backup') && !args.includes('copy')) return null;
-    const access = program === 'restic' ? resticAccess(args, variables) : borgAccess(copy?.target, variables);
+    if (!mayPrune && !isUnclear && !args.some((word) => WRITES.test(word))) return null;
+    const access = program === 'restic' ? resticAccess(args, variables) : borgAccess(args, variables);
     return { kind: 'repository', ...access, mayPrune: mayPrune || isUnclear };
   }
   if (CONFIGURED.test(program))
@@ -50,11 +60,13 @@ export function readBackupCommand(
   return dump && { kind: 'dump', destination: dump.target ?? output, mayPrune: true };
 }
 
-type Access = Pick<BackupCommand, 'destination' | 'password' | 'hostName'>;
+type Access = Pick<BackupCommand, 'destination' | 'password' | 'hostName' | 'client'>;
 
 function resticAccess(args: readonly string[], variables: ReadonlyMap<string, string>): Access {
   const { option } = readArguments(args, '-r --repo --repository-file -p --password-file --password-command -H --host');
+  const sshCommand = args.flatMap((word) => /sftp\.(?:command|args)=(.*)/u.exec(word)?.[1] ?? []).at(-1);
   return {
+    client: { program: 'restic', sshCommand },
     hostName: args.includes('backup') ? (option('-H', '--host') ?? variables.get('RESTIC_HOST')) : undefined,
     destination:
       option('-r', '--repo') ??
@@ -67,8 +79,16 @@ function resticAccess(args: readonly string[], variables: ReadonlyMap<string, st
   };
 }
 
-function borgAccess(target: string | undefined, variables: ReadonlyMap<string, string>): Access {
+export function borgAccess(args: readonly string[], variables: ReadonlyMap<string, string>): Access {
+  const { option } = readArguments(args, '--rsh --remote-path');
+  const archive = args.find((word) => word.includes('::'));
+  const target = archive?.slice(0, archive.lastIndexOf('::'));
   return {
+    client: {
+      program: 'borg',
+      sshCommand: option('--rsh') ?? variables.get('BORG_RSH'),
+      remotePath: option('--remote-path') ?? variables.get('BORG_REMOTE_PATH'),
+    },
     destination: target || variables.get('BORG_REPO'),
     password: variables.get('BORG_PASSPHRASE') ?? outputOf(variables.get('BORG_PASSCOMMAND')),
   };

@@ -1,9 +1,15 @@
-/** Lists the timers that neither a package nor a service owns. */
+/** Lists the timers that neither a package nor a service owns, and those of the backup programs. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { proposeServices } from '../../systemd/read/discover-services.ts';
 import { parseAssignments, parseEnvironmentFile, readService, type Service } from '../../systemd/read/read-service.ts';
-import { environmentFilesOf, referencesOf, valuesOf, workingDirectoryOf } from '../../systemd/read/references.ts';
+import {
+  credentialsOf,
+  environmentFilesOf,
+  referencesOf,
+  valuesOf,
+  workingDirectoryOf,
+} from '../../systemd/read/references.ts';
 import { isOsUnit } from '../../systemd/read/related-units.ts';
 import { gapsOfUnit } from '../../systemd/read/unit-gaps.ts';
 import { kindOfUnit, listUnits, type Unit } from '../../systemd/read/units.ts';
@@ -12,6 +18,9 @@ import { describeTimer } from './describe-schedule.ts';
 import type { JobHost } from './job-host.ts';
 import { toJobName } from './job-names.ts';
 import type { JobListing, ListedJob } from './listed-job.ts';
+
+const isJobUnit = (unit: Unit): boolean =>
+  unit.package === null ? !isOsUnit(unit) : /^(?:borgmatic|borgbackup|restic)$/u.test(unit.package);
 
 /** @param records The files of the paused jobs. */
 export async function listTimers(on: JobHost, records: readonly string[]): Promise<JobListing> {
@@ -25,7 +34,7 @@ export async function listTimers(on: JobHost, records: readonly string[]): Promi
   const ofServices = proposeServices(units).flatMap(({ workloads }) => workloads);
   const isOwn = ({ name, isActive, isEnabled }: Unit): boolean =>
     records.includes(recordOf(toJobName(name))) || ((isActive || isEnabled) && !ofServices.includes(name));
-  const timers = units.filter((unit) => kindOfUnit(unit.name) === 'timer' && unit.package === null && !isOsUnit(unit));
+  const timers = units.filter((unit) => kindOfUnit(unit.name) === 'timer' && isJobUnit(unit));
   const found = await Promise.all(timers.filter(isOwn).map((timer) => readTimer(on, timer, units)));
   return { jobs: found.flatMap(({ jobs }) => jobs), gaps: found.flatMap(({ gaps }) => gaps) };
 }
@@ -59,13 +68,20 @@ async function readTimer(on: JobHost, unit: Unit, all: readonly Unit[]): Promise
     variables,
     folder: workingDirectoryOf(main) ?? '/',
     settings: [...references.map(({ path }) => path), ...services.flatMap(handlerFilesOf)],
+    credentials: services.flatMap(credentialsOf),
     groups: services.flatMap(({ settings }) => settings.words('Group', 'SupplementaryGroups')),
   };
-  return { jobs: [job], gaps: [timer, ...services].flatMap((service) => gapsOfUnit(service, {}, [])) };
+  // A packaged unit declares credentials whether or not the server has any.
+  const own = [timer, ...services].filter((service) => unit.package === null || service.package === null);
+  return { jobs: [job], gaps: own.flatMap((service) => gapsOfUnit(service, {}, [])) };
 }
 
-/** systemctl shows the arguments without their quotes, so everything after -c is the script. */
-const asShellCode = (command: readonly string[]): string => command.join(' ').replace(/^\S*\/(?:ba|da)?sh -\w*c /u, '');
+/** systemctl shows the arguments without their quotes, so everything after -c is the script, and a reason has no end. */
+const asShellCode = (command: readonly string[]): string =>
+  command
+    .join(' ')
+    .replace(/^\S*systemd-inhibit .*? (?=\/|borgmatic(?: -|$))/u, '')
+    .replace(/^\S*\/(?:ba|da)?sh -\w*c /u, '');
 
 function handlerFilesOf(service: Service): string[] {
   const units = ['OnFailure', 'OnSuccess']

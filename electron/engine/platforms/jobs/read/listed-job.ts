@@ -12,6 +12,8 @@ export interface ListedJob extends Pick<HostJob, 'name' | 'kind' | 'file' | 'lin
   /** The files and groups that its units name. */
   settings: string[];
   groups?: string[];
+  /** The files that systemd passes to it as credentials. */
+  credentials?: { name: string; path: string }[];
 }
 
 export interface JobListing {

@@ -10,7 +10,7 @@ import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { secretsAmong } from '../../../snapshots/sources/secrets.ts';
-import type { ConfigFile, PrivateValues, Reading } from '../../../snapshots/store/source.ts';
+import type { ConfigFile, JobRepository, PrivateValues, Reading } from '../../../snapshots/store/source.ts';
 import { readAccounts } from '../../systemd/read/accounts.ts';
 import { CRON_FILE } from '../../systemd/read/operating-system.ts';
 import { listPackages, type PackageList } from '../../systemd/read/packages.ts';
@@ -54,7 +54,7 @@ export async function readJobs(
     .filter(({ name, file }) => !Object.hasOwn(exclude, name) && !isExcluded(file))
     .map((job): Walked => ({ ...job, walk: new ScriptWalk(on, isExcluded) }));
   for (const job of walked) {
-    await job.walk.run(job);
+    await job.walk.run(job, facts.name);
     if (job.isPaused) job.recorded = PausedRecord.safeParse(parseJson((await on.text(recordOf(job.name))) ?? '')).data;
   }
   const collected = new JobFiles(on, await readSurroundings(on, walked));
@@ -104,6 +104,7 @@ export async function readJobs(
     files,
     values: describeValues(walked),
     backupNames: backups.flatMap(({ hostName }) => hostName ?? []),
+    repositories: walked.flatMap(repositoriesOf),
   };
   return { reading: withOutsideAddresses(reading), programs };
 }
@@ -214,10 +215,18 @@ async function findUserTimers(host: ProductionHost, isExcluded: (path: string) =
     });
 }
 
+const isKnown = (password = ''): boolean => password !== '' && !password.includes(UNKNOWN);
+
+export function repositoriesOf({ name: job, walk }: Pick<Walked, 'name' | 'walk'>): JobRepository[] {
+  return walk.backups.flatMap(({ access, password }) =>
+    access === undefined ? [] : { ...access, job, password: isKnown(password) ? password : undefined },
+  );
+}
+
 function secretsOf({ name: job, walk }: Walked): [string, PrivateValues['secrets'][string]][] {
   const passwords = new Map(walk.backups.map(({ password = '', passwordIn }) => [password, passwordIn]));
   const ofRepositories = [...passwords]
-    .filter(([value]) => value !== '' && !value.includes(UNKNOWN))
+    .filter(([value]) => isKnown(value))
     .map(([value, file], index) => ({ name: passwordSecretOf(job, index), value, file }));
   const ofVariables = walk.assignments.flatMap(({ name, value, file }) =>
     secretsAmong([[name, value]])

@@ -11,13 +11,17 @@ import {
 } from '../../../runbooks/format/commands.ts';
 import { VOLATILE } from '../../systemd/read/operating-system.ts';
 import { pathsIn } from '../../systemd/read/references.ts';
-import { type BackupCommand, readBackupCommand } from './backup-commands.ts';
+import { type BackupCommand, borgAccess, readBackupCommand } from './backup-commands.ts';
 import { conventionalSettingsOf, dataOf, defaultSettingsOf, SSH_SETTINGS, writtenBy } from './command-paths.ts';
-import { CONTENT_OF, expandWord, UNKNOWN } from './expand-word.ts';
+import { CONTENT_OF, expandWord, HOST_NAME, UNKNOWN, withNames } from './expand-word.ts';
 import { entryOf, type JobHost } from './job-host.ts';
 import type { ListedJob } from './listed-job.ts';
 import type { Need } from '../../../../contract/links.ts';
 import { findContainerNeeds } from './container-commands.ts';
+import { withoutLocalScheme } from '../../../../contract/repository-address.ts';
+import { readBorgmatic } from './borgmatic.ts';
+import type { JobShell } from './job-shell.ts';
+import { readRepository, type RepositoryAccess } from './read-repository.ts';
 
 /**
  * - `program` is executed, and `settings` are certainly read.
@@ -38,11 +42,12 @@ export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/
 const DECLARES = /^(?:export|local|readonly|declare|typeset)$/u;
 const BUILT_IN = /^(?:[.:[]|source|cd|set|unset|exit|return|echo|printf|test|true|false|read|shift|trap|eval|exec)$/u;
 const OVER_SSH = /^(?:ssh:|sftp:|(?!(?:rest|s3|b2|gs|azure|swift|rclone):)[\w.@-]+:(?!\/\/))/u;
-const LIMITS = { depth: 8, commands: 20_000, paths: 3_000 };
+const CREDENTIALS = '/run/credentials/';
+const LIMITS = { backups: 200, depth: 8, commands: 20_000, paths: 3_000 };
 
 export class ScriptWalk {
   readonly paths = new Map<string, Set<PathUse>>();
-  readonly backups: (BackupCommand & { passwordIn: string })[] = [];
+  readonly backups: (BackupCommand & { passwordIn: string; access: RepositoryAccess | undefined })[] = [];
   readonly assignments: { name: string; value: string; file: string }[] = [];
   /** The scripts that are not shell code, with their interpreter and working directory. */
   readonly foreignScripts = new Map<string, { language: string; folder: string }>();
@@ -59,15 +64,20 @@ export class ScriptWalk {
   readonly #isExcluded: (path: string) => boolean;
   readonly #followed = new Set<string>();
   #commands = 0;
+  #credentials: ListedJob['credentials'];
+  #hostName = UNKNOWN;
 
   constructor(on: JobHost, isExcluded: (path: string) => boolean) {
     this.#on = on;
     this.#isExcluded = isExcluded;
   }
 
-  async run(job: ListedJob): Promise<void> {
+  async run(job: ListedJob, hostName = UNKNOWN): Promise<void> {
     const shell: Shell = { file: job.file, folder: '/', variables: new Map(), depth: 0 };
+    this.#credentials = job.credentials;
+    this.#hostName = hostName;
     await this.#logIn(shell, job.user);
+    if (job.unit !== undefined) shell.variables.set('CREDENTIALS_DIRECTORY', CREDENTIALS + job.unit);
     for (const [name, value] of Object.entries(job.variables)) this.#assign(shell, `${name}=${value}`);
     shell.folder = job.folder ?? shell.variables.get('HOME') ?? '/';
     this.#note(shell, 'argument', [shell.folder]);
@@ -126,9 +136,10 @@ export class ScriptWalk {
 
   async #readCommand(outer: Shell, { words: written, files = [], output }: ShellCommand): Promise<void> {
     for (const { path, isWritten } of files) this.#note(outer, isWritten ? 'output' : 'argument', [path]);
+    const given = await this.#loadEnvironment(outer, written);
     const values = new Set(outer.variables.values());
     // A variable may hold a command, or a list of options or paths.
-    const words = written.flatMap((word, index) =>
+    const words = given.flatMap((word, index) =>
       values.has(word) && (index === 0 || /^-|\s[-/]/u.test(word)) ? word.trim().split(/\s+/u) : word,
     );
     const assignments = words.filter((word) => ASSIGNMENT.test(word));
@@ -153,6 +164,14 @@ export class ScriptWalk {
     }
   }
 
+  /** Reads the file in `export $(cat FILE)` or `env $(cat FILE) COMMAND`, and returns the other words. */
+  async #loadEnvironment(shell: Shell, words: readonly string[]): Promise<readonly string[]> {
+    const [program = '', first = ''] = words;
+    if (!['export', 'env'].includes(program) || !first.startsWith(CONTENT_OF)) return words;
+    await this.#source(shell, first.slice(CONTENT_OF.length));
+    return words.toSpliced(1, 1);
+  }
+
   async #readContainerCommand(shell: Shell, started: StartedProgram): Promise<void> {
     const needs = await findContainerNeeds(this.#on, started, { ...shell, pathOf: (word) => pathOf(shell, word) });
     if (needs === null) this.unresolved.add(shell.file);
@@ -162,10 +181,32 @@ export class ScriptWalk {
   async #readBackup(shell: Shell, started: StartedProgram, output: string | undefined): Promise<void> {
     const backup = readBackupCommand(started, shell.variables, output);
     if (backup === null) return;
-    const { value: address = '' } = await this.#valueOf(shell, backup.destination);
+    // In a container or on another host, the addresses and files are not this server's.
+    const isHere = started.inside.every(isLocalWrapper) && this.backups.length < LIMITS.backups;
+    const isBorgmatic = isHere && started.program === 'borgmatic';
+    const configured = isBorgmatic ? await readBorgmatic(this.#viewOf(shell), started.args) : [];
+    if (configured.length === 0) await this.#addBackup(shell, started, backup, isHere);
+    for (const { file, variables } of configured)
+      await this.#addBackup({ ...shell, file, variables }, started, { ...backup, ...borgAccess([], variables) }, true);
+  }
+
+  async #addBackup(shell: Shell, started: StartedProgram, backup: BackupCommand, isHere: boolean): Promise<void> {
+    const { value: written = '' } = await this.#valueOf(shell, backup.destination);
     const { value: password, file: passwordIn } = await this.#valueOf(shell, backup.password);
+    const address = withoutLocalScheme(written);
     const local = address.includes(':') ? null : pathOf(shell, address);
-    this.backups.push({ ...backup, destination: local ?? address, password, passwordIn });
+    const destination = local ?? address;
+    const filled = withNames(destination, this.#hostName, shell.variables.get('USER'));
+    const access = isHere
+      ? backup.client && (await readRepository(this.#viewOf(shell), backup.client, filled))
+      : undefined;
+    this.backups.push({
+      ...backup,
+      destination: destination.replaceAll(HOST_NAME, UNKNOWN),
+      password,
+      passwordIn,
+      access,
+    });
     if (local !== null && backup.kind === 'repository') this.#note(shell, 'repository', [local]);
     if (OVER_SSH.test(address) && started.program !== 'rclone') this.#note(shell, 'settings', SSH_SETTINGS);
     this.#note(shell, 'settings', defaultSettingsOf(address.split(':')[0] ?? ''));
@@ -173,11 +214,38 @@ export class ScriptWalk {
   }
 
   async #valueOf(shell: Shell, written: string | undefined): Promise<{ value: string | undefined; file: string }> {
-    const path = written?.startsWith(CONTENT_OF) === true ? pathOf(shell, written.slice(CONTENT_OF.length)) : null;
+    const path =
+      written?.startsWith(CONTENT_OF) === true ? this.#fileOf(shell, written.slice(CONTENT_OF.length)) : null;
     if (path === null)
       return { value: written, file: this.assignments.findLast(({ value }) => value === written)?.file ?? shell.file };
     this.add(path, 'settings');
     return { value: (await this.#text(path))?.trim(), file: path };
+  }
+
+  /** A systemd credential only exists while the job runs, so this returns the file that it is loaded from. */
+  #fileOf(shell: Shell, word: string): string | null {
+    if (!word.startsWith(CREDENTIALS)) return pathOf(shell, word);
+    return this.#credentials?.find(({ name }) => name === posix.basename(word))?.path ?? null;
+  }
+
+  #viewOf(shell: Shell): JobShell {
+    return {
+      variables: shell.variables,
+      read: async (word) => {
+        const path = this.#fileOf(shell, word);
+        if (path === null || entryOf(await this.#on.trace(path))?.kind === 'folder') return null;
+        this.add(path, 'settings');
+        return this.#text(path);
+      },
+      list: async (word) => {
+        const path = this.#fileOf(shell, word);
+        if (path === null || this.#isExcluded(path)) return [];
+        const entry = entryOf(await this.#on.trace(path));
+        if (entry?.kind !== 'folder') return [path];
+        const { entries } = await this.#on.files.list(entry.path, 1);
+        return entries.flatMap((one) => (one.kind === 'folder' ? [] : posix.join(path, posix.basename(one.path))));
+      },
+    };
   }
 
   async #readProgram(shell: Shell, word: string, started: StartedProgram): Promise<void> {
@@ -216,7 +284,7 @@ export class ScriptWalk {
       for (const script of module === null ? [path] : [`${module}.py`, `${module}/__main__.py`])
         await this.#follow(shell, script, rest, program);
     }
-    // A wrapper that is not known by name, such as chronic, takes its command as an argument.
+    // A wrapper that is not known by name, such as cronic, takes its command as an argument.
     const shebang = first.includes('/') ? await this.#on.host.ask('interpreter', [path]) : null;
     if (shebang !== null && shebang.stdout.length > 0) await this.#follow(shell, path, rest);
     if (program === 'run-parts')

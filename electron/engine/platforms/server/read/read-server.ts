@@ -176,6 +176,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     },
     started: await readStartTimes(host, services),
     backupNames: ofJobs.backupNames ?? [],
+    repositories: ofJobs.repositories ?? [],
   };
   return withLinks(host, await withDatabaseFiles(withDataDirectories(reading), host), listServiceInstances, excluded);
 }
