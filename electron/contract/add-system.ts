@@ -327,7 +327,7 @@ export function describeCopy(
 export function describeSavedCredentials(proposal: SystemProposal, settings: AddSettings): string | null {
   const used = neededData(proposal, settings).map((item) => choiceOf(item, settings)?.backup);
   const kinds = proposal.backups.flatMap(({ source, credentials }) => (used.includes(source.at) ? credentials : []));
-  const names = [...new Set(kinds)].map((kind) => (kind === 'passphrase' ? 'passphrase' : 'S3 access keys'));
+  const names = [...new Set(kinds)].map((kind) => (kind === 'passphrase' ? 'passphrase' : 'storage credentials'));
   if (names.length === 0) return null;
   return `The ${joinWithAnd(names)} of the backups will be saved in the credential store.`;
 }

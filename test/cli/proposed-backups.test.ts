@@ -1,4 +1,5 @@
 // @needs hosts, borg
+// @long variant of test/engine/platforms/jobs/repositories.test.ts
 /** Adds a service without --backups, from a server with Debian's borgmatic timer. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

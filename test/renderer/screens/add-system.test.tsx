@@ -59,7 +59,7 @@ it('says what is read, copied and saved', () => {
     amount: 'A snapshot',
     what: expect.stringMatching(/^2 images/u),
   });
-  expect(describeSavedCredentials(proposal, settings)).toContain('passphrase and S3 access keys');
+  expect(describeSavedCredentials(proposal, settings)).toContain('passphrase and storage credentials');
   expect(describeSavedCredentials(proposal, { ...settings, covers: {} })).toBeNull();
 });
 

@@ -149,7 +149,7 @@ function classifyBorgError(
           { missing_secret: key.name },
         );
   if (
-    /No key file for repository|No key entry found|Mismatch between repository and key file|for a different backup repository/iu.test(
+    /No key file for repository|No key entry found|Mismatch between repository .*and key file|for a different backup repository/iu.test(
       text,
     )
   )
