@@ -69,11 +69,6 @@ it("asks before it opens the job's repository, and keeps what opens it", { timeo
   expect(status.stdout, shown).toContain('backups-on-production-host');
   expect(shown + allowed.stdout + readFileSync(join(cli.folder, 'ledger.system.yaml'), 'utf8')).not.toContain('walrus');
   expect(keys()).toHaveLength(1);
-  console.log(
-    shown,
-    readFileSync(join(cli.folder, 'ledger.system.yaml'), 'utf8'),
-    (await cli.run('system', 'refresh', 'ledger', ...UNLOCK)).stdout,
-  ); // DEBUG
   await cli.run('system', 'remove', 'ledger', '--yes', ...UNLOCK);
   expect(keys()).toEqual([]);
 });

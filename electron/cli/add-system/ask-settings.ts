@@ -32,7 +32,8 @@ const locationOf = ({ session }: Dialog, typed: string): string =>
 
 async function offerProposedBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
   for (const { at, description } of draft.proposal.proposed_backups ?? []) {
-    dialog.say(`\nProposed backup: ${at}\n${description}`);
+    dialog.say(`\nProposed backup: ${at}`);
+    dialog.say(description);
     await dialog.discardTypedLines();
     await untilAccepted(dialog.session, async () => {
       if (await dialog.agrees('Connect to this repository and test it?')) await draft.search([at]);

@@ -34,13 +34,11 @@ export function parseExcludeRules(files: readonly JobFile[]): WrittenRule[] {
       items?.map(({ option, values }) => (option.endsWith('patterns') ? values : [])) ??
       text.split('\n').map((line) => patternsIn(line.trim(), isList));
     return lines.flatMap((written, index) =>
-      written
-        .flatMap(toExclusion)
-        .map((pattern) => ({
-          pattern,
-          matches: matcherOf(pattern),
-          place: `${pattern} in line ${index + 1} of ${path}`,
-        })),
+      written.flatMap(toExclusion).map((pattern) => ({
+        pattern,
+        matches: matcherOf(pattern),
+        place: `${pattern} in line ${index + 1} of ${path}`,
+      })),
     );
   });
 }
