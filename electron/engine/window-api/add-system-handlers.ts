@@ -140,7 +140,7 @@ export class AddSystemHandlers {
     const { from, into, identity, kubeconfig, root_backup: root } = typed;
     const request = {
       ...typed,
-      root_backup: root && { ...root, source: resolveSource(root.source) },
+      root_backup: root && { ...root, source: resolveSource(root.source, this.#folder.credentials) },
       from: from === '' || from.includes('://') ? from : resolveTypedPath(from),
       into: into === '' ? join(homedir(), 'runbooks') : resolveTypedPath(into),
       identity: identity && resolveTypedPath(identity),
