@@ -23,7 +23,7 @@ export const MYSQL_LOGINS: Logins = {
   create: createAccount,
   describe(account) {
     const [create, , ...grants] = createAccount({ ...account, password: 'PASSWORD' });
-    return `${[create, ...grants].join('; ')};`;
+    return [create, ...grants].join('; ');
   },
 };
 

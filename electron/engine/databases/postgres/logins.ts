@@ -18,7 +18,7 @@ export const POSTGRES_LOGINS: Logins = {
     createRoleIfMissing(user),
     `ALTER ROLE ${sqlName(user)} WITH LOGIN PASSWORD '${scramVerifier(password, `${seed}/${user}`)}'`,
   ],
-  describe: ({ user }) => `CREATE ROLE ${sqlName(user)}; ALTER ROLE ${sqlName(user)} LOGIN PASSWORD 'PASSWORD';`,
+  describe: ({ user }) => `CREATE ROLE ${sqlName(user)}; ALTER ROLE ${sqlName(user)} LOGIN PASSWORD 'PASSWORD'`,
 };
 
 /** Implements RFC 5802. PostgreSQL normalises a password if SASLprep allows it, and uses its bytes otherwise. */

@@ -80,7 +80,7 @@ async function createAccounts(
     const [database = '', statement = ''] = line.split('\t');
     served.push(database);
     texts.push(
-      `the account of the database ${database}. A rebuild creates it for the Unix account of the same name: ${statement};`,
+      `the account of the database ${database}. A rebuild creates it for the Unix account of the same name: ${statement}`,
     );
   }
   for (const database of databases.filter((name) => !served.includes(name))) {
