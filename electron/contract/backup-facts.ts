@@ -142,6 +142,10 @@ const RESTORE = {
   files_bytes: Count,
   /** A dump was read and counted, but did not fit on this laptop. */
   not_loaded: z.boolean(),
+  /** Comes with `not_loaded`: no server was started on a copied data directory. Any full rehearsal does that. */
+  not_started: z.boolean(),
+  /** PostgreSQL's files were copied without a shutdown or backup mode. */
+  is_live_copy: z.boolean(),
   /** Disk usage of a restored PostgreSQL or SQLite database. */
   database_bytes: Count,
   /** What a restore of this dump sends: its size without encryption and outer compression. */

@@ -81,7 +81,7 @@ export function replacedDatabaseOf(place: Target | undefined): string | undefine
   return database.by === 'name' ? database.address : (database.target.database ?? EVERY_DATABASE);
 }
 
-/** Returns true if only dumps can back up a server of this family. `withDataDirectories` marks the files of the others. */
+/** Returns true if dumps are the usual backup of this family. `withDataDirectories` marks the files of the others. */
 export function needsDumps(family: string | null): boolean {
   const server = engineOfFamily(family)?.server;
   return server !== undefined && server.directory === undefined;

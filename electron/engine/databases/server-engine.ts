@@ -61,6 +61,7 @@ export interface ServerEngine<T = DatabaseTarget> {
   versions: Versions;
   /** Set if a copy of the data directory is a usual backup too. Restoring or excluding it then covers the databases. */
   directory?: DataDirectory;
+  copy: DirectoryCopy;
   /** Missing if an application's password is not compared with the server's accounts. */
   logins?: Logins;
   /** Missing if its systemd unit is stored and rebuilt like any other service. */
@@ -116,9 +117,18 @@ interface Detection {
   variablePrefixes: readonly string[];
 }
 
-export interface DataDirectory {
+interface DataDirectory {
   /** Matches its usual paths, in a container or on a host. */
   paths: RegExp;
+}
+
+/** A copy of the data directory, as a backup. */
+interface DirectoryCopy {
+  /**
+   * Runs like the measuring script, but only on a rebuilt site, and reads all data. It prints `ok` or `corrupt NAME` for
+   * each table or index, and last `done`. Missing if the server reads all its data when it starts.
+   */
+  checkScript?: string;
   /** Names the files without which the server starts empty. */
   mainFiles: string;
   /**

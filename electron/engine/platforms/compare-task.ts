@@ -19,12 +19,14 @@ import { platformOf } from './registry.ts';
 import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { compareProvisions } from '../rebuild/provisions.ts';
+import { checkIntegrity } from './check-integrity.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
   if (comparing === undefined) return {};
   const selected = comparing.baseline();
   const { rows, uncompared, backup_at } = await findRows(context, comparing, selected);
+  const integrity = await checkIntegrity(context, comparing);
   const closed = await checkProxyPorts(context, comparing, rows);
   const snapshot = attempt(context.snapshot);
   const provisions = snapshot === null ? [] : await compareProvisions(snapshot, context);
@@ -35,9 +37,14 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
     at: iso(context.clock.now()),
     measured_at: selected?.baseline.measured_at ?? null,
     backup_at,
-    rows: arrangeRows([...closed, ...provisions, ...rows, ...(changes ?? []), ...listOutsideRoutes(context)]).map(
-      (row) => maskRow(row, mask),
-    ),
+    rows: arrangeRows([
+      ...closed,
+      ...provisions,
+      ...integrity,
+      ...rows,
+      ...(changes ?? []),
+      ...listOutsideRoutes(context),
+    ]).map((row) => maskRow(row, mask)),
   };
   const comparison = withAcceptances(found, comparing.acceptances());
   const recorded = { comparison, has_baseline: selected !== null, uncompared };

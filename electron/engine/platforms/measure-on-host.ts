@@ -14,6 +14,7 @@ import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { EarlyHealth } from './early-health.ts';
 import { listTcpSockets, probePorts } from './probe-ports.ts';
+import { CHECK_VERBS } from '../snapshots/sources/measure/databases/verbs.ts';
 
 interface HostMeasuring<Settings extends SnapshotSettings> {
   access(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
@@ -44,7 +45,11 @@ export function measureOnHost<Settings extends SnapshotSettings>(
     rebuilt({ access, settings }) {
       if (access === null) throw new Error('the step compare has no command for its host');
       const subject = own.subject(settings);
-      return connect(access, { ...subject, verbs: `${subject.verbs}\n\n${own.healthVerb ?? ''}` }, settings);
+      return connect(
+        access,
+        { ...subject, verbs: [subject.verbs, own.healthVerb ?? '', CHECK_VERBS].join('\n\n') },
+        settings,
+      );
     },
   };
 }

@@ -40,7 +40,7 @@ export async function inspectHost(
     const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     return { ...key, findings: [login], content: null, target_address: null, addresses: {} };
   }
-  const inspected = { snapshot, settings, store, facts, isLive: request.isLive };
+  const inspected = { snapshot, settings, system, store, facts, isLive: request.isLive };
   const report = platform.judge(inspected);
   const disks = measureDisks(inspected, report);
   const withFiles = report.hasOwnFiles === true ? [] : facts.all('filled');

@@ -79,6 +79,7 @@ export interface Inspected {
   facts: HostFacts;
   /** Absent on paper. */
   isLive?: boolean;
+  system?: TaskContext['system'];
 }
 
 export interface PlatformReport {

@@ -183,6 +183,17 @@ describe('PostgreSQL data files', () => {
     expect(rowsOf(proof)).toMatchObject({ parcels: 500 });
   });
 
+  it('are left to a rehearsal if only production has their version, and keep that warning', async () => {
+    const script =
+      'mkdir other; tar -xf volume.tar -C other; for file in $(find other -name PG_VERSION); do echo 99 >$file; done';
+    execFileSync('sh', ['-ec', script], { cwd: home });
+    const found = await bench.probe(
+      { kind: 'backup', engine: 'folder', at: at('other'), level: 'restored' },
+      { productionImages: () => [{ engine: 'postgres', version: null }] },
+    );
+    expect(found).toMatchObject({ outcome: 'warn', evidence: { not_started: true, if_loaded: 'warn' } });
+  });
+
   it('are not verified with an external tablespace', async () => {
     const found = await bench.probe({ ...probe, at: at('live'), level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'linked-folder' } });

@@ -6,12 +6,14 @@ import type { FoundFault } from '../core/fault.ts';
 import type { Marks } from './format.ts';
 import { findWalGFault } from './wal-g.ts';
 import type { BackupLocation } from '../sources/location.ts';
+import { type CopiedDirectory, MONGODB_DIRECTORY, MYSQL_DIRECTORY } from './copied-directory.ts';
 
 export interface UnopenedKind {
   title: string;
   marks: Pick<Marks, 'bytes' | 'folder' | 'members'>;
   isDatabase: boolean;
   advice: string;
+  directory?: CopiedDirectory;
   /** True if it may not be a backup at all, so it only causes a warning. */
   isDoubtful?: boolean;
   /**
@@ -33,11 +35,12 @@ const ofOtherTool = (title: string, marks: UnopenedKind['marks'], how: string): 
   isDatabase: false,
   advice: `This backup format is not supported (${title}). Restore it to a folder, then use that folder as the backup. ${how}`,
 });
-const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind => ({
+const dataFolder = (server: string, folder: RegExp, directory: CopiedDirectory): UnopenedKind => ({
   title: `${server} data directory`,
   marks: { folder },
   isDatabase: true,
-  advice: `Blackstart cannot start a server from a copied ${server} data directory. Also back up the database with ${dump}, and test that backup.`,
+  directory,
+  advice: `A copied ${server} data directory is tested in a rehearsal, with production's own software. To add its system, run: blackstart system add`,
 });
 
 /** @param title Title of the format that the directory resembles, although its main files are missing. */
@@ -117,11 +120,7 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     advice: 'This backup format is not supported (WAL-G backup of PostgreSQL). Test it with: wal-g backup-fetch',
     findFault: findWalGFault,
   },
-  dataFolder(
-    'MariaDB or MySQL',
-    /\/(?:ibdata1|mysql\.ibd|aria_log_control|mysql\/user\.frm)$/u,
-    'mariadb-dump or mysqldump',
-  ),
+  dataFolder('MariaDB or MySQL', /\/(?:ibdata1|mysql\.ibd|aria_log_control|mysql\/user\.frm)$/u, MYSQL_DIRECTORY),
   {
     title: 'MariaDB or MySQL table files',
     marks: { folder: TABLE_FILE, members: TABLE_FILE },
@@ -130,7 +129,7 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
       'A server cannot start from table files without the rest of its data directory. Back up the database with mariadb-dump or mysqldump, and test that backup.',
     isLoosePiece: (marks) => findStoredTables(marks).described.length > 0,
   },
-  dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
+  dataFolder('MongoDB', /\/WiredTiger$/u, MONGODB_DIRECTORY),
 ];
 
 export function detectUnopenedKind(head: Buffer): UnopenedKind | undefined {

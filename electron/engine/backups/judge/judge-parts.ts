@@ -41,7 +41,7 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** Facts that also apply to the whole backup. */
   facts: Pick<
     BackupFacts,
-    'server_isolated' | 'server_image' | 'failed_parts' | 'not_loaded' | 'databases_not_restored'
+    'server_isolated' | 'server_image' | 'failed_parts' | 'not_loaded' | 'not_started' | 'databases_not_restored'
   >;
 }
 
@@ -60,6 +60,7 @@ export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupN
   const unloaded = all.filter(({ result }) => result.evidence.not_loaded === true);
   const uncounted = unloaded.filter(({ result }) => result.evidence.databases_not_restored !== undefined);
   if (unloaded.length > 0) facts.not_loaded = true;
+  if (unloaded.some(({ result }) => result.evidence.not_started === true)) facts.not_started = true;
   if (uncounted.length > 0) facts.databases_not_restored = uncounted.length;
   const failed = listed.filter(({ shown }) => shown.outcome === 'fail').map(({ name }) => name);
   const verdict = findWorst(listed, hasRows) ?? judgeLag(all);

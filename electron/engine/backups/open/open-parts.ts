@@ -20,6 +20,7 @@ import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { MAX_SHARE } from '../parts/role-of-part.ts';
 import { selectAffordable, type StreamedPart, supplyParts } from './supply-parts.ts';
+import { describeDirectory, isDirectoryOfSystem, orUnstarted } from './unstarted-directory.ts';
 
 /** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
@@ -62,7 +63,7 @@ export async function openParts(
     opened.push(
       'node' in part
         ? part
-        : await openPart(part, opener).catch((thrown: unknown) => ({
+        : await openPart(part, opener, context).catch((thrown: unknown) => ({
             ...closedPart(part.found, verdictFromError(thrown, context.signal)),
             name: part.name,
           })),
@@ -81,8 +82,17 @@ export async function* identifyParts(
     ...part,
     name: context.redactor.text(part.name),
   });
-  const all = await findParts(files, layouts, limits.isOptional !== true);
-  const tested = all.filter(({ role }) => role !== 'listed');
+  // A server's directory matters even below a folder such as media.
+  const all = (await findParts(files, layouts, limits.isOptional !== true)).map((found): FoundPart =>
+    found.role === 'listed' && isDirectoryOfSystem(found, context) ? { ...found, role: 'side' } : found,
+  );
+  const tested: FoundPart[] = [];
+  for (const found of all.filter(({ role }) => role !== 'listed')) {
+    const node = describeDirectory(found, files, context);
+    const title = found.folder?.unopened?.title ?? '';
+    if (node === null) tested.push(found);
+    else yield masked({ found, name: toDisplayName(found.name), title, looksLikeDatabase: true, node });
+  }
   const selected = limits.selectNeeded?.(tested) ?? tested;
   const needed = limits.isOptional === true ? await selectAffordable(files, tested, selected, context) : selected;
   const { streams, absent } = await supplyParts(files, tested, needed, context);
@@ -118,9 +128,9 @@ function listOnly(all: readonly FoundPart[]): PartNode[] {
   });
 }
 
-async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartNode> {
+async function openPart(part: IdentifiedPart, opener: PartOpener, context: BackupContext): Promise<PartNode> {
   const { found, name, title, looksLikeDatabase, spec } = part;
-  const node = await opener.open(spec, found);
+  const node = orUnstarted(await opener.open(spec, found), found, context);
   // For Duplicity, a wrong key is only detected when the chain is restored.
   const isLocked =
     'repository' in FORMATS[spec.engine] && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';

@@ -13,8 +13,10 @@ import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { hasRoom } from '../core/with-free-space.ts';
 
-/** Keyed by what this laptop lacks. */
-const NOT_LOADED = {
+/** Keyed by what keeps this laptop from loading it. */
+export const NOT_LOADED = {
+  directory:
+    "The data directory was read, but no server was started on it. A rehearsal does that with production's own software",
   space:
     'The dump was read in full but not loaded, because this laptop lacks the disk space. To test the load, rehearse on a sandbox server',
   server:

@@ -47,6 +47,9 @@ export async function identifyCopy(
   if (folder !== undefined) {
     if (folder.engine === null) {
       if (folder.unopened === undefined) return UNKNOWN_CONTENT;
+      // It is read as files, among which it is then the only part.
+      if (folder.unopened.directory !== undefined)
+        return { ...UNKNOWN_CONTENT, engine: 'folder', title: folder.unopened.title };
       const fault = (await folder.unopened.findFault?.(copy.at, folder.marks, place)) ?? undefined;
       return { ...unopenedContent(folder.unopened), fault };
     }

@@ -23,7 +23,13 @@ export const MeasuredDatabase = DatabaseContent.extend({
 });
 export type MeasuredDatabase = z.infer<typeof MeasuredDatabase>;
 
-export const MeasuredServer = ServerContent.extend({ kind: z.literal('server'), ...named, engine: DatabaseId });
+export const MeasuredServer = ServerContent.extend({
+  kind: z.literal('server'),
+  ...named,
+  engine: DatabaseId,
+  /** Only on request. It counts tables and indexes. */
+  integrity: z.object({ intact: z.number(), corrupt: z.array(z.string()), is_complete: z.boolean() }).optional(),
+});
 export type MeasuredServer = z.infer<typeof MeasuredServer>;
 
 const Unmeasured = z.object({ kind: z.literal('unmeasured'), ...named, reason: Text });

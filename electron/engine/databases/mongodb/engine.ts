@@ -48,6 +48,9 @@ const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   },
   directory: {
     paths: /^\/(?:data\/db|bitnami(?:\/mongodb)?|var\/lib\/mongo(?:db)?)\/?$/u,
+  },
+  copy: {
+    checkScript: [READ_SESSION, scriptFile(new URL('./check.sh', import.meta.url))].join('\n'),
     mainFiles: 'WiredTiger files',
     // A copy is only consistent if the server was stopped or locked.
     rate: (_, files) => (files.some((name) => name.endsWith('WiredTiger.wt')) ? 'worse' : null),

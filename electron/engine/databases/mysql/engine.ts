@@ -63,6 +63,11 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
     seriesLength: () => 2,
     rejectsNewerDumps: false,
   },
+  copy: {
+    checkScript: [READ_SESSION, scriptFile(new URL('./check.sh', import.meta.url))].join('\n'),
+    mainFiles: 'InnoDB system files',
+    rate: (_, files) => (files.some((name) => name.endsWith('ibdata1')) ? 'worse' : null),
+  },
   logins: MYSQL_LOGINS,
   packaged: PACKAGED_MYSQL,
   remote: {

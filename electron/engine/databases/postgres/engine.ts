@@ -55,6 +55,11 @@ const server: ServerEngine<DatabaseTarget<'postgres'>> = {
     seriesLength: (major) => (major >= 10 ? 1 : 2),
     rejectsNewerDumps: true,
   },
+  copy: {
+    checkScript: [READ_SESSION, scriptFile(new URL('./check.sh', import.meta.url))].join('\n'),
+    mainFiles: 'control file',
+    rate: (_, files) => (files.some((name) => name.endsWith('global/pg_control')) ? 'worse' : null),
+  },
   logins: POSTGRES_LOGINS,
   packaged: PACKAGED_POSTGRES,
   remote: {

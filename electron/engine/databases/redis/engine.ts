@@ -44,6 +44,8 @@ const server: ServerEngine<DatabaseTarget<'redis'>> = {
   },
   directory: {
     paths: /^\/(?:data|bitnami\/(?:redis|valkey)(?:\/data)?|var\/lib\/(?:redis|valkey))\/?$/u,
+  },
+  copy: {
     mainFiles: 'append-only files',
     rate({ persistence, version }, files) {
       const has = (ending: string): boolean => files.some((name) => name.endsWith(ending));

@@ -6,6 +6,7 @@ import type { Scan } from './scan-production.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
 import { offerWithImports } from '../system-plan/offer-imports.ts';
+import { isPackagedDirectory } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 
 /** It keeps the scan with all its small folders, because a later backup may have one. */
 export class SmallFolders {
@@ -73,7 +74,8 @@ function settleSmallFolders(scan: Scan, offers: Offers, decided: readonly string
   };
   // A folder of the system file keeps its restore, even while production lacks it.
   const earlier = settings.data?.filter((path) => !small.includes(path)) ?? [];
-  const folders = new Set([...earlier, ...data.flatMap(({ kind, name }) => (kind === 'folder' ? name : []))]);
+  const own = data.filter((item) => item.kind === 'folder' && !isPackagedDirectory(reading.deployment, item));
+  const folders = new Set([...earlier, ...own.map(({ name }) => name)]);
   const declared = { ...settings, data: folders.size === 0 ? undefined : [...folders] };
   return { ...scan, reading, measured, source: { ...scan.source, settings: declared } };
 }

@@ -35,7 +35,7 @@ import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
-import { loadsDumpsInRehearsal } from '../system-plan/sandbox-target.ts';
+import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
@@ -94,8 +94,8 @@ export function findDueRehearsal(
     waiveDifferences(folder.readiness.view(runbook)).state === 'NOT_READY'
   )
     return null;
-  if (loadsDumpsInRehearsal(runbook.system?.definition) && folder.readiness.view(runbook).checks.some(awaitsSandbox))
-    return runbook;
+  const awaited = folder.readiness.view(runbook).checks.filter(awaitsSandbox);
+  if (awaited.some((check) => loadsInRehearsal(runbook.system?.definition, check))) return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
   const attempts = listAttempts(runs, nightly, true, runbooks, readAcceptances(folder.journal, system));

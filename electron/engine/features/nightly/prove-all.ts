@@ -59,7 +59,7 @@ import { type SharedReads, withSharedReads } from '../../backups/core/shared-rea
 import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import { checkRemoteDisks } from './night-disk-space.ts';
-import { loadsDumpsInRehearsal } from '../system-plan/sandbox-target.ts';
+import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { isOpen } from '../../../contract/findings.ts';
 import { applyAcceptances, readAcceptances } from '../../findings/acceptances.ts';
 import { findingsOfCheck } from '../../findings/of-check.ts';
@@ -263,7 +263,7 @@ export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
 function withSandboxResult({ library, readiness }: DataFolder, item: NightlyItem): NightlyItem {
   if (item.copy !== 'newest' || item.outcome !== 'warn') return item;
   const runbook = library.runbooks().find(({ front }) => front.id === item.runbook);
-  if (runbook === undefined || !loadsDumpsInRehearsal(runbook.system?.definition)) return item;
+  if (runbook === undefined) return item;
   const check = readiness.view(runbook).checks.find(({ id }) => id === item.check);
   const isSame = check?.evidence['is_restored_in_sandbox'] === true && check.evidence['made_at'] === item.made_at;
   if (!isSame || check.outcome !== 'pass') return item;
@@ -428,13 +428,17 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
   return warn([result.summary, ...warnings].join(' '), { ...result.evidence, weakness: warnings.join(' ') });
 }
 
+function isLeftToRehearsal({ readiness }: DataFolder, { runbook, check }: OwnBackup): boolean {
+  const result = readiness.view(runbook).checks.find(({ id }) => id === check.id);
+  return result?.evidence['not_loaded'] === true && loadsInRehearsal(runbook.system?.definition, result);
+}
+
 /** Returns null if no test is due or there is no older backup. */
 async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
   const { by, signal, reads, draws, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // This laptop could not load an older dump either.
-  const checks = loadsDumpsInRehearsal(own.runbook.system?.definition) ? folder.readiness.view(own.runbook).checks : [];
-  if (checks.some(({ id, evidence }) => id === own.check.id && evidence['not_loaded'] === true)) return null;
+  if (isLeftToRehearsal(folder, own)) return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
   const last = folder.proofs

@@ -36,10 +36,18 @@ export function findUnloaded(facts: VerdictFacts): FindingDraft | null {
   const check = checks.find((result) => awaitsSandbox(result) && !needsVelero(result));
   if (check === undefined || snapshot === undefined || (isInCluster === true && hasSandbox !== true)) return null;
   if (backups.problem?.state === 'warning' || facts.sandboxObstacle != null) return null;
-  return describeUnloaded(facts);
+  return describeUnloaded(facts, check);
 }
 
-function describeUnloaded({ system, hasSandbox, bootsOwnSoftware }: VerdictFacts): FindingDraft {
+function describeUnloaded(
+  { system, hasSandbox, bootsOwnSoftware }: VerdictFacts,
+  { evidence }: CheckResult,
+): FindingDraft {
+  if (evidence['not_started'] === true) {
+    const text =
+      'No server has been started on the latest copy of the data directory. The nightly run verifies each new copy in a rehearsal.';
+    return untested(text, actionFor(system, 'rehearse'), 'at-risk');
+  }
   if (bootsOwnSoftware === true) {
     const text =
       'The latest dump was read in full, but not loaded. The nightly run verifies each new dump in a rehearsal.';

@@ -5,7 +5,7 @@ import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
 import { type DataMatch, matchDatabase, tablesOf } from '../../baselines/databases/match-dump.ts';
-import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { serverOf, storageOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { engineOf, engineOfServer } from '../../databases/registry.ts';
 import { databaseContentOf } from '../../backups/formats/database-contents.ts';
 import type { TestedBackup } from './backup-contents.ts';
@@ -179,7 +179,7 @@ const endsWithPath = (path: string, ending: string): boolean => `/${path}`.endsW
 /** Finds the copies of a database's own files. */
 function inHolders(item: DataItem, production: Production, tested: TestedBackup): Found[] {
   const server = serverOf(production.deployment, item);
-  return holdersOf(production.deployment, item).flatMap((holder) =>
+  return storageOf(production.deployment, item).flatMap((holder) =>
     inFiles(holder, tested).flatMap((found): Found[] => {
       const start = found.folder === '' ? '' : `${found.folder}/`;
       const { files = [] } = tested.folders.find(({ part }) => part === found.part) ?? {};
@@ -190,7 +190,7 @@ function inHolders(item: DataItem, production: Production, tested: TestedBackup)
         return names.includes(item.file?.path ?? '')
           ? [{ ...offer, evidence: `has it among the files of ${holder.name}` }]
           : [];
-      const rating = engineOfServer(server).server.directory?.rate(server, names) ?? null;
+      const rating = engineOfServer(server).server.copy.rate(server, names);
       return rating === null ? [] : [{ ...offer, rank: rating === 'better' ? 1 : -1 }];
     }),
   );
@@ -210,6 +210,16 @@ function isInPlace(part: string, production: Production, tested: TestedBackup): 
 
 const isUnnamed = (recorded: string | null, item: DataItem): boolean =>
   item.file !== undefined || (UNNAMED.test(recorded ?? '') && recorded !== item.name);
+
+/** An export from a copied data directory needs a server on the laptop, so restoring its files is better. */
+function rankOfDump(part: string, { folders }: TestedBackup): number {
+  const has = (file: string): boolean =>
+    folders.some((tree) => {
+      const wanted = posix.relative(`/${tree.part}`, `/${part}/${file}`);
+      return tree.files.some(({ name }) => name === wanted);
+    });
+  return has('global/pg_control') && !has('backup_label') ? -2 : 0;
+}
 
 function inDumps(item: DataItem, production: Production, tested: TestedBackup): Found[] {
   const { deployment, measured } = production;
@@ -252,6 +262,7 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
         pages,
         isShared,
         isAnonymous: name === null,
+        rank: rankOfDump(part, tested),
       },
     ];
   });
@@ -262,7 +273,11 @@ export function proposeCovers(offers: ReadonlyMap<string, readonly OfferedBackup
   const clear = [...offers].flatMap(([item, [first, ...others]]) => {
     if (first?.is_match !== true) return [];
     const isRival = (other: OfferedBackup): boolean =>
-      other.is_match && other.holder === undefined && jobOf(other) !== jobOf(first) && fitsAsWell(other, first);
+      other.is_match &&
+      other.holder === undefined &&
+      (other.rank ?? 0) >= (first.rank ?? 0) &&
+      jobOf(other) !== jobOf(first) &&
+      fitsAsWell(other, first);
     return first.isAnonymous && others.some(isRival) ? [] : [{ item, offer: first }];
   });
   const undisputed = clear.filter(

@@ -3,13 +3,12 @@ import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { VELERO_METHODS, veleroPathOf } from '../../../contract/velero.ts';
 import { findVeleroClaim } from '../../backups/formats/velero/list-claims.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
-import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { storageOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { TestedBackup } from './backup-contents.ts';
 
 /** Returns the claims that hold an item. A replicated server has one for each member. */
-export function claimsOfItem({ data }: Deployment, item: DataItem): DataItem[] {
-  if (item.kind === 'volume') return [item];
-  return data.filter(({ id, files_of }) => id === item.file?.holder || (files_of !== null && isOn(item, files_of)));
+export function claimsOfItem(deployment: Deployment, item: DataItem): DataItem[] {
+  return item.kind === 'volume' ? [item] : storageOf(deployment, item);
 }
 
 export const veleroPathOfClaim = (deployment: Deployment, { name }: DataItem): string =>

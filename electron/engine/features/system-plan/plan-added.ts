@@ -17,7 +17,7 @@ import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-te
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { expandListed } from '../../runbooks/system-file/rebuild/listed-steps.ts';
-import { dataItemOfTarget, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { dataItemOfTarget, storageOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { formatStages, replaceStages } from './format-stages.ts';
 import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
@@ -118,8 +118,7 @@ export function listSettledRestores(
 }
 
 function withHolders(deployment: Deployment, item: DataItem): string[] {
-  const holders = modelOf(deployment).site === 'cluster' ? claimsOfItem : holdersOf;
-  return [item, ...(item.file === undefined ? holders(deployment, item) : [])].map(({ id }) => id);
+  return [item, ...(item.file === undefined ? storageOf(deployment, item) : [])].map(({ id }) => id);
 }
 
 export function planAddedSystem(request: AddedSystemRequest): ReturnType<typeof planRestores> {

@@ -9,7 +9,6 @@ import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/sys
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { listSqlDatabases } from './health-check/plan-health-check.ts';
 import type { OutsideSettings } from '../../../contract/outside-server.ts';
-import { isVeleroPath } from '../../../contract/velero.ts';
 import { RebuildTargets } from './rebuild-targets.ts';
 import { arrangeInLanes, type GroupedStep, type Lanes, MAX_LANES, unlessImplied } from './restore-lanes.ts';
 import type { PlannedStep } from './system-plan.ts';
@@ -101,9 +100,11 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
       .map(({ step }) => step);
   const databases = stepsOf(true);
   const files = stepsOf(false);
-  // The laptop cannot open a database on a claim that Velero restores, so the rebuild starts and examines it first.
-  const ofVelero = restores.flatMap(({ item, step }) => (isVeleroPath(step.only) ? (item.files_of ?? []) : []));
-  const examined = listSqlDatabases(deployment).filter((item) => ofVelero.some((id) => isOn(item, id)));
+  // An SQL server whose files are restored is started first too, so that it gets the accounts and is examined.
+  const copied = restores.flatMap(({ item }) => item.files_of ?? []);
+  const examined = listSqlDatabases(deployment).filter(
+    (item) => copied.some((id) => isOn(item, id)) && !excluded.includes(item.id),
+  );
   for (const item of examined) places.ofItem(item);
   const items = restores.map(({ item }) => item);
   // Any other server starts with the application, from its restored files.

@@ -2,6 +2,7 @@
 import type { TargetOf, SystemFile } from '../../../contract/system.ts';
 import { formatHostAddress } from '../../../contract/host-address.ts';
 import { bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
 
 type System = Pick<SystemFile, 'snapshot' | 'rehearsal'>;
 
@@ -35,5 +36,6 @@ export function withSandbox(
   return { ...rehearsal, places: without(places, on), values: without(values, 'registry') };
 }
 
-/** Whether a rehearsal can load a dump that a restore test on this laptop cannot. */
-export const loadsDumpsInRehearsal: typeof hasSandbox = (system) => hasSandbox(system) || bootsOwnSoftware(system);
+/** Whether a rehearsal can load the data that this restore test could not. */
+export const loadsInRehearsal = (system: Parameters<typeof hasSandbox>[0], { evidence }: CheckResult): boolean =>
+  evidence['not_started'] === true || hasSandbox(system) || bootsOwnSoftware(system);

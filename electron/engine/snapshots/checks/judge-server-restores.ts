@@ -12,6 +12,7 @@ import type { BackupListing } from './data/backup-samples.ts';
 import { failed, type Statement, notChecked } from './statement.ts';
 import type { Restore } from './judge-contents.ts';
 import { isExcluded, isRestored } from './judge-coverage.ts';
+import { listCopiedServers } from './copied-servers.ts';
 
 interface Scope {
   snapshot: Deployment;
@@ -35,12 +36,15 @@ export async function judgeServerRestores(
   list: Scope['list'],
 ): Promise<Statement[]> {
   const findings = restores.flatMap((restore) => judgeObstacle(snapshot, restore));
+  const targets = restores.map(({ into }) => into);
+  const copied = listCopiedServers(snapshot, targets).filter((server) => engineOfServer(server).sql !== undefined);
   for (const server of snapshot.database_servers) {
     const items = snapshot.data.filter((item) => isOn(item, server.id));
     const scope = { snapshot, server, excluded, list };
     const loads = restores.filter(({ into }) => serversOf(snapshot, into).includes(server));
     const isLeftOut = items.length > 0 && items.every((item) => isExcluded(snapshot, excluded, item));
-    if (loads.length === 0 && !isLeftOut) findings.push(...(await judgeFiles(scope, restores)));
+    const needsFiles = loads.length === 0 || copied.includes(server);
+    if (needsFiles && !isLeftOut) findings.push(...(await judgeFiles(scope, restores)));
     if (loads.length > 0 && server.version === null) findings.push(...(await judgeDumps(scope, loads)));
   }
   return findings;
@@ -68,16 +72,21 @@ function selectedPaths(restore: Restore, { trees, dumps = [] }: BackupListing): 
   return selected.length === 0 ? null : selected;
 }
 
+function locateFiles(snapshot: Deployment, server: DatabaseServer) {
+  const holder = snapshot.data.find(({ files_of }) => files_of === server.id);
+  return locateDirectory(snapshot, server).stored ?? (holder && { holder, path: '' });
+}
+
 async function judgeFiles(
   { snapshot, server, excluded, list }: Scope,
   restores: readonly Restore[],
 ): Promise<Statement[]> {
   const { id, persistence } = server;
   const engine = engineOfServer(server);
-  const { directory } = engine.server;
+  const { copy } = engine.server;
   // A server that only takes snapshots has no file until its first one, so a missing file is no evidence.
-  if (directory === undefined || persistence === 'none' || persistence === 'snapshots') return [];
-  const { stored } = locateDirectory(snapshot, server);
+  if (persistence === 'none' || persistence === 'snapshots') return [];
+  const stored = locateFiles(snapshot, server);
   if (stored === undefined || excluded.includes(stored.holder.id)) return [];
   const { holder } = stored;
   const own = restores.filter(({ into }) => into.imported === undefined && isRestored(snapshot, [into], holder));
@@ -90,11 +99,13 @@ async function judgeFiles(
     const paths = selectedPaths(restore, await list(restore));
     const files = paths?.filter((path) => `/${path}`.includes(inside));
     if (files === undefined) isListed = false;
-    else if (directory.rate(server, files) !== null) return [];
+    else if (copy.rate(server, files) !== null) return [];
   }
   const backup = `The latest backup of the ${holder.kind} ${holder.name}`;
-  const needed = `the ${directory.mainFiles} of ${id}`;
-  if (!isListed) return [notChecked('not-restored', `${backup} could not be listed, so it may lack ${needed}.`)];
+  const needed = `the ${copy.mainFiles} of ${id}`;
+  const unlisted = notChecked('not-restored', `${backup} could not be listed, so it may lack ${needed}.`);
+  // A physical backup of an SQL server has no listing, but has been started.
+  if (!isListed) return engine.sql === undefined ? [unlisted] : [];
   const alternative = server.load_obstacle === undefined ? `, or restore a dump into a "${engine.id}" target` : '';
   const fix = `Back up its whole data directory${alternative}.`;
   if (persistence !== 'unknown') return [failed(`${backup} lacks ${needed}, which would start empty. ${fix}`)];

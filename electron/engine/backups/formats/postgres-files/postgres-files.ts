@@ -12,12 +12,10 @@ import { inspectDataFiles } from './inspect-data-files.ts';
 import { restoreDataFiles } from './restore-data-files.ts';
 import { postgresFilesCommands } from './postgres-files-commands.ts';
 import { readWithWal } from './read-with-wal.ts';
+import { LIVE_POSTGRES_COPY } from '../copied-directory.ts';
 
 /** There are several markers, so a backup that is missing one is still detected and then fails the test. */
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
-
-const LIVE_COPY_WARNING =
-  'this data directory was copied while the server was running, which is only safe with an atomic snapshot. Rows may be missing even though the server starts. Use pg_basebackup or pg_dump';
 
 export const postgresFiles: FileFormat = {
   title: ({ major }) => `PostgreSQL ${major} data files`,
@@ -42,7 +40,7 @@ export const postgresFiles: FileFormat = {
         listed: levelVerified('reading the data files', found.detail),
         intact: found.intact,
         restoredSize: found.size,
-        facts: { data_files: true },
+        facts: { data_files: true, ...(found.isUnannounced && { is_live_copy: true }) },
         dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
         ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'pg_control' } }),
       };
@@ -58,7 +56,7 @@ export const postgresFiles: FileFormat = {
       database,
       async write(cluster) {
         const { isUnannounced } = await restoreDataFiles(await findPieces(path, context), cluster, context);
-        return { warning: isUnannounced ? LIVE_COPY_WARNING : undefined };
+        return { warning: isUnannounced ? LIVE_POSTGRES_COPY : undefined };
       },
     }),
 };

@@ -3,7 +3,7 @@ import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { StoragePart } from '../../../../contract/server-storage.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { StorageEntry, StorageGroup } from '../../../../contract/storage-view.ts';
-import { holdersOf, isOn } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { storageOf, isOn } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { findUncovered, isExcluded, isRestored } from '../../../snapshots/checks/judge-coverage.ts';
 
 export interface Coverage {
@@ -31,7 +31,7 @@ function placeItem(facts: Facts, item: DataItem): Placement {
   const { id, kind, files_of: server } = item;
   const own = { id, kind, note: '' };
   if (uncovered.includes(item)) return { ...own, group: 'no-backup' };
-  const hasBackup = [item, ...holdersOf(snapshot, item)].some((one) => isRestored(snapshot, targets, one));
+  const hasBackup = [item, ...storageOf(snapshot, item)].some((one) => isRestored(snapshot, targets, one));
   if (hasBackup && !Object.hasOwn(exclude, id)) return { ...own, group: 'backed-up' };
   if (isExcluded(snapshot, Object.keys(exclude), item)) return { ...own, group: 'excluded', note: exclude[id] ?? '' };
   return server === null ? { ...own, group: 'not-needed', note: 'Created empty' } : placeDatabaseFolder(facts, server);

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { MeasuredDatabases } from '../../../baselines/databases/measured.ts';
-import { measureDatabasesWith, SERVER_ANSWER } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
+import { measureDatabasesWith } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { locatePath } from '../../../snapshots/store/locate-path.ts';
@@ -16,12 +16,12 @@ export async function measureDatabases(host: ProductionHost, request: MeasureReq
   if (runtime.kind !== 'compose' || (servers.length === 0 && data.every(({ file }) => file === undefined))) return [];
   const containers = parseContainers(await host.ask('containers'), runtime.engine, host.address);
   return measureDatabasesWith(host, request, {
-    async ask(server, engine, databases) {
+    async ask(server, engine, databases, limits) {
       const running = containers.find(
         (container) => labelOf(container, 'service') === server.id && container.State.Running,
       );
       if (running === undefined) return null;
-      const ask = (login: string) => host.ask('measure_server', [running.Id, login, ...databases], SERVER_ANSWER);
+      const ask = (login: string) => host.ask('measure_server', [running.Id, login, ...databases], limits);
       const answer = await ask(engine);
       return answer.status === 0 || ADDRESSING[engine].account === undefined ? answer : ask(`${engine}-peer`);
     },

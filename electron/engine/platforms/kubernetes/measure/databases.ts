@@ -8,7 +8,6 @@ import {
   type DatabaseSource,
   measureDatabasesFrom,
   type Obstacle,
-  SERVER_ANSWER,
 } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
@@ -76,10 +75,10 @@ export async function measureDatabases(
     entered.set(server, listed === null ? { reason: NOT_LISTED } : shell);
   }
   const source: DatabaseSource = {
-    async ask(server, engine, databases) {
+    async ask(server, engine, databases, limits) {
       const shell = entered.get(server) ?? null;
       if (shell === null || 'reason' in shell) return shell;
-      return shell.host.ask('measure_server', [engine, shell.command, ...databases], SERVER_ANSWER);
+      return shell.host.ask('measure_server', [engine, shell.command, ...databases], limits);
     },
     async findFile({ name }, path) {
       const views = await openClaim(shells, running.pods, name);

@@ -5,13 +5,13 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import { startSession } from '../../../base/tool/start-session.ts';
 import type { Obstacle } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
-import { DATABASE_VERBS } from '../../../snapshots/sources/measure/databases/verbs.ts';
+import { CHECK_VERBS, DATABASE_VERBS } from '../../../snapshots/sources/measure/databases/verbs.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import { isForbidden, type MeasuredNamespace, NOT_ENABLED, NOT_GRANTED } from './namespace.ts';
 
 export const POD_SUBJECT: Subject = {
-  verbs: `${DATABASE_VERBS}\n\n${scriptFile(new URL('./verbs.sh', import.meta.url))}`,
+  verbs: `${DATABASE_VERBS}\n${CHECK_VERBS}\n\n${scriptFile(new URL('./verbs.sh', import.meta.url))}`,
   variables: {},
 };
 

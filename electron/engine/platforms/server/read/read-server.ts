@@ -1,6 +1,6 @@
 /** Reads everything on a server that is outside its containers. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { WholeServer, Workload } from '../../../../contract/snapshot.ts';
+import type { DataItem, WholeServer, Workload } from '../../../../contract/snapshot.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import type { SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
@@ -33,6 +33,7 @@ import { listTexts } from './settings-files.ts';
 import { timeZoneOf } from '../../../rebuild/time-zone.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
 import type { OtherSystem, ServerCopy } from '../../../snapshots/sources/source-request.ts';
+import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
 
 export interface ServerRequest {
   settings: SettingsOf<'server'>;
@@ -61,6 +62,15 @@ async function readDatabaseServer(host: ProductionHost, service: Service) {
   if (engine.server.packaged === undefined) return [read];
   const folder = (await host.ask('working_folder', [service.name])).stdout.toString().trim();
   return [folder.length > 1 ? { ...read, server: { ...read.server, data_directory: folder } } : read];
+}
+
+/** The directory of a packaged server is only restored if a database has no dump. The databases have its size. */
+function directoryOf({ server, data }: DatabaseReading): DataItem[] {
+  const { id, data_directory: path } = server;
+  if (path === undefined || data.length === 0 || engineOfServer(server).server.packaged === undefined) return [];
+  return [
+    { id: `folder:${path}`, kind: 'folder', name: path, path, workloads: [id], owner: null, size: null, files_of: id },
+  ];
 }
 
 function toWorkload(service: Service): Workload {
@@ -157,7 +167,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
       workloads: [...services.map(toWorkload), ...ofJobs.deployment.workloads.map((job) => ({ ...job, image: null }))],
       images: imagesOfLayers(disks.layers, facts?.platform ?? ''),
       certificates: tls.certificates,
-      data: [...databases.flatMap(({ data }) => data), ...folders],
+      data: [...databases.flatMap(({ data }) => data), ...databases.flatMap(directoryOf), ...folders],
       database_servers: servers,
       gaps: sortGaps(gaps.filter(({ exclusion = '' }) => !Object.hasOwn(exclude, exclusion))),
       links: {

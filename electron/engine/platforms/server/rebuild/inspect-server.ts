@@ -14,6 +14,8 @@ import { listSome } from '../../../backups/contents/list-some.ts';
 import type { RebuildTask } from '../../../rebuild/task.ts';
 import { inspectionScript, HostFacts, dataFolders } from '../../../rebuild/host-facts.ts';
 import { SERVER_LIMITS } from '../../../../contract/server-storage.ts';
+import { isPackagedDirectory } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
@@ -87,7 +89,12 @@ export function judgeServer(inspected: Inspected): PlatformReport {
   const obstacle = findObstacle(inspected);
   if (obstacle !== null) return judgeForJobs(inspected, obstacle);
   const units = judgeUnits(inspected);
-  const large = facts.all('large').flatMap(([index]) => dataFolders(snapshot)[Number(index)] ?? []);
+  const copied = copiedServersOf(snapshot, inspected.system ?? {});
+  const large = facts
+    .all('large')
+    .flatMap(([index]) => dataFolders(snapshot)[Number(index)] ?? [])
+    // Even an empty server's directory is large, and loading dumps does not replace it.
+    .filter((item) => !isPackagedDirectory(snapshot, item) || copied.some(({ id }) => id === item.files_of));
   return {
     ...units,
     findings: [...judgeSystemd(inspected), judgeDpkg(inspected)],

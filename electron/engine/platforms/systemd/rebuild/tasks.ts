@@ -30,6 +30,7 @@ import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
@@ -93,6 +94,15 @@ const putBack: RebuildTask = async (context) => {
   }
   return {};
 };
+
+/** A database server that the target already runs must stop before its directory is replaced. */
+function listUnitsToPause(context: TaskContext): string[] {
+  const snapshot = context.snapshot();
+  const copied = copiedServersOf(snapshot, context.system).filter(({ id }) => loadedServers(context).includes(id));
+  return namesOf(
+    unitsOf(snapshot).filter(({ name, role }) => role !== 'database' || copied.some(({ id }) => id === name)),
+  );
+}
 
 const startDatabases: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
@@ -161,9 +171,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
 
 export const SYSTEMD: HostPlatform = {
   tasks: {
-    'systemd-pause': withWords(({ snapshot }) =>
-      namesOf(unitsOf(snapshot()).filter(({ role }) => role !== 'database')),
-    ),
+    'systemd-pause': withWords(listUnitsToPause),
     'systemd-groups': createGroups,
     'systemd-accounts': createAccounts,
     'systemd-keep-programs': keepPrograms,

@@ -4,7 +4,6 @@ import { readBlobText } from '../../../audit-log/journal/blob-text.ts';
 import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { SANDBOX_RESTORED, type SandboxRestore } from '../../../checks/readiness/sandbox-restores.ts';
-import { bootsOwnSoftware } from '../../../runbooks/system-file/platforms/models.ts';
 import { measureCoverage } from '../state/coverage.ts';
 import type { RunState } from '../state/state.ts';
 import { actionsOf } from '../../../../contract/step.ts';
@@ -17,8 +16,8 @@ export function recordSandboxRestore(journal: Journal, run: RunState, blobs: Jou
   if (run.mode !== 'rehearsal' || run.restoredCopies.size === 0) return;
   const { scope, is_remote, snapshot, comparison, is_content_verified } = measureCoverage(run);
   const isConfirmed = is_content_verified || comparison?.uncompared.length === 0;
-  const loadsDumps = is_remote === true || bootsOwnSoftware(run.plan.snapshot.root.runbook.system?.definition);
-  if (scope !== 'full' || !loadsDumps || !isConfirmed || comparison?.has_failed === true) return;
+  const hasSandbox = is_remote === true || snapshot !== null;
+  if (scope !== 'full' || !hasSandbox || !isConfirmed || comparison?.has_failed === true) return;
   const output = run.order.find(({ plan }) => plan.block.at?.verb === 'verify-data')?.output;
   const actions = run.order.flatMap(({ state, plan }) => (state === 'succeeded' ? actionsOf(plan.block) : []));
   const velero_claims = actions.map(({ stage }) => stage?.backup.only).filter(isVeleroPath);

@@ -92,6 +92,10 @@ export function holdersOf(deployment: Pick<Deployment, 'data' | 'database_server
   return data.filter(({ files_of }) => files_of === server.id);
 }
 
+/** Returns the volumes and folders that have the files of a database. Excluding those of an SQL server does not exclude it. */
+export const storageOf = ({ data }: Deployment, item: DataItem): DataItem[] =>
+  data.filter(({ id, files_of }) => id === item.file?.holder || (files_of !== null && isOn(item, files_of)));
+
 /** Returns the data item that a restore into this target brings back completely, or null. */
 export function dataItemOfTarget(system: Places, place: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
   const target = restoredTargetOf(system, place);
@@ -99,6 +103,9 @@ export function dataItemOfTarget(system: Places, place: string, { data }: Pick<D
   const literal = { ...target, name: target.name.replaceAll('{{{{', '{{') };
   return data.find((item) => standsFor(literal, item)) ?? null;
 }
+
+export const isPackagedDirectory = ({ database_servers: servers }: Deployment, { files_of }: DataItem): boolean =>
+  servers.some((server) => server.id === files_of && engineOfServer(server).server.packaged !== undefined);
 
 export const contains = ({ path }: Pick<DataItem, 'path'>, inner: string | null): boolean =>
   path !== null && `${inner}/`.startsWith(`${path}/`);

@@ -1,5 +1,5 @@
 /** Samples the databases in the latest backups, while their own checks have them restored. */
-import { type PartRestore, type ProbeOf } from '../../../../contract/check.ts';
+import type { PartRestore, ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
 import { describeError } from '../../../../contract/errors.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
@@ -11,7 +11,7 @@ import { recogniseNamed } from '../../../backups/recognise/recognise-named.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
 import { listWithoutSql } from '../../../backups/formats/database-contents.ts';
-import { isMainDatabase } from '../../../databases/registry.ts';
+import { engineOfServer, isMainDatabase } from '../../../databases/registry.ts';
 import { type Statement, notChecked } from '../statement.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
@@ -20,6 +20,9 @@ import { isSelected } from '../master-key/stray-keys.ts';
 import { SnapshotCatalog } from '../../store/catalog.ts';
 import { findInstallerSettings, hasNoKnownDatabase } from './installer-settings.ts';
 import { locationsOf } from '../../../backups/recognise/backup-locations.ts';
+import { listCopiedServers } from '../copied-servers.ts';
+import { isDatabaseId } from '../../../../contract/databases.ts';
+import type { Deployment } from '../../../../contract/snapshot.ts';
 
 /** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
 export interface BackupTime {
@@ -98,7 +101,8 @@ export class BackupSamples {
     masterKey: MasterKey | undefined,
     context: ProbeContext,
   ): Promise<SampledData> {
-    const ofDatabases = restores.filter(({ into }) => into.kind !== 'volume' && into.kind !== 'folder');
+    const directories = listSqlDirectories(new SnapshotCatalog(context.dataDir).latest(system), restores);
+    const ofDatabases = restores.filter(({ into }) => isDatabaseId(into.kind) || directories.includes(into));
     // An application without a database server, or with only a cache, may keep an SQLite file among its files.
     const hasMainDatabase = restores.some(({ into }) => isMainDatabase(into.kind));
     const isSearching = !hasMainDatabase;
@@ -121,7 +125,7 @@ export class BackupSamples {
       const dump = parts.find(({ path }) => restored.some(({ part }) => part === path));
       data.databases.push(...found);
       if (time !== null && found.length > 0) data.times.push({ ...time, dumped: dump && Date.parse(dump.made_at) });
-      const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
+      const isRestored = isExamined(result, directories.includes(into));
       if (error !== null || (found.length === 0 && !(isFolder && isRestored))) {
         const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
         data.problems.push(
@@ -133,6 +137,21 @@ export class BackupSamples {
       for (const { date } of new Set(opened)) if (date !== undefined) data.times.push(await date(context));
     return data;
   }
+}
+
+/** Returns the targets that receive the data directory of an SQL server. */
+function listSqlDirectories(
+  snapshot: Deployment | null,
+  restores: readonly { into: RestoredTarget }[],
+): RestoredTarget[] {
+  if (snapshot === null) return [];
+  const targets = restores.map(({ into }) => into);
+  const servers = listCopiedServers(snapshot, targets).filter((server) => engineOfServer(server).sql !== undefined);
+  return targets.filter((target) => listCopiedServers(snapshot, [target]).some((server) => servers.includes(server)));
+}
+
+function isExamined({ outcome, evidence }: ProbeResult, isDirectory: boolean): boolean {
+  return (outcome === 'pass' || outcome === 'warn') && !(isDirectory && evidence['not_started'] === true);
 }
 
 export function partsRestoredFrom(check: string, restores: ProbeOf<'snapshot'>['restores'] = []): PartRestore[] {

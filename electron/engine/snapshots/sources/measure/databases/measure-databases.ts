@@ -18,12 +18,17 @@ import type { ProductionHost } from '../../production-host.ts';
 import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
 import { shortDigest } from '../../../../baselines/short-digest.ts';
-import { NO_DATABASE } from './verbs.ts';
+import { CHECK_INTEGRITY, NO_DATABASE } from './verbs.ts';
 import { ROOT_HINT } from '../../../../baselines/root-hint.ts';
 
 export interface DatabaseAccess {
   /** Runs the engine's measuring script next to the server. Returns null if the server is not running. */
-  ask(server: DatabaseServer, engine: DatabaseId, databases: readonly string[]): Promise<HostAnswer | null>;
+  ask(
+    server: DatabaseServer,
+    engine: DatabaseId,
+    databases: readonly string[],
+    limits: typeof SERVER_ANSWER,
+  ): Promise<HostAnswer | null>;
   /** Returns where a volume or folder really is on this host, or null. */
   pathOf(holder: DataItem): string | null;
 }
@@ -39,7 +44,7 @@ export interface DatabaseSource {
   findFile(holder: DataItem, path: string): Promise<{ host: ProductionHost; path: string } | Obstacle>;
 }
 
-type Request = Pick<MeasureRequest, 'deployment' | 'key' | 'now'>;
+type Request = Pick<MeasureRequest, 'deployment' | 'key' | 'now' | 'integrityMs'>;
 type Item = Pick<DataItem, 'id' | 'name' | 'is_whole_server'> & { is_in_files?: true };
 
 interface FileReading {
@@ -50,7 +55,7 @@ interface FileReading {
 
 /** All database files together must stay well below what one login may receive. */
 const FILE_BYTES = 256 * 1024 ** 2;
-export const SERVER_ANSWER = { maxBytes: 128 * 1024 ** 2, timeoutMs: 300_000 };
+const SERVER_ANSWER = { maxBytes: 128 * 1024 ** 2, timeoutMs: 300_000 };
 
 /** A client's error is left out, because it can quote a row or a setting. */
 const REASONS = {
@@ -81,7 +86,7 @@ export async function measureDatabasesFrom(request: Request, access: DatabaseSou
   const digest: KeyedDigest = (value) => shortDigest(key, value);
   const entries: DatabaseEntry[] = [];
   for (const server of deployment.database_servers)
-    entries.push(...(await measureServer(server, deployment, access, digest)));
+    entries.push(...(await measureServer(server, request, access, digest)));
   const budget = { bytes: FILE_BYTES };
   for (const item of deployment.data) {
     if (item.file === undefined) continue;
@@ -106,7 +111,7 @@ function itemsOf(server: DatabaseServer, deployment: Deployment): Item[] {
 
 async function measureServer(
   server: DatabaseServer,
-  deployment: Deployment,
+  { deployment, integrityMs }: Request,
   access: DatabaseSource,
   digest: KeyedDigest,
 ): Promise<DatabaseEntry[]> {
@@ -115,7 +120,7 @@ async function measureServer(
   const items = itemsOf(server, deployment);
   const unmeasured = (reason: string): DatabaseEntry[] => items.map((item) => unmeasuredDatabase(item, reason));
   const names = items.filter(({ is_whole_server }) => is_whole_server !== true).map(({ name }) => name);
-  const answer = await access.ask(server, engine, names);
+  const answer = await access.ask(server, engine, names, SERVER_ANSWER);
   if (answer === null) return unmeasured(REASONS.stopped);
   if ('reason' in answer) return unmeasured(answer.reason);
   const measured = answer.status === 0 ? measuring.parse(answer.stdout.toString(), digest) : null;
@@ -129,7 +134,24 @@ async function measureServer(
       { ...content, kind: 'database', item: item.id, name: item.name, engine, at, is_in_files: item.is_in_files },
     ];
   });
-  return [...databases, { kind: 'server', item: `server:${server.id}`, name: server.id, engine, accounts, settings }];
+  const checked = integrityMs === undefined ? {} : { integrity: await checkIntegrity(server, access, integrityMs) };
+  return [
+    ...databases,
+    { kind: 'server', item: `server:${server.id}`, name: server.id, engine, accounts, settings, ...checked },
+  ];
+}
+
+async function checkIntegrity(server: DatabaseServer, access: DatabaseSource, timeoutMs: number) {
+  const answer = await access.ask(server, engineOfServer(server).id, [CHECK_INTEGRITY], {
+    ...SERVER_ANSWER,
+    timeoutMs,
+  });
+  const lines = answer === null || 'reason' in answer ? [] : answer.stdout.toString().trim().split('\n');
+  return {
+    intact: lines.filter((line) => line === 'ok').length,
+    corrupt: [...new Set(lines.flatMap((line) => /^corrupt (.+)/u.exec(line)?.[1] ?? []))],
+    is_complete: lines.at(-1) === 'done',
+  };
 }
 
 function wholeServer({ databases }: ServerMeasurement): DatabaseContent {
