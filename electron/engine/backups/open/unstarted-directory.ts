@@ -41,7 +41,7 @@ function unstarted(warning: string | undefined): OpenedNode {
   return {
     state: 'opened',
     engine: 'folder',
-    label: 'The copy',
+    label: 'Its backup',
     wanted: 'restored',
     levels: {
       listed: { ...levelVerified('listing', 'a data directory'), warning, ms: 0 },

@@ -110,12 +110,17 @@ const startDatabases: RebuildTask = async (context) => {
     ({ name, role }) => role === 'database' || loadedServers(context).includes(name),
   );
   if (units.length === 0) return {};
-  const input = units.flatMap(({ name, is_enabled }) => [
-    name,
-    mainConfigOf(snapshot, name) ?? '',
-    is_enabled ? 'enable' : '',
-  ]);
-  return explainStart(context, await context.run(nulSeparated(input)), namesOf(units));
+  const start = (some: readonly Unit[]): Promise<CommandResult> =>
+    context.run(
+      nulSeparated(
+        some.flatMap(({ name, is_enabled }) => [name, mainConfigOf(snapshot, name) ?? '', is_enabled ? 'enable' : '']),
+      ),
+    );
+  // systemd refuses a socket whose service already runs. The server then listens by itself.
+  const servers = units.filter(({ name }) => !name.endsWith('.socket'));
+  const sockets = units.filter((unit) => !servers.includes(unit) && unit.is_running);
+  if (sockets.length > 0) await start(sockets);
+  return explainStart(context, await start(servers), namesOf(servers));
 };
 
 const startUnits: RebuildTask = async (context) => {
