@@ -41,25 +41,13 @@ it('rebuilds packaged servers, and finds corruption that they start with', { tim
   await old.run(`${SETUP}; mariadb-dump wiki >/var/backups/wiki.sql`);
   await old.run(`systemctl stop ${SERVERS}; ${ARCHIVE}; systemctl start ${SERVERS}`, backup);
   const added = await laptop.add(old, '--project', 'depot', ...SETTINGS);
-  console.log(
-    added.stdout + added.stderr,
-    JSON.stringify(
-      (await laptop.status()).findings.map((f) => f.level + f.text),
-      null,
-      1,
-    ),
-  ); //DEBUG
   expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
 
   const findIndex = `cd /; index=$(${PSQL} stock -c "SELECT pg_relation_filepath('parts_pkey')")`;
   await old.run(`${findIndex}; systemctl stop ${SERVERS}; ${CORRUPT}; ${ARCHIVE}`, backup);
   await old.destroy();
   const fresh = await lab.startHost({ systemd: 'bare' });
-  const run = await laptop.rebuildOn(fresh);
-  console.log(
-    run.steps.map((s) => s.title).join(),
-    run.rebuild?.comparison?.rows.filter((r) => r.part === 'databases'),
-  ); //DEBUG
+  const run = await laptop.rebuildOn(fresh, '--proceed-not-ready', 'The latest copy is not rehearsed');
   expect(run.steps.map(({ title }) => title)).toContain('Restore the database wiki');
   expect(
     run.rebuild?.comparison?.rows.map(({ found }) => found),
@@ -87,14 +75,6 @@ it(
     await expect.poll(() => countItems(old), { timeout: 60_000, interval: 1000 }).toBe(items);
     const added = await laptop.add(old, ...SETTINGS);
     const { verdict, findings, rehearsed_at: rehearsedAt } = await laptop.status();
-    console.log(
-      added.stdout + added.stderr,
-      JSON.stringify(
-        findings.map((f) => f.level + f.text),
-        null,
-        1,
-      ),
-    ); //DEBUG
     expect([verdict, rehearsedAt], added.stdout + added.stderr).toEqual(['at-risk', expect.any(String)]);
     const open = findings.filter(({ level }) => level !== 'note').map(({ text }) => text);
     expect(open).toEqual([expect.stringMatching(/depot_mongo.*mongodump --archive/u)]);

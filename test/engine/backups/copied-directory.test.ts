@@ -1,4 +1,4 @@
-// @needs mariadb
+// @needs mariadb, redis
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -48,4 +48,11 @@ it('a directory is not verified without a stored server of its engine', async ()
   const { proof } = await proveOnce({}, join(bench.folder, 'stopped'));
   expect(proof).toMatchObject({ outcome: 'unknown', backup: { engine: 'folder' } });
   expect(proof.summary).toContain('blackstart system add');
+});
+
+it('the append-only directory of Redis is left to a rehearsal', async () => {
+  const script = `mkdir carts; cd carts; redis-server --port 0 --unixsocket s --appendonly yes --save '' &
+    until redis-cli -s s set lantern 1 | grep OK; do sleep 0.1; done; redis-cli -s s shutdown; wait`;
+  execFileSync('sh', ['-c', script], { cwd: bench.folder, stdio: 'ignore', timeout: 30_000 });
+  expect(await testFor('redis', 'carts')).toMatchObject({ evidence: { not_started: true, if_loaded: 'pass' } });
 });

@@ -89,7 +89,7 @@ export async function* identifyParts(
   const tested: FoundPart[] = [];
   for (const found of all.filter(({ role }) => role !== 'listed')) {
     const node = describeDirectory(found, files, context);
-    const title = found.folder?.unopened?.title ?? '';
+    const title = found.folder?.unopened?.title ?? 'Data directory';
     if (node === null) tested.push(found);
     else yield masked({ found, name: toDisplayName(found.name), title, looksLikeDatabase: true, node });
   }

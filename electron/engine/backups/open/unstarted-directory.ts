@@ -15,8 +15,16 @@ export function isDirectoryOfSystem({ folder }: FoundPart, { productionImages }:
   return wanted !== undefined && productionImages?.().some(({ engine }) => engine === wanted) === true;
 }
 
+/** Of an append-only directory, only the base is found as a part. The server reads the rest when it starts. */
+function isRedisLog({ name }: FoundPart, files: RestoredFiles, { productionImages }: BackupContext): boolean {
+  const manifest = name.replace(/\.\d+\.base\.rdb$/u, '.manifest');
+  if (manifest === name || !files.list.some((file) => file.name === manifest)) return false;
+  return productionImages?.().some(({ engine }) => engine === 'redis') === true;
+}
+
 /** Only needs the listing. Returns null for any other part. */
 export function describeDirectory(found: FoundPart, files: RestoredFiles, context: BackupContext): BackupNode | null {
+  if (isRedisLog(found, files, context)) return unstarted(undefined);
   const { directory, advice = '' } = found.folder?.unopened ?? {};
   if (directory === undefined) return null;
   const prefix = found.name === '.' ? '' : `${found.name}/`;
