@@ -23,6 +23,7 @@ hooks:
 const SETUP = `useradd --create-home --shell /bin/bash mara; echo Minutes >~mara/minutes.txt
 install -d -o mara -m 700 ~mara/.ssh; install -o mara -m 600 ~/.ssh/authorized_keys ~mara/.ssh
 printf 'export %s\\n' PGHOST=localhost PGDATABASE=club PGUSER=clerk PGPASSWORD=${PASSWORD} >/etc/club.env
+sed 's/WORD=.*/WORD=outdated/' /etc/club.env >/etc/a-club.env; touch -d '1 year ago' /etc/a-club.env
 cd /; systemctl start postgresql@15-main
 runuser -u postgres -- psql -c "CREATE USER clerk PASSWORD '${PASSWORD}'" -c 'CREATE DATABASE club OWNER clerk'
 (. /etc/club.env; psql -c "CREATE TABLE members AS SELECT 1 AS id, 'Lund' AS name")

@@ -20,6 +20,7 @@ import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { compareProvisions } from '../rebuild/provisions.ts';
 import { checkIntegrity } from './check-integrity.ts';
+import { isLostAddress } from '../../contract/lost-server.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
@@ -44,6 +45,7 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
       ...rows,
       ...(changes ?? []),
       ...listOutsideRoutes(context),
+      ...noteLostServer(context),
     ]).map((row) => maskRow(row, mask)),
   };
   const comparison = withAcceptances(found, comparing.acceptances());
@@ -51,7 +53,10 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
   await comparing.record(recorded);
   const open = comparison.rows.filter(isOpenDifference);
   if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
-  const isPartial = uncompared.length > 0 || rows.some(({ raises }) => raises?.code === 'not-started');
+  const isPartial =
+    uncompared.length > 0 ||
+    isLostAddress(snapshot?.host?.address) ||
+    rows.some(({ raises }) => raises?.code === 'not-started');
   if (isPartial) print('The rebuild was not fully compared with production.');
   if (open.length === 0 && !isPartial) print('The rebuild has no open difference from production.');
   return {};
@@ -108,6 +113,17 @@ function listOutsideRoutes({ snapshot }: TaskContext): ComparisonRow[] {
       'After a live rebuild, point it to the new server, and open the public URL.',
     ),
   );
+}
+
+function noteLostServer({ snapshot }: TaskContext): ComparisonRow[] {
+  if (!isLostAddress(attempt(snapshot)?.host?.address)) return [];
+  const cells = {
+    part: 'services',
+    item: 'Production itself',
+    production: 'Never measured',
+    found: 'Not measured',
+  } as const;
+  return [notCompared(cells, 'The other rows show its backup instead. Have the users check their data.')];
 }
 
 function nothingCompared(reason: string): RebuildRows {

@@ -11,13 +11,15 @@ unpack() {
   esac <"$1"
 }
 
-# Prints the settings files that have a password and one of the names on the input, starting with those in /etc.
+# Prints the settings files that have a password and one of the names on the input, latest first. Any user
+# can write to a home folder, so those come last.
 list_settings_with() {
   names=$(cat)
   find /etc /opt /srv /var/www /usr/local /var/lib /home -maxdepth 5 -regextype posix-extended \
-    -iregex '.*/(docker|containerd|dpkg|ucf|node_modules|vendor|tests?|[^/]*(sample|example)[^/.]*\.[^/]*|[^/]*(sample|example|dist|old|bak|orig|~))' \
-    ! -regex '.*/[^/]*example\.(com|org|net)' -prune -o -type f -size -60k \
-    -iregex '/etc/.*|.*/[^/]*(conf|settings|env|database|db|secrets)[^/]*|.*\.(ini|toml|ya?ml|properties)' -print0 |
+    -regex '.*/(docker|containerd|dpkg|ucf|node_modules|vendor|tests?)' -prune -o -type f -size -60k \
+    ! -iregex '.*((sample|example|dist|old|bak|orig)(\.[a-z]+)?|~)' \
+    -iregex '/etc/.*|.*/[^/]*(conf|settings|env|database|db|secrets)[^/]*|.*\.(ini|toml|ya?ml|properties)' \
+    \( -path '/home/*' -printf '0 %p\0' -o -printf '%T@ %p\0' \) | sort -zrn | cut -z -d ' ' -f 2- |
     xargs -0 -r grep -lIZwF -e "$names" | xargs -0 -r grep -liE 'pass|://.*:.*@' | head -n 100
 } 2>/dev/null
 

@@ -15,6 +15,12 @@ export interface EmptyServer {
   functions: string;
 }
 
+interface FoundAccount extends KnownAccount {
+  file: string;
+  /** They have another password for it. */
+  otherFiles: string[];
+}
+
 /** Call this before the host boots. */
 export async function initialiseDatabases(host: CopyHost): Promise<EmptyServer[]> {
   const empty: EmptyServer[] = [];
@@ -40,19 +46,20 @@ function selectDumps({ dumps, paths }: RestoredRoot, engine: EngineWithServer): 
 
 const databaseNamedLike = (path: string): string => posix.basename(path).replace(/(?:[-_]\d{4}|\.).*/u, '');
 
-async function searchSettings(
-  host: CopyHost,
-  databases: readonly string[],
-): Promise<(KnownAccount & { file: string })[]> {
-  const found = new Map<string, KnownAccount & { file: string }>();
+async function searchSettings(host: CopyHost, databases: readonly string[]): Promise<FoundAccount[]> {
+  const found = new Map<string, FoundAccount>();
   for (const file of await host.run(call('list_settings_with'), [], databases.join('\n')))
     for (const login of findLogins(await host.read(file), databases)) {
-      const known = found.get(login.user) ?? { ...login, file };
-      if (known.password === login.password)
-        found.set(login.user, { ...known, databases: [...new Set([...known.databases, ...login.databases])] });
+      const known = found.get(login.user) ?? { ...login, file, otherFiles: [] };
+      found.set(login.user, known);
+      if (known.password === login.password) known.databases = [...new Set([...known.databases, ...login.databases])];
+      else known.otherFiles.push(file);
     }
   return [...found.values()];
 }
+
+const describeOrigin = ({ file, otherFiles }: FoundAccount): string =>
+  otherFiles.length === 0 ? file : `${file} (not the different one in ${otherFiles.join(', ')})`;
 
 async function createAccounts(
   host: CopyHost,
@@ -73,7 +80,7 @@ async function createAccounts(
     if (status !== 0) continue;
     served.push(...account.databases);
     texts.push(
-      `the ${engine.family} account ${account.user}. A rebuild creates it with the password in ${account.file}: ${logins.describe(account)}`,
+      `the ${engine.family} account ${account.user}. A rebuild creates it with the password in ${describeOrigin(account)}: ${logins.describe(account)}`,
     );
   }
   for (const line of await host.run(call('admit_local_accounts', functions))) {

@@ -6,6 +6,7 @@ import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';
 import { selectMounts } from '../read/server-setup.ts';
 import { parseFirewall } from './parse-firewall.ts';
+import { isLostAddress } from '../../../../contract/lost-server.ts';
 
 export const LOCAL_DISK = 'local disk';
 
@@ -91,14 +92,16 @@ export async function measureServer(host: ProductionHost, key: Buffer): Promise<
   }
   const session = (await read('login', String)) ?? '';
   const nftables = await read('nftables', String);
+  // The copy of a lost server has the kernel and the disks of its sandbox.
+  const isCopy = isLostAddress(host.address);
   return {
     accounts: await read('accounts', (output) => linesOf(output).map(toAccount)),
     packages: await read('packages', (output) =>
       tagged(output.replace(/^triggers-\w+/gmu, 'installed'), 'installed').map(toSetting),
     ),
     units: await read('units', parseUnits),
-    mounts: await read('mounts', parseMounts),
-    kernel: await read('kernel', (output) => linesOf(output).map(toSetting)),
+    mounts: isCopy ? null : await read('mounts', parseMounts),
+    kernel: isCopy ? null : await read('kernel', (output) => linesOf(output).map(toSetting)),
     firewall: nftables === null ? null : await read('iptables', (output) => parseFirewall(nftables, output)),
     ssh: await read('ssh', (output) => parseSshPolicy(output, key)),
     ports: await read('ports', parsePorts),
