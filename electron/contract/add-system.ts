@@ -360,10 +360,9 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
   const labelled = (label: string, problem: string | null): string | null => problem && `${label}: ${problem}`;
   const [unexplained] = Object.entries(exclude).find(([, reason]) => reason === '' || reason.length > 500) ?? [];
   // A namespace can consist of claims, Secrets or an operator's objects.
-  const needsService = proposal.services.length > 0 || proposal.source !== 'kubernetes';
-  // A server that only runs containers has no service of its own.
-  const isAllExcluded =
-    proposal.source !== 'server' && needsService && proposal.services.every((one) => Object.hasOwn(exclude, one.name));
+  const needsService =
+    proposal.source !== 'server' && (proposal.services.length > 0 || proposal.source !== 'kubernetes');
+  const isAllExcluded = needsService && proposal.services.every((one) => Object.hasOwn(exclude, one.name));
   const hasSecret = key === null || 'none' in key || proposal.secrets.some((one) => one.name === key.secret);
   return (
     [
