@@ -359,7 +359,7 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
   const { name, into, exclude, rto, rpo, master_key: key } = settings;
   const labelled = (label: string, problem: string | null): string | null => problem && `${label}: ${problem}`;
   const [unexplained] = Object.entries(exclude).find(([, reason]) => reason === '' || reason.length > 500) ?? [];
-  // A namespace can consist of claims, Secrets or an operator's objects.
+  // A namespace can consist of claims, Secrets or an operator's objects, and a server of its container engine.
   const needsService =
     proposal.source !== 'server' && (proposal.services.length > 0 || proposal.source !== 'kubernetes');
   const isAllExcluded = needsService && proposal.services.every((one) => Object.hasOwn(exclude, one.name));

@@ -48,7 +48,7 @@ it('rebuilds packaged servers, and finds corruption that they start with', { tim
   await old.destroy();
   const fresh = await lab.startHost({ systemd: 'bare' });
   const run = await laptop.rebuildOn(fresh, '--proceed-not-ready', 'The latest copy is not rehearsed');
-  expect(run.steps.map(({ title }) => title)).toContain('Restore the database wiki');
+  expect(run.steps.map(({ id }) => id)).toContain('restore-db');
   expect(
     run.rebuild?.comparison?.rows.map(({ found }) => found),
     troubleOf(run),
