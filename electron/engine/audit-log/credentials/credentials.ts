@@ -32,7 +32,9 @@ import {
   type KeyringState,
   type KitSecrets,
   partsOfCredential,
-  type WritableKeychain, type RepositoryLogins } from '../../base/secrets/keychain.ts';
+  type WritableKeychain,
+  type RepositoryLogins,
+} from '../../base/secrets/keychain.ts';
 import { type AskPassphrase, openCredentialFile, type CredentialFile } from './credential-file.ts';
 import { MAX_CREDENTIAL_BYTES } from './credential-file-format.ts';
 import { readHostKeys } from '../journal/host-keys.ts';

@@ -1,6 +1,6 @@
 /** Treats an undated folder of plain files, such as a mirror on a NAS, as a backup. Local folders only. */
 import { posix } from 'node:path';
-import { isFolder } from '../../base/files/file-access.ts';
+import { isFolder, isFile } from '../../base/files/file-access.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { ANY_BACKUP_ENDING, endsIn, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
@@ -50,8 +50,12 @@ export function joinPlainFolders(found: FoundRestorePoints): FoundRestorePoints 
   };
 }
 
+/** The dumps and data directories in it are its parts. */
+const isRootOfServer = (folder: string): boolean =>
+  isFile(`${folder}/etc/passwd`) && isFile(`${folder}/var/lib/dpkg/status`);
+
 function findPlainFolders(folder: string, files: readonly FoundRestorePoint[], isNamed: boolean): string[] {
-  if (isPlain(folder, files, isNamed)) return [folder];
+  if (isRootOfServer(folder) || isPlain(folder, files, isNamed)) return [folder];
   const inner = Map.groupBy(files, ({ at }) => at.slice(0, Math.max(0, at.indexOf('/', folder.length + 1))));
   return [...inner].flatMap(([path, inside]) =>
     path === '' || isDated(posix.basename(path)) ? [] : findPlainFolders(path, inside, false),

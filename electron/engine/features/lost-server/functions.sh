@@ -3,7 +3,8 @@
 cd / || exit
 
 unpack() {
-  case $(od -An -N2 -tx1 "$1") in
+  magic=$(od -An -N2 -tx1 "$1")
+  case $magic in
     *28?b5) zstd -dc ;;
     *fd?37) xz -dc ;;
     *42?5a) bzip2 -dc ;;

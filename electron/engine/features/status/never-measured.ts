@@ -1,11 +1,11 @@
 /** Says that a system is only known from a backup. The first refresh from a real server ends that. No side effects. */
 import type { Finding } from '../../../contract/findings.ts';
 import { isLostAddress } from '../../../contract/lost-server.ts';
-import type { Deployment } from '../../../contract/snapshot.ts';
 import { createFinding } from '../../findings/create-finding.ts';
+import type { LaptopFacts } from './read-laptop-facts.ts';
 
-export function findNeverMeasured(system: string, deployment: Deployment | null | undefined): Finding[] {
-  const host = deployment?.host;
+export function findNeverMeasured(system: string, facts: Pick<LaptopFacts, 'deploymentOf'>): Finding[] {
+  const host = facts.deploymentOf?.(system)?.host;
   if (host == null || !isLostAddress(host.address)) return [];
   const finding = createFinding(system, {
     code: 'never-measured',

@@ -185,7 +185,7 @@ function buildRow(
     stored: [
       ...facts.storedFindings(system, runbooks),
       ...findExceededRto(system, figures),
-      ...findNeverMeasured(system, facts.deploymentOf?.(system)),
+      ...findNeverMeasured(system, facts),
       ...findUnstoredServer(system, allRunbooksOf(facts)),
     ],
     shortages,
