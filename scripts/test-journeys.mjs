@@ -36,7 +36,7 @@ export const TESTS_BY_FOLDER = {
   [`${ENGINE}/features/add-system`]: ['cli/system-add', 'hosts/add-cluster'],
   [`${ENGINE}/features/audit-pack`]: ['e2e/audit-pack'],
   [`${ENGINE}/features/kit`]: ['hosts/second-laptop', 'e2e/second-laptop'],
-  [`${ENGINE}/features/lost-server`]: ['hosts/lost-server-docker'],
+  [`${ENGINE}/features/lost-server`]: ['hosts/lost-server-docker', 'e2e/lost-server'],
   [`${ENGINE}/features/printed-steps`]: ['hosts/printed-steps'],
   [`${ENGINE}/features/rebuilt-site`]: ['hosts/keep-site'],
   [`${ENGINE}/features/recovery-plan`]: ['e2e/recovery-plan'],
