@@ -110,10 +110,17 @@ interface TimeFormats {
 
 const IN_UTC: TimeFormats = { time: formatUtcDateTime, when: (instant) => `at ${formatUtcDateTime(instant)}` };
 
+function describeMeasurement(
+  { measured_at: at, lost_server: lost }: ProductionComparison,
+  formats: TimeFormats,
+): string {
+  if (lost !== undefined) return 'Production was never measured, so a started copy of its backup stands in for it.';
+  return at === null ? 'Production was not measured.' : `Production was measured at ${formats.time(at)}.`;
+}
+
 export function describeTimes(comparison: ProductionComparison, formats = IN_UTC): string {
-  const { subject, at, backup_at: backupAt, measured_at: measuredAt } = comparison;
-  const measured =
-    measuredAt === null ? 'Production was not measured.' : `Production was measured at ${formats.time(measuredAt)}.`;
+  const { subject, at, backup_at: backupAt } = comparison;
+  const measured = describeMeasurement(comparison, formats);
   const backup = backupAt === null ? 'backup' : `backup of ${formats.time(backupAt)}`;
   if (subject === 'backup') return `The ${backup} was tested ${formats.when(at)}. ${measured}`;
   const source = backupAt === null ? '' : `, from the ${backup}`;

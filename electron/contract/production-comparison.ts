@@ -63,6 +63,8 @@ export const ProductionComparison = z.object({
   at: Time,
   /** When production was measured. Null without a baseline. */
   measured_at: Time.nullable(),
+  /** The name of the server, if a copy from its backup was measured in place of production. */
+  lost_server: Text.optional(),
   /** When the oldest of the compared backups was made. Null if the system has no data. */
   backup_at: Time.nullable(),
   /** The dependencies that were running in a rehearsal, and those that it could not rebuild. */

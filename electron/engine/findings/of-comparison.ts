@@ -8,9 +8,10 @@ import {
 } from '../../contract/production-comparison.ts';
 import { capitalize, toSentence } from '../../contract/wording.ts';
 import { actionFor, createFinding, type FindingDraft } from './create-finding.ts';
+import { findNeverMeasured } from './never-measured.ts';
 
 export function findingsOfComparison(system: string, comparison: ProductionComparison): Finding[] {
-  return comparison.rows.flatMap((row) => {
+  const ofRows = comparison.rows.flatMap((row) => {
     const draft = draftOf(system, row, comparison);
     if (draft === null) return [];
     // The cells of these rows can quote a log or a page.
@@ -26,6 +27,7 @@ export function findingsOfComparison(system: string, comparison: ProductionCompa
       ...draft,
     });
   });
+  return comparison.subject === 'live' ? [...ofRows, ...findNeverMeasured(system, comparison.lost_server)] : ofRows;
 }
 
 function draftOf(system: string, row: ComparisonRow, comparison: ProductionComparison): FindingDraft | null {

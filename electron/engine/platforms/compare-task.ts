@@ -20,7 +20,7 @@ import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { compareProvisions } from '../rebuild/provisions.ts';
 import { checkIntegrity } from './check-integrity.ts';
-import { isLostAddress } from '../../contract/lost-server.ts';
+import { lostServerOf } from '../../contract/lost-server.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
@@ -37,6 +37,7 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
     subject: isLive ? 'live' : 'rehearsal',
     at: iso(context.clock.now()),
     measured_at: selected?.baseline.measured_at ?? null,
+    lost_server: lostServerOf(snapshot),
     backup_at,
     rows: arrangeRows([
       ...closed,
@@ -55,7 +56,7 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
   if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
   const isPartial =
     uncompared.length > 0 ||
-    isLostAddress(snapshot?.host?.address) ||
+    found.lost_server !== undefined ||
     rows.some(({ raises }) => raises?.code === 'not-started');
   if (isPartial) print('The rebuild was not fully compared with production.');
   if (open.length === 0 && !isPartial) print('The rebuild has no open difference from production.');
@@ -116,7 +117,7 @@ function listOutsideRoutes({ snapshot }: TaskContext): ComparisonRow[] {
 }
 
 function noteLostServer({ snapshot }: TaskContext): ComparisonRow[] {
-  if (!isLostAddress(attempt(snapshot)?.host?.address)) return [];
+  if (lostServerOf(attempt(snapshot)) === undefined) return [];
   const cells = {
     part: 'services',
     item: 'Production itself',

@@ -27,6 +27,7 @@ import {
 import { isLoopback } from '../snapshots/sources/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { markTunnels, startTunnels } from './start-tunnels.ts';
+import { isLostAddress } from '../../contract/lost-server.ts';
 
 export function onHost(
   platform: HostPlatform,
@@ -70,7 +71,7 @@ export function hostNames({ system, certificates, links }: Snapshot, healthUrl: 
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
   return [...new Set([...served, ...certified])]
-    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0)
+    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0 && !isLostAddress(name))
     .slice(0, MAX_NAMES);
 }
 

@@ -12,7 +12,9 @@ export function selectBaseline(
   // The script may have been updated since the restore point.
   for (const time of [timeMs, Number.MAX_SAFE_INTEGER]) {
     const selected = store.around(snapshot.system, time, snapshot.id);
-    if (selected?.baseline.measurement.services.some(isMeasuredService) === true) return selected;
+    const { services = [], server } = selected?.baseline.measurement ?? {};
+    // A server that only runs containers has no service of its own.
+    if (services.some(isMeasuredService) || server !== undefined) return selected;
   }
   return null;
 }

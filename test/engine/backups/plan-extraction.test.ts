@@ -18,3 +18,12 @@ it.each([
 ])('extracts everything for %s, which may build on another backup', (only, names) => {
   expect(rootsOf(names, only)).toBeUndefined();
 });
+
+it("extracts a server's folder without those of the same name in its images", () => {
+  const files = ['home/a', 'var/lib/docker/overlay2/1/diff/home/b'].map((name): ListedEntry => ({
+    name,
+    type: 'file',
+    size: 1,
+  }));
+  expect(planExtraction([{ name: 'home', type: 'folder', size: 0 }, ...files], 'home')?.roots).toEqual(['home']);
+});

@@ -52,7 +52,7 @@ export async function startLostServerLab() {
     ];
     const { status, stdout, stderr } = await laptop.run('recover', '--all', '--to', fresh.url, ...start);
     expect(status, stdout + stderr).toBe(0);
-    expect(stdout + stderr).not.toContain('differs from production');
+    expect(stdout + stderr).not.toMatch(/differs from production|Production was measured|No open findings|invalid +A/u);
     return fresh;
   }
 

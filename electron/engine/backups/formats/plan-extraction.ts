@@ -58,6 +58,8 @@ function mayBeIncremental(entries: readonly ListedEntry[], matches: ReadonlySet<
 }
 
 function findMatches(entries: readonly ListedEntry[], only: string): Set<string> {
+  // A step takes the outermost folder. Images and chroots have further ones, such as root and home.
+  if (entries.some(({ name, type }) => name === only && type === 'folder')) return new Set([only]);
   const pattern = pathPattern(only);
   const selected = entries.filter(({ name }) => pattern.test(name));
   if (selected.length > 0)

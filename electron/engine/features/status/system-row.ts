@@ -53,7 +53,8 @@ import { findUnstoredServer } from './unstored-server.ts';
 import type { Need } from '../../../contract/links.ts';
 import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBackup } from './server-share.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
-import { findNeverMeasured } from './never-measured.ts';
+import { findNeverMeasured } from '../../findings/never-measured.ts';
+import { lostServerOf } from '../../../contract/lost-server.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -119,7 +120,7 @@ function judgeForClient(row: JudgedSystem, needs: readonly Need[], facts: System
   const { system, findings } = row;
   const runbooks = runbooksOf(system, facts.runbooks);
   if (!runbooks.some((one) => modelOf(one.system?.definition.snapshot)?.isWholeServer)) return row;
-  const share = findServerShare(needs, { deployment: facts.deploymentOf?.(system) ?? null, runbooks, findings });
+  const share = findServerShare(needs, { deployment: deploymentOf(system, facts), runbooks, findings });
   if (share === null) return row;
   return buildRow(system, facts, judgeDependencies(system, facts, new Map(known).set(system, null)), share);
 }
@@ -185,7 +186,7 @@ function buildRow(
     stored: [
       ...facts.storedFindings(system, runbooks),
       ...findExceededRto(system, figures),
-      ...findNeverMeasured(system, facts),
+      ...findNeverMeasured(system, lostServerOf(deploymentOf(system, facts))),
       ...findUnstoredServer(system, allRunbooksOf(facts)),
     ],
     shortages,
@@ -349,4 +350,8 @@ function nextDue(ids: readonly string[], drills: readonly ScheduledExercise[]): 
   return next === undefined
     ? null
     : { title: next.title, at: next.at, overdue_days: next.overdue_days, runbook: next.runbook };
+}
+
+function deploymentOf(system: string, facts: SystemFacts) {
+  return facts.deploymentOf?.(system) ?? null;
 }

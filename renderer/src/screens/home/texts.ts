@@ -81,7 +81,7 @@ export const GET_STARTED = {
   server: { title: 'From a server', detail: 'Find Compose or systemd services over SSH.' },
   cluster: { title: 'From Kubernetes', detail: 'Read Helm releases and manifests from a cluster.' },
   file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
-  lost: { title: 'From a lost server’s backup', detail: 'Rebuild it from a backup of its root.' },
+  lost: { title: 'From a backup', detail: 'Rebuild a server that is already lost.' },
   add: { title: 'Start from a runbook', detail: 'Write one, or import a wiki page or script.' },
   kit: { detail: 'With the USB drive and share sheets of another laptop, you can recover its systems here.' },
   drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },

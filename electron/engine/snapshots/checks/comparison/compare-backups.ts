@@ -7,6 +7,7 @@ import { type Measurement, NOTHING_MEASURED } from '../../../baselines/measureme
 import type { Occasion } from '../../../baselines/occasion.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
 import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
+import { lostServerOf } from '../../../../contract/lost-server.ts';
 
 export interface MeasuredBackups {
   deployment: Deployment;
@@ -41,10 +42,12 @@ export function compareBackups({
   };
   const compared = { expected, found: mergeRestores(restores), history: selected.history };
   const times = restores.flatMap(({ made_ms }) => made_ms ?? []);
+  const lostServer = lostServerOf(deployment);
   return {
     subject: 'backup',
     at: iso(now),
     measured_at,
+    ...(lostServer !== undefined && { lost_server: lostServer }),
     backup_at: times.length === 0 ? null : iso(Math.min(...times)),
     rows: compareMeasurements(compared, { ...backupOccasion(deployment, excluded), excludeRules }),
   };
