@@ -18,7 +18,7 @@ const BORGMATIC = `location:
     /usr/share/doc, /usr/share/locale, /usr/share/man, /usr/share/i18n, '*/bitcode', '*/libLLVM*', '*/libz3*', '*/__pycache__']
 storage: { encryption_passphrase: ${REPOSITORY.passphrase}, compression: none }
 hooks:
-  postgresql_databases: [{ name: club, hostname: localhost, username: clerk, password: ${PASSWORD} }]
+  postgresql_databases: [{ name: club, hostname: localhost, username: clerk, password: ${PASSWORD}}]
 `;
 const SETUP = `useradd --create-home --shell /bin/bash mara; echo Minutes >~mara/minutes.txt
 install -d -o mara -m 700 ~mara/.ssh; install -o mara -m 600 ~/.ssh/authorized_keys ~mara/.ssh

@@ -6,7 +6,7 @@ import type { CopyHost } from './copy-host.ts';
 import type { RestoredRoot } from './restore-root.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import type { KnownAccount } from '../../databases/server-engine.ts';
-import { findLogins } from './find-logins.ts';
+import { guessAccounts } from './guess-accounts.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
 
@@ -49,7 +49,7 @@ const databaseNamedLike = (path: string): string => posix.basename(path).replace
 async function searchSettings(host: CopyHost, databases: readonly string[]): Promise<FoundAccount[]> {
   const found = new Map<string, FoundAccount>();
   for (const file of await host.run(call('list_settings_with'), [], databases.join('\n')))
-    for (const login of findLogins(await host.read(file), databases)) {
+    for (const login of guessAccounts(file, await host.read(file), databases)) {
       const known = found.get(login.user) ?? { ...login, file, otherFiles: [] };
       found.set(login.user, known);
       if (known.password === login.password) known.databases = [...new Set([...known.databases, ...login.databases])];

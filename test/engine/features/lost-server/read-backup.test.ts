@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FileListing } from '../../../../electron/engine/backups/transfer/file-listing.ts';
-import { findLogins } from '../../../../electron/engine/features/lost-server/find-logins.ts';
+import { guessAccounts } from '../../../../electron/engine/features/lost-server/guess-accounts.ts';
 import { findRoot } from '../../../../electron/engine/features/lost-server/find-root.ts';
 import { parseOldNetwork } from '../../../../electron/engine/features/lost-server/old-network.ts';
 
@@ -35,6 +35,16 @@ describe('the root in a backup', () => {
 
 describe('the login to a database', () => {
   it.each([
+    ['config.yaml', 'hooks:\n  - {name: club, hostname: 127.0.0.1, username: clerk, password: 007}', '007'],
+    ['config.yml', "database: club\nuser: clerk\npassword: 'it''s, long'", "it's, long"],
+    ['compose.yaml', 'environment: [DB_NAME=club, DB_USER=clerk, DB_PASS=x1]', 'x1'],
+    ['config.json', String.raw`{"db":"club","user":"clerk","password":"a\/b"}`, 'a/b'],
+    ['.env', 'DB_NAME=club\nDB_USER=clerk\nDB_PASSWORD=a,b;c{d}', 'a,b;c{d}'],
+  ])('has the exact password of %s', (path, text, password) => {
+    expect(guessAccounts(path, text, ['club'])).toEqual([{ user: 'clerk', password, databases: ['club'] }]);
+  });
+
+  it.each([
     "define( 'DB_NAME', 'club' );\ndefine( 'DB_USER', 'clerk' );\ndefine( 'DB_PASSWORD', 'p@ss' );",
     '$smtpUser = "post";\n$smtpPassword = "stamp";\n$wgDBname     = "club";\n$wgDBport = 1;\n$wgDBuser = "clerk";\n$wgDBpassword = "p@ss";',
     "DATABASES = {'default': {\n 'NAME': 'club',\n 'USER': 'clerk',\n 'PASSWORD': 'p@ss'}}",
@@ -42,13 +52,15 @@ describe('the login to a database', () => {
     'connect = host=localhost dbname=club user=clerk password=p@ss',
     'Environment=DATABASE_URL=postgres://clerk:p%40ss@localhost:5432/club?sslmode=disable',
   ])('is found in %j', (text) => {
-    expect(findLogins(text, ['club'])).toEqual([{ user: 'clerk', password: 'p@ss', databases: ['club'] }]);
+    expect(guessAccounts('settings', text, ['club'])).toEqual([
+      { user: 'clerk', password: 'p@ss', databases: ['club'] },
+    ]);
   });
 
   it.each(['db=club user=root pass=x', 'db=club user=clerk pass=$SECRET', 'db=other user=clerk pass=x'])(
     'is not in %j',
     (text) => {
-      expect(findLogins(text, ['club'])).toEqual([]);
+      expect(guessAccounts('settings', text, ['club'])).toEqual([]);
     },
   );
 });

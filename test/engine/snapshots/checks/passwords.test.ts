@@ -113,5 +113,13 @@ describe('the database password in the config', () => {
       { into: { kind: 'mysql', name: 'stats', server: 'stats' }, hashes: new Map([['shop', [`*${'0'.repeat(40)}`]]]) },
     ]);
     expect(ofAnotherServer).toMatchObject([{ outcome: 'fail' }]);
+
+    const wrong = { stats: { sql: '', hashes: { 'shop@%': `*${'0'.repeat(40)}` } } };
+    const correctedByHand = await judgePasswords(
+      { ...snapshot, database_servers: servers },
+      { files: [], values: { ...values, database_accounts: wrong } },
+      [{ into: { kind: 'mysql', name: 'stats', server: 'stats' }, hashes: new Map([['shop', [NATIVE]]]) }],
+    );
+    expect(correctedByHand).toMatchObject([{ outcome: 'fail' }]);
   });
 });

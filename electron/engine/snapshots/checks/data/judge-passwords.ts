@@ -19,6 +19,18 @@ function hashesByUser(accounts: Readonly<Record<string, string>>, logins: Logins
   return new Map([...grouped].map(([user, all]) => [user, all.map(([, hash]) => hash)]));
 }
 
+/** The step `start` applies the snapshot's accounts again, so a password that was corrected by hand does not last. */
+async function selectHashes(
+  logins: Logins,
+  { user, password }: Login,
+  ofData?: readonly string[],
+  ofSnapshot?: readonly string[],
+) {
+  if (ofData === undefined || ofSnapshot === undefined) return ofData ?? ofSnapshot;
+  const fits = await Promise.all(ofSnapshot.map((hash) => logins.fits(hash, user, password)));
+  return fits.every((one) => one === false) ? ofSnapshot : ofData;
+}
+
 export async function judgePasswords(
   snapshot: Snapshot,
   opened: OpenedSnapshot,
@@ -37,7 +49,7 @@ export async function judgePasswords(
       if (logins === undefined) continue;
       const isMeant = connectsTo(login, server, snapshot);
       const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, logins);
-      const hashes = ofData.get(user) ?? ofSnapshot.get(user);
+      const hashes = await selectHashes(logins, login, ofData.get(user), ofSnapshot.get(user));
       for (const hash of hashes ?? []) results.push({ fits: await logins.fits(hash, user, password), isMeant });
       // Without a stored hash, a new container creates the account from its own variables.
       const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
@@ -51,7 +63,7 @@ export async function judgePasswords(
     else if (meant.length > 0 && meant.every(({ fits }) => fits === false))
       findings.push(
         failed(
-          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot.`,
+          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot. If production is gone, override this check, and set the password after the application has started.`,
           { account: user },
         ),
       );
