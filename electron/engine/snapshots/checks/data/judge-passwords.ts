@@ -8,6 +8,7 @@ import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
+import { lostServerOf } from '../../../../contract/lost-server.ts';
 
 type Hashes = RestoredSample['hashes'];
 const MAX_LOGINS = 50;
@@ -19,18 +20,6 @@ function hashesByUser(accounts: Readonly<Record<string, string>>, logins: Logins
   return new Map([...grouped].map(([user, all]) => [user, all.map(([, hash]) => hash)]));
 }
 
-/** The step `start` applies the snapshot's accounts again, so a password that was corrected by hand does not last. */
-async function selectHashes(
-  logins: Logins,
-  { user, password }: Login,
-  ofData?: readonly string[],
-  ofSnapshot?: readonly string[],
-) {
-  if (ofData === undefined || ofSnapshot === undefined) return ofData ?? ofSnapshot;
-  const fits = await Promise.all(ofSnapshot.map((hash) => logins.fits(hash, user, password)));
-  return fits.every((one) => one === false) ? ofSnapshot : ofData;
-}
-
 export async function judgePasswords(
   snapshot: Snapshot,
   opened: OpenedSnapshot,
@@ -40,6 +29,8 @@ export async function judgePasswords(
     databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
   );
   if (servers.size === 0) return [];
+  // The step `start` applies the snapshot's accounts again, so correcting a wrong guess by hand does not last.
+  const isGuessed = lostServerOf(snapshot) !== undefined;
   const findings: Statement[] = [];
   for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
     const { user, password, foundIn } = login;
@@ -49,7 +40,8 @@ export async function judgePasswords(
       if (logins === undefined) continue;
       const isMeant = connectsTo(login, server, snapshot);
       const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, logins);
-      const hashes = await selectHashes(logins, login, ofData.get(user), ofSnapshot.get(user));
+      const [first, second] = isGuessed ? [ofSnapshot, ofData] : [ofData, ofSnapshot];
+      const hashes = first.get(user) ?? second.get(user);
       for (const hash of hashes ?? []) results.push({ fits: await logins.fits(hash, user, password), isMeant });
       // Without a stored hash, a new container creates the account from its own variables.
       const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
