@@ -29,7 +29,7 @@ export async function judgePasswords(
     databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
   );
   if (servers.size === 0) return [];
-  // The step `start` applies the snapshot's accounts again, so correcting a wrong guess by hand does not last.
+  // The step `start` applies the snapshot's accounts again, so a manual correction of a wrong guess does not last.
   const isGuessed = lostServerOf(snapshot) !== undefined;
   const findings: Statement[] = [];
   for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
