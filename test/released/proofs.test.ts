@@ -53,15 +53,6 @@ describe.each(RELEASES)('restore tests of release %s', (release) => {
     expect((await call('report', 'verify', 'altered.html')).status).toBe(1);
   });
 
-  it('its timer script tests a new backup with the saved runbook', async () => {
-    backUpTill(new Date());
-    rmSync(inHome('night.prom'));
-    const night = spawnSync('sh', [inHome('data/nightly.sh')], { env: PROOFS_ENV });
-    expect(night.status, readFileSync(inHome('data/nightly.log'), 'utf8')).toBe(0);
-    expect(readFileSync(inHome('night.prom'), 'utf8')).toMatch(/^blackstart_prove_success 1$/mu);
-    expect((await call('timer', 'status')).status).toBe(0);
-  });
-
   it('its saved runbook is rehearsed, and the audit log verifies afterwards', async () => {
     expect((await call('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind')).status).toBe(0);
     expect((await call('record', 'verify')).status).toBe(0);
@@ -107,6 +98,16 @@ describe.each(RELEASES)('restore tests of release %s', (release) => {
     const step = execution.find(({ id }) => id === 'restore')?.number;
     expect(data.backups).toMatchObject([{ location: older, sha256, restored_by: step }]);
     expect(outage?.systems).toMatchObject([{ lost_s: 86_400, is_by_copy: true }]);
+  });
+
+  // This comes after the live run. On some days it also tests the older backup, whose loss is then measured from its rows.
+  it('its timer script tests a new backup with the saved runbook', async () => {
+    backUpTill(new Date());
+    rmSync(inHome('night.prom'));
+    const night = spawnSync('sh', [inHome('data/nightly.sh')], { env: PROOFS_ENV });
+    expect(night.status, readFileSync(inHome('data/nightly.log'), 'utf8')).toBe(0);
+    expect(readFileSync(inHome('night.prom'), 'utf8')).toMatch(/^blackstart_prove_success 1$/mu);
+    expect((await call('timer', 'status')).status).toBe(0);
   });
 
   it('its timer can be removed', async () => {

@@ -175,6 +175,8 @@ export interface Logins {
   create(account: KnownAccount, seed: string): string[];
   /** Returns the same for a person to run, with a placeholder for the password. */
   describe(account: Omit<KnownAccount, 'password'>): string;
+  /** Removes what sets the password of an existing account from `DatabaseReading.accounts.sql`. */
+  withoutPasswords(accounts: string): string;
 }
 
 /** A server that the operator installs from a package before a rebuild. */

@@ -101,7 +101,10 @@ export const createAccounts: Runner<'database-accounts'> = async (context) => {
     return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
   if (isRestoredByOthers(context, server)) return {};
   const accounts = (await context.open()).values.database_accounts[server.id];
-  const statements = engineOfServer(server).server.prepare(server, accounts?.sql ?? '', accounts?.settings);
+  const engine = engineOfServer(server).server;
+  const stored = accounts?.sql ?? '';
+  const reduced = context.args.keeps === 'passwords' ? engine.logins?.withoutPasswords(stored) : undefined;
+  const statements = engine.prepare(server, reduced ?? stored, accounts?.settings);
   if (statements === '') return {};
   const { ok, stdout, stderr, error } = await context.run({ bytes: Buffer.from(`${statements}\n`) });
   if (!ok) return { problem: describeAccountsError({ stderr, error }) };

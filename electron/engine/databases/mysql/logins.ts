@@ -21,6 +21,8 @@ export const MYSQL_LOGINS: Logins = {
       : null;
   },
   create: createAccount,
+  // MariaDB also has the password in an account's global grant.
+  withoutPasswords: (accounts) => accounts.replace(/^(?:ALTER USER|GRANT) .* IDENTIFIED .*;\n/gmu, ''),
   describe(account) {
     const [create, , ...grants] = createAccount({ ...account, password: 'PASSWORD' });
     return [create, ...grants].join('; ');

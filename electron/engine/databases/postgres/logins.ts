@@ -18,6 +18,7 @@ export const POSTGRES_LOGINS: Logins = {
     createRoleIfMissing(user),
     `ALTER ROLE ${sqlName(user)} WITH LOGIN PASSWORD '${scramVerifier(password, `${seed}/${user}`)}'`,
   ],
+  withoutPasswords: (accounts) => accounts.replace(/^(ALTER ROLE .*) PASSWORD E?'[^']*'/gmu, '$1'),
   describe: ({ user }) => `CREATE ROLE ${sqlName(user)}; ALTER ROLE ${sqlName(user)} LOGIN PASSWORD 'PASSWORD'`,
 };
 

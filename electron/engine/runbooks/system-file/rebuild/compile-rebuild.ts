@@ -98,8 +98,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'import':
       return target.importBackups?.() ?? [];
     case 'start':
-      // A grant on a table only takes effect once the table has been restored.
-      return [...databases.map(({ accounts }) => accounts), ...target.start()];
+      return [...databases.map(({ grants }) => grants), ...target.start()];
     case 'health-check':
       return healthActions(site, target);
     case 'compare':

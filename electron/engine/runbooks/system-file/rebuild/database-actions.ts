@@ -44,6 +44,8 @@ interface DatabaseActions {
   wait: StepAction;
   accounts: StepAction;
   settings: StepAction[];
+  /** A grant on a table only takes effect after the restore. By then, the operator may have corrected a password. */
+  grants: StepAction;
 }
 
 export function databaseActions(site: RebuildSite, place: ResolvedTarget): DatabaseActions {
@@ -59,16 +61,14 @@ export function databaseActions(site: RebuildSite, place: ResolvedTarget): Datab
     by_hand: `Repeat until the first value is t.${server.archiving === undefined ? '' : ' The second must be off.'}`,
     ...task('database-up', args),
   };
-  return {
-    wait,
-    accounts: {
-      title: `Apply the accounts and grants on the server of ${name}`,
-      run: site.placer.at(place, server.prepareCommand(database.target), { readsInput: true }),
-      by_hand: `The input is the text under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
-      ...task('database-accounts', args),
-    },
-    settings: settingsActions(site, place, wait),
+  const accounts = {
+    title: `Apply the accounts and grants on the server of ${name}`,
+    run: site.placer.at(place, server.prepareCommand(database.target), { readsInput: true }),
+    by_hand: `The input is the text under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
+    ...task('database-accounts', args),
   };
+  const grants = { ...accounts, ...task('database-accounts', { ...args, keeps: 'passwords' }) };
+  return { wait, accounts, settings: settingsActions(site, place, wait), grants };
 }
 
 /** The command's input is the server's workload. Returns null in or beside a cluster, whose servers are never read. */

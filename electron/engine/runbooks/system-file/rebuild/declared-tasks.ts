@@ -72,7 +72,7 @@ const COMMON = {
   },
   'old-site': { args: Site, printed: 'steps' },
   'database-up': { args: Place, printed: 'substitute' },
-  'database-accounts': { args: Place, printed: 'substitute' },
+  'database-accounts': { args: Place.extend({ keeps: z.literal('passwords').optional() }), printed: 'substitute' },
   'database-settings': { args: Place, printed: 'substitute' },
   'database-restart': { args: Place, printed: 'substitute' },
   compare: { args: Site, printed: 'steps' },

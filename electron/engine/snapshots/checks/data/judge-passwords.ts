@@ -8,7 +8,6 @@ import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
-import { lostServerOf } from '../../../../contract/lost-server.ts';
 
 type Hashes = RestoredSample['hashes'];
 const MAX_LOGINS = 50;
@@ -29,8 +28,6 @@ export async function judgePasswords(
     databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
   );
   if (servers.size === 0) return [];
-  // The step `start` applies the snapshot's accounts again, so a manual correction of a wrong guess does not last.
-  const isGuessed = lostServerOf(snapshot) !== undefined;
   const findings: Statement[] = [];
   for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
     const { user, password, foundIn } = login;
@@ -40,8 +37,7 @@ export async function judgePasswords(
       if (logins === undefined) continue;
       const isMeant = connectsTo(login, server, snapshot);
       const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, logins);
-      const [first, second] = isGuessed ? [ofSnapshot, ofData] : [ofData, ofSnapshot];
-      const hashes = first.get(user) ?? second.get(user);
+      const hashes = ofData.get(user) ?? ofSnapshot.get(user);
       for (const hash of hashes ?? []) results.push({ fits: await logins.fits(hash, user, password), isMeant });
       // Without a stored hash, a new container creates the account from its own variables.
       const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
@@ -55,7 +51,7 @@ export async function judgePasswords(
     else if (meant.length > 0 && meant.every(({ fits }) => fits === false))
       findings.push(
         failed(
-          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot. If production is gone, override this check, and set the password after the application has started.`,
+          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot. If production is gone, set the account's password on the new server, and retry.`,
           { account: user },
         ),
       );
