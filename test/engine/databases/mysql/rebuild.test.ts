@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { mysql } from '../../../../electron/engine/databases/mysql/engine.ts';
+import { MYSQL_LOGINS } from '../../../../electron/engine/databases/mysql/logins.ts';
 import { DOWNLOAD_MS } from '../../../support/conda-programs.ts';
 import { folderWithServer } from '../../../support/kit-server.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';
@@ -62,6 +63,14 @@ it(
     const databases = [{ name: 'odd', owner: '', encoding: 'utf8mb4', collation: 'absent_ci', extensions: [] }];
     const odd = await prepareServer({ ...reading, server: { ...reading.server, databases } }, local);
     expect(odd.warnings).toEqual([expect.stringContaining('absent_ci')]);
+
+    server.sql("CREATE USER clerk IDENTIFIED BY 'stored'; GRANT SELECT ON shop.a TO clerk");
+    const { sql } = readServer(mysql, local).accounts;
+    server.sql("ALTER USER clerk IDENTIFIED BY 'corrected'");
+    const corrected = server.sql('SHOW GRANTS FOR clerk');
+    server.sql('REVOKE SELECT ON shop.a FROM clerk');
+    server.sql(MYSQL_LOGINS.withoutPasswords(sql));
+    expect(server.sql('SHOW GRANTS FOR clerk')).toBe(corrected);
   },
 );
 

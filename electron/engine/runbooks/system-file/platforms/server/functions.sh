@@ -25,6 +25,15 @@ stage() {
   mv "$1/root/.plan" "$1/plan"
 }
 
+# Writes to disk while the input still arrives, until the script ends. That shortens the sync before the renames.
+sync_meanwhile() {
+  [ ! -e /run/blackstart-sandbox ] || return 0
+  (
+    exec >/dev/null 2>&1
+    while sleep 1 && kill -0 $$; do sync -f /usr; done
+  ) &
+}
+
 # Arguments: STAGE KEPT_PREFIX [EXPECTED_STATUS]
 move_tree() {
   perl -e "$mover" "$1/root" "$kept" "$2" "$3"

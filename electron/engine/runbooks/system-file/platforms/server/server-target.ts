@@ -84,7 +84,7 @@ function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
     action(
       'Copy the packages that the target lacks',
       'server-copy-software',
-      ['stage "$software"'],
+      ['sync_meanwhile', 'stage "$software"'],
       "their layers, and dpkg's new status",
     ),
     action('Install and register the packages', 'server-software', [MOVER, INSTALL_SOFTWARE], 'empty'),
