@@ -15,7 +15,7 @@ import type { RunOutcome } from '../engine/recovery/run/manager/run-with-answers
 import { printCommand, printHowToResume, resumeArgs } from './how-to-resume.ts';
 import { toJsonLine } from './printable.ts';
 import { type AttendOptions, attendRuns } from './run-in-terminal/attend-runs.ts';
-import { askToClose } from './run-in-terminal/closing.ts';
+import { offerToClose } from './run-in-terminal/closing.ts';
 import { printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
@@ -95,7 +95,7 @@ async function offerToCloseIncident(
   if (state === 'aborted')
     printCommand(session, 'The incident remains open. To start another attempt, run:', ['recover', runbook.id]);
   if (state === 'succeeded' && total.recovered === total.of)
-    await askToClose(session, folder, incident.id, operator.name);
+    await offerToClose(session, folder, incident.id, operator.name);
 }
 
 /**

@@ -4,7 +4,6 @@ import { ErrorCode } from './errors.ts';
 import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
 import { OutageCorrection } from './outage-correction.ts';
-import { joinWithAnd, systemName } from './wording.ts';
 import { FailedTests } from './failed-backup.ts';
 
 /** Tabletop is not included, because it runs nothing and has no recovery time to measure. */
@@ -32,6 +31,14 @@ export const IncidentRun = z.object({
 });
 export type IncidentRun = z.infer<typeof IncidentRun>;
 
+/** The cutover that the systems of one server or cluster share. */
+export const Cutover = z.object({
+  runs: z.array(z.string()), // those that wait for it, in recovery order
+  unfinished: z.array(z.string()), // the other systems of the site that are not recovered
+  is_due: z.boolean(), // false while one of those is still on its way
+});
+export type Cutover = z.infer<typeof Cutover>;
+
 /** Why a system cannot continue without a person. */
 export const OperatorNeed = z.object({
   /** `failed-start` and `ended-run` are answered with `incident.start-system`, and the others in the run. */
@@ -41,6 +48,7 @@ export const OperatorNeed = z.object({
   text: z.string(), // the step's title, or the error with its fix
   /** Only for `failed-start`. With `waiting`, a reason lets the run start. */
   code: ErrorCode.optional(),
+  cutover: Cutover.optional(),
 });
 export type OperatorNeed = z.infer<typeof OperatorNeed>;
 
@@ -82,9 +90,9 @@ export const IncidentMember = z.object({
 });
 export type IncidentMember = z.infer<typeof IncidentMember>;
 
-/** A proxy or a database reaches its cutover before the applications that need it. */
-export const warnOfUnfinishedClients = (systems: readonly string[]): string =>
-  `Do not switch the users of ${joinWithAnd(systems.map(systemName))} yet. You are asked for that later.`;
+/** A shared cutover counts for its first run, once it is due. */
+export const isAskedNow = ({ run, cutover }: OperatorNeed): boolean =>
+  cutover === undefined || (cutover.is_due && cutover.runs[0] === run);
 
 /** One system on the critical path of an incident. */
 export const CriticalPathPart = z.object({

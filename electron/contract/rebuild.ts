@@ -224,12 +224,6 @@ export const PausedJob = z.object({
 });
 export type PausedJob = z.infer<typeof PausedJob>;
 
-/** Returns a sentence for each tunnel that the cutover starts. */
-export const announceTunnels = (paused: readonly PausedJob[]): string[] =>
-  paused.flatMap(({ name, effect }) =>
-    effect === 'tunnel' ? `The tunnel ${name} starts when you confirm the cutover. Test its address afterwards.` : [],
-  );
-
 /** The hand-over adds the destination, which is in the encrypted part of the snapshot. */
 export const WAL_ARCHIVE: PausedJob['backup'] = { destination: null, is_wal: true };
 

@@ -161,10 +161,10 @@ export const RUN_METHODS = {
   'incident.runs': { params: id.partial(), result: z.object({ runs: z.array(RunView) }) },
   /** The content of the first page of the incident's report, with its open action items and the secrets to rotate. */
   'incident.summary': { params: id, result: IncidentSummary },
-  /** The systems whose users must not be switched at this system's cutover. */
-  'incident.unfinished-clients': {
-    params: id.extend({ system: z.string().max(200) }),
-    result: z.object({ systems: z.array(z.string()) }),
+  /** A record of the cutover, as this laptop's name server has it. */
+  'incident.resolve-record': {
+    params: id.extend({ name: z.string().max(253), type: z.enum(['A', 'AAAA', 'CNAME']) }),
+    result: z.object({ values: z.array(z.string()) }),
   },
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },

@@ -32,7 +32,6 @@ it(
     });
 
     const first = sit('run', 'shop-restore', '--mode', 'live', '--what', 'The disk died');
-    await first.at('Operator (number or name)', '1');
     await first.at('Passphrase for', NINA.passphrase);
     await first.at('Incident start (UTC)', '10 min ago');
     await first.at('Not verified. This backup is 33 % of the usual size');

@@ -20,7 +20,6 @@ import { createNeed, NO_LINKS } from '../../electron/contract/links.ts';
 import { rehearseSystems } from '../../electron/engine/features/rehearsal/rehearse-systems.ts';
 import { listProvidedEarlier } from '../../electron/engine/features/start-incident/cluster-neighbours.ts';
 import { planIncident } from '../../electron/engine/features/start-incident/plan-incident.ts';
-import { incidentHandlers } from '../../electron/engine/window-api/incident-handlers.ts';
 
 useCheapScryptStandIn();
 
@@ -129,15 +128,10 @@ describe('with dependencies', () => {
       expect(await providedWith('git')).toEqual([[]]);
     }));
 
-  it("knows whose users must not be switched at a controller's cutover", async () => {
+  it("does not make an application wait for its controller's cutover", async () => {
     await start('git', 'nginx', '--to', 'kubernetes://dr', '--registry', REGISTRY);
-    await withFolder(async (folder) => {
-      const { id } = findPlan(folder, 'git').incident;
-      const conductor = new IncidentConductor(folder, { pace: 'auto' });
-      const handlers = incidentHandlers(folder, conductor, () => {});
-      const clientsOf = (system: string) => handlers['incident.unfinished-clients']({ id, system }).systems;
-      expect(['nginx', 'git'].map(clientsOf)).toEqual([['git'], []]);
-      await conductor.close();
+    await withFolder((folder) => {
+      expect(findPlan(folder, 'git').incident.plans.get('git-rebuild')?.before_cutover_of).toEqual(['nginx']);
     });
   });
 

@@ -12,7 +12,6 @@ import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
-import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
@@ -28,6 +27,7 @@ import { expectCleanData, liveThroughAttack, type RansomwareNight } from '../sup
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { TEXTS } from '../support/texts.ts';
 import { answerPrompt, enterToHide, enterToShow } from '../support/press-once.ts';
+import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
 const SLOW = { timeout: 900_000, interval: 300 };
@@ -88,36 +88,26 @@ it('in the terminal, with one command', LONG, async () => {
   const terminal = spawnInTerminal(args, { env: laptopEnv(), cwd: cli.folder, patienceMs: SLOW.timeout });
   const answers: Record<string, string> = {
     'New server (': `root@${empty.address}`,
-    'Operator (number or name)': '1',
     'Passphrase for Kim': PASSPHRASE,
-    'Credential file passphrase': PASSPHRASE,
     'Number or time': '',
     'Type yes to accept this key': 'yes',
-    'cut off from the network?': 'y',
-    'Start the recovery? [Y/n]': '',
+    'Start the recovery?': 'yes',
     'Type yes to confirm': 'yes',
-    'working again?': 'yes',
-    'How did you verify this?': '',
-    'empty line to finish': '',
   };
   const unwanted = ['Reason for starting anyway', 'Parameter to change', 'Select an action', 'Press Enter to'];
   const asked: string[] = [];
   for (;;) {
-    const question = await terminal.atAny([...Object.keys(answers), ...unwanted, 'To export the full report']);
+    const question = await terminal.atAny([...Object.keys(answers), ...unwanted, 'To close it later']);
+    expect(unwanted).not.toContain(question);
     if (!(question in answers)) break;
     asked.push(question);
     terminal.press(`${answers[question] ?? ''}\r`);
   }
-  terminal.press('\u0003');
   const { shown, status } = await terminal.end();
   expect(status, shown).toBe(0);
-  // Each system has its own cutover and its own answer at the end, and the report is signed.
-  const repeated = asked.filter((question, index) => asked.indexOf(question) < index);
-  expect(new Set(repeated), shown).toEqual(new Set(['Type yes to confirm', 'working again?', 'Passphrase for Kim']));
-  // A prompt is redrawn when another system needs the operator, so count the steps.
-  expect(shown.match(/Stage \d+, step \d+:/gu), shown).toHaveLength(3);
-  expect(shown.indexOf('Shop: run ')).toBeGreaterThan(shown.indexOf('── Login ──'));
-  expect(shown).toMatch(/── Shop ──\s+DNS records to change:\s+shop\.example\.com/u);
+  expect(asked, shown).toEqual([...new Set(asked)]);
+  expect(shown).toMatch(/Cutover of Login, Shop and Wiki.*DNS records to change:.*shop\.example\.com/su);
+  await cli.run('incident', 'close', '--by', 'Kim', '--recovered', 'yes');
   await expectCleanData(lab, empty);
   await expectTrueReport();
 });
@@ -191,7 +181,7 @@ async function answerUntil(page: Page, isThere: () => Promise<boolean>): Promise
     const { label } = await readPrompt(page);
     const isLocked = await unlock.isVisible();
     if (isLocked) await unlock.fill(PASSPHRASE, { timeout: 2_000 }).catch(() => {}); // Another run may have unlocked it.
-    if (isLocked || label.startsWith('Go to ') || label === NEXT_ACTION.confirmAsDone)
+    if (isLocked || label.startsWith('Go to ') || label === HANDOVER.confirm)
       await answerPrompt(page, async () => (await describePrompt()) !== prompt);
     return false;
   };

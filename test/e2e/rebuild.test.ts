@@ -510,7 +510,7 @@ describe('Tomas, with only the kit and two sheets', () => {
     expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
     expect
       .soft(await records.locator('td').allTextContents())
-      .toEqual([SHOP.hostName, 'A', old.address, fresh.address]);
+      .toEqual([SHOP.hostName, 'A', old.address, fresh.address, expect.any(String)]);
     expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
     await look('cutover');
     expect

@@ -1,7 +1,7 @@
 /** Prompts for the confirmations and reasons that all runs of a recovery share. */
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { blocksStart, type IncidentCheck } from '../../contract/incident-check.ts';
-import type { IncidentOutlook } from '../../contract/incident-start.ts';
+import type { IncidentOutlook, SystemOutlook } from '../../contract/incident-start.ts';
 import type { RunPreparation } from '../../contract/run-methods.ts';
 import { describeChange } from '../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
@@ -83,21 +83,9 @@ export async function askWhetherAttack(draft: StartDraft): Promise<void> {
   draft.request.is_attack = await askYesOrNo(draft, 'Was this an attack, so that secrets must be rotated?');
 }
 
-type FenceDraft = Pick<StartDraft, 'questions' | 'request' | 'check'>;
+type ConfirmedDraft = Pick<StartDraft, 'questions' | 'request' | 'check'>;
 
-/** A site that is not confirmed here is asked about again by its first run. */
-export async function askFences(draft: FenceDraft, outlook: IncidentOutlook, check: IncidentCheck): Promise<void> {
-  const { questions, request } = draft;
-  for (const { site } of outlook.sites.filter(({ needs_fence }) => needs_fence)) {
-    const probe = check.old_sites.find((one) => one.site === site);
-    if (probe !== undefined) questions.say(probe.text);
-    if (!(await askYesOrNo({ questions }, `Is ${site} stopped, or cut off from the network?`))) continue;
-    request.fenced = [...(request.fenced ?? []), site];
-    if (probe?.state === 'answers') await askWhileSiteAnswers(draft, site);
-  }
-}
-
-async function askWhileSiteAnswers(draft: FenceDraft, site: string): Promise<void> {
+async function askWhileSiteAnswers(draft: ConfirmedDraft, site: string): Promise<void> {
   const { questions, request } = draft;
   for (;;) {
     const probe = (await draft.check()).old_sites.find((one) => one.site === site);
@@ -111,27 +99,54 @@ async function askWhileSiteAnswers(draft: FenceDraft, site: string): Promise<voi
 }
 
 /** Production may have been compromised when a snapshot was taken. */
-export async function askReviews({ questions, request }: StartDraft, { systems }: IncidentOutlook): Promise<void> {
-  for (const { system, snapshot } of systems) {
-    // A snapshot that nobody has ever accepted has no changes to list. Its run shows what it starts.
-    if (snapshot?.needs_review !== true || snapshot.changes === null) continue;
-    questions.say(`The snapshot of ${systemName(system)} differs from the one that was last reviewed:`);
-    for (const change of snapshot.changes) questions.say(`  ${joinLines(describeChange(change))}`);
-    if (await askYesOrNo({ questions }, 'Are these changes expected?'))
-      request.reviewed = { ...request.reviewed, [system]: snapshot.id };
+function describeReview({ system, snapshot }: SystemOutlook): string[] {
+  if (snapshot?.changes == null)
+    return [
+      `Nobody has reviewed the snapshot of ${systemName(system)}. To see it, run: blackstart system snapshots ${system}`,
+    ];
+  return [
+    `The snapshot of ${systemName(system)} differs from the one that was last reviewed:`,
+    ...snapshot.changes.map((change) => `  ${joinLines(describeChange(change))}`),
+  ];
+}
+
+/** Enter is no answer here. It would either confirm something unread, or discard all earlier answers. */
+async function askExplicitly(questions: Questions, question: string): Promise<boolean> {
+  for (;;) {
+    const said = (await questions.line(`${question} (yes/no) `)).trim();
+    if (/^(?:y|yes|n|no)$/iu.test(said)) return /^y/iu.test(said);
   }
 }
 
-type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto' | 'transfer'>;
+/** One answer starts all systems, and confirms their fences and reviews. */
+export async function askToBegin(draft: ConfirmedDraft, outlook: IncidentOutlook, check: IncidentCheck): Promise<void> {
+  const { questions, request } = draft;
+  const sites = outlook.sites.flatMap(({ site, needs_fence }) => (needs_fence ? site : []));
+  const probes = check.old_sites.filter(({ site }) => sites.includes(site));
+  const changed = outlook.systems.filter(({ snapshot }) => snapshot?.needs_review);
+  const statements = sites.map((site) => `${site} is stopped, or cut off from the network`);
+  if (changed.length > 0) statements.push('you trust the snapshots above');
+  const facts = [...describeOrder(outlook), ...changed.flatMap(describeReview), ...probes.map(({ text }) => text)];
+  for (const line of ['', ...facts]) questions.say(line);
+  for (const statement of statements) questions.say(`By starting, you confirm that ${statement}.`);
 
-export async function askToBegin({ questions }: Pick<StartDraft, 'questions'>, outlook: Order, check: IncidentCheck) {
-  for (const line of ['', ...describeOrder(outlook)]) questions.say(line);
   // Each host key that is still listed was declined, so its target has not been checked.
   const isBlocked = blocksStart(check) || check.host_keys.length > 0;
   const question = isBlocked ? 'Not all targets passed the pre-flight check. Start anyway?' : 'Start the recovery?';
   await questions.discardTypedLines();
-  if (!(await askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes'))) throw new QuestionCancelled('declined');
+  const answer =
+    statements.length > 0
+      ? askExplicitly(questions, question)
+      : askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes');
+  if (!(await answer)) throw new QuestionCancelled('declined');
+
+  request.fenced = sites;
+  for (const { system, snapshot } of changed)
+    if (snapshot !== null) request.reviewed = { ...request.reviewed, [system]: snapshot.id };
+  for (const { site, state } of probes) if (state === 'answers') await askWhileSiteAnswers(draft, site);
 }
+
+type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto' | 'transfer'>;
 
 export function describeOrder({ systems, finish_at, is_within_rto, transfer }: Order): string[] {
   const names = (list: readonly string[]): string => list.map(systemName).join(', ');

@@ -6,6 +6,7 @@ import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { askPassphrase } from '../run-in-terminal/terminal-prompt.ts';
 import type { Session } from '../session.ts';
+import { tryOnOwnerlessFile } from '../../engine/data-folder/open/one-passphrase.ts';
 
 const HOW_TO_ENROLL = 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator';
 
@@ -51,6 +52,11 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
       'A live run requires an enrolled operator, but no people are enrolled on this laptop.',
       { hint: HOW_TO_ENROLL },
     );
+  const [only, ...others] = people;
+  if (only !== undefined && others.length === 0) {
+    questions.say(`If you are not ${only.name}, press Ctrl-C. ${HOW_TO_ENROLL}`);
+    return only.id;
+  }
   questions.say(`If you are not listed, press Ctrl-C. ${HOW_TO_ENROLL}`);
   for (;;) {
     const person = await chooseFrom({ questions }, people, 'Operator (number or name): ');
@@ -70,5 +76,6 @@ async function passphraseOf(questions: Questions, folder: DataFolder, named: str
     throw new EngineError('waiting', `The run was not started because the passphrase for ${person.name} is required.`, {
       hint: 'Run the command again and enter the passphrase.',
     });
+  await tryOnOwnerlessFile(folder.credentials, passphrase);
   return passphrase;
 }

@@ -30,6 +30,8 @@ import type { StartDraft } from './start-draft.ts';
 
 const LATEST_SHOWN = 4;
 const AROUND_PROPOSED = 2;
+const NOT_THE_LATEST =
+  'There are later backups. To select another restore point, start again with --restore-point TIME.';
 
 export async function askRestorePoint(draft: StartDraft): Promise<void> {
   const timeline = await draft.timeline();
@@ -90,7 +92,7 @@ function printLatestFindings(draft: StartDraft, timeline: RestoreTimeline): void
 }
 
 /** Does not prompt if the latest restore point is beyond doubt. */
-async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise<void> {
+async function chooseTime(draft: StartDraft, timeline: RestoreTimeline, isAfterTest = false): Promise<void> {
   const { questions, request } = draft;
   const proposed = proposeRestorePoint(timeline, await draft.plan());
   if (proposed === null) return;
@@ -101,6 +103,11 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise
   request.restore_point = proposed;
   const { warnings } = selectRestorePoint(timeline, proposed, draft.incidentStart());
   if (points.length === 1 || (best === 0 && warnings.length === 0)) return;
+  // The operator confirms a sound proposal together with the start.
+  if (draft.isSeveral && warnings.length === 0 && !isAfterTest) {
+    for (const line of [...describeSigns(timeline), NOT_THE_LATEST]) questions.say(joinLines(line));
+    return;
+  }
   const complete = findCompletePoint(timeline, proposed);
   for (const line of ['', ...describeSigns(timeline), 'Select a restore point.']) questions.say(joinLines(line));
   for (const [index, point] of points.entries())
@@ -113,7 +120,7 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise
     const at = number === undefined ? readTime(timeline, said) : points[Number(number) - 1]?.at;
     if (at === undefined) questions.say(`  "${said}" is neither a time nor a number from 1 to ${points.length}.`);
     else if (isTest === undefined) return void (request.restore_point = at);
-    else return chooseTime(draft, await testPoint(draft, at));
+    else return chooseTime(draft, await testPoint(draft, at), true);
   }
 }
 

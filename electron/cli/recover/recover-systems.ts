@@ -10,9 +10,7 @@ import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import {
-  askFences,
   askReasons,
-  askReviews,
   askToBegin,
   askWhetherAttack,
   describeOrder,
@@ -92,10 +90,11 @@ async function askBeforeRecovery(
   { isAttended }: { isAttended: boolean },
 ): Promise<void> {
   const { questions, folder, request, isSeveral } = draft;
+  // It comes first, because its passphrase may also unlock the backups.
+  Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   if (isAttended && isSeveral) await askTargets(draft);
   await askParams(session, draft);
   if (isAttended) await askImageSources(draft);
-  Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   await askIncidentStart(draft, { isScripted: !isAttended });
   if (isAttended && isSeveral) await askWhetherAttack(draft);
   await findDefaultPoint(draft, options, { isAttended });
@@ -107,11 +106,7 @@ async function askBeforeRecovery(
   await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);
   await askReasons(draft);
-  if (!isSeveral) return;
-  const outlook = await draft.outlook();
-  await askFences(draft, outlook, check);
-  await askReviews(draft, outlook);
-  await askToBegin(draft, outlook, check);
+  if (isSeveral) await askToBegin(draft, await draft.outlook(), check);
 }
 
 /** @throws EngineError if a system cannot start whatever its parameters are */

@@ -12,7 +12,7 @@ import { printIncident } from '../incident-text.ts';
 import { toJsonLine } from '../printable.ts';
 import type { DrivenRun } from '../run-in-terminal.ts';
 import type { AttendOptions } from '../run-in-terminal/attend-runs.ts';
-import { askToClose } from '../run-in-terminal/closing.ts';
+import { offerToClose } from '../run-in-terminal/closing.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { formatHandover } from '../handover-text.ts';
@@ -31,7 +31,7 @@ export async function reportIncident(
   const by = incident.operator?.name;
   if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs, options);
   else if (isInteractiveSession(session) && options.answers === undefined && incident.closed === null && by)
-    await askToClose(session, folder, incident.id, by);
+    await offerToClose(session, folder, incident.id, by);
   return status;
 }
 

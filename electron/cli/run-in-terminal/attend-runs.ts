@@ -1,7 +1,5 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
 import { dirname } from 'node:path';
-import { isOpen } from '../../contract/findings.ts';
-import { warnOfUnfinishedClients } from '../../contract/incident-view.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import { createTurns } from '../../engine/base/platform/turns.ts';
@@ -15,13 +13,11 @@ import { askOperator, nextStepNeedingPerson } from './operator.ts';
 import { Questions } from './questions.ts';
 import type { TerminalPrompt } from './terminal-prompt.ts';
 import { type WatchOptions, watchRuns } from './watch-runs.ts';
-import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 import { formatComparisons } from '../comparison-text.ts';
 import { toOneLine } from '../printable.ts';
-import { announceTunnels, DNS_TEXTS, type SiteHandover } from '../../contract/rebuild.ts';
-import { listUnfinishedClients } from '../../engine/recovery/incident/admit-run.ts';
-import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
 import { formatCutoverFindings } from '../handover-text.ts';
+import { CutoverPrompt, describeCutover } from './ask-cutover.ts';
+import { isAtCutover } from '../../contract/cutover.ts';
 
 export interface AttendOptions extends WatchOptions {
   answers?: string;
@@ -53,7 +49,7 @@ export async function attendRuns<T>(
   };
   const questions = new Questions(io);
   const prompt = { folder, terminal, questions, path: session.typedPath, signal, isBrief: options.isBrief === true };
-  const ask = options.namesSystems === true ? askInTurns(prompt) : (live: LiveRun) => askOperator(prompt, live);
+  const ask = askInTurns(prompt, options);
   const drive: Attendance['drive'] = (live, answers) => {
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
     announce(prompt, live, { ...options, isAsked });
@@ -119,43 +115,32 @@ function announce(
     terminal.progress('Commands are recorded in the run report. To print them as they run, use --verbose.');
 }
 
-function describeCutover(
-  { folder }: TerminalPrompt,
-  { runState: { created } }: LiveRun,
-  handover: SiteHandover,
-): string[] {
-  const incident = readIncidents(folder.journal).find(({ id }) => id === created.incident?.id);
-  const clients =
-    incident === undefined ? [] : listUnfinishedClients(incident, created.system, folder.runs.incidentStates());
-  return [
-    ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
-    ...announceTunnels(handover.paused),
-    ...describeActionItems(handover.action_items),
-    ...(clients.length === 0 ? [] : [warnOfUnfinishedClients(clients)]),
-  ];
-}
-
 /** While one system's question is open, the other runs continue. Leaving a question pauses only its own system. */
-function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean> {
+function askInTurns(prompt: TerminalPrompt, { namesSystems }: AttendOptions): (live: LiveRun) => Promise<boolean> {
   const { folder, terminal, questions, signal } = prompt;
   const takeTurn = createTurns();
+  const queued = new Set<LiveRun>();
+  const cutover = new CutoverPrompt(prompt, () => signal.aborted || queued.size > 0);
+  const waitsForCutover = ({ id }: LiveRun): boolean => isAtCutover(folder.runs.view(id));
   let asking: string | null = null;
   return (live) => {
+    if (waitsForCutover(live)) return takeTurn('prompt', async () => !waitsForCutover(live) || cutover.ask(live));
+    if (namesSystems !== true) return askOperator(prompt, live);
     const name = systemName(live.runState.created.system);
     if (asking !== null)
       questions.say(terminal.paint('amber', `${name} needs you next. To pause ${asking} and switch, press Ctrl-C.`));
+    queued.add(live);
     return takeTurn('prompt', async () => {
+      queued.delete(live);
       const view = folder.runs.view(live.id);
       const step = nextStepNeedingPerson(view);
       // An answer for another system may have settled this question too.
-      if (signal.aborted || !live.isOwned || step === null) return true;
+      if (signal.aborted || !live.isOwned || step === null || isAtCutover(view)) return true;
       asking = name;
       questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
-      // The output of the hand-over is not printed, but the cutover needs its DNS records and any port to forward.
-      const handover = step.waiting_for === 'confirmation' ? view.rebuild?.handover : null;
-      // All findings were printed after the comparison. Other systems' output may have pushed the open ones out of sight.
-      const open = formatCutoverFindings({ ...view, findings: view.findings?.filter(isOpen) ?? [] });
-      if (handover != null) questions.print([...open, ...describeCutover(prompt, live, handover)].join('\n'));
+      // A runbook can have a cutover of its own, and the output of the hand-over is not printed.
+      if (step.waiting_for === 'confirmation' && view.rebuild?.handover != null && view.restored_at === null)
+        questions.print(describeCutover(prompt, { runs: [live.id], unfinished: [] }).join('\n'));
       const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
       if (!goesOn && !signal.aborted)
         questions.say(`${name} is paused. Systems that do not depend on it continue; Ctrl-C stops them too.`);

@@ -5,7 +5,7 @@ import { listKeepOffers } from '../../contract/keep-offers.ts';
 import { listRebuildItems, listRolesToFix } from '../../contract/summarise-incident.ts';
 import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
-import { systemName } from '../../contract/wording.ts';
+import { systemName, joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { closeOutage } from '../../engine/features/tasks/close-outage.ts';
 import type { Session } from '../session.ts';
@@ -22,6 +22,18 @@ const ANSWERS: Readonly<Record<string, HealthCheckAnswer>> = {
   no: 'no',
 };
 
+/** After a cutover, the return to normal comes first, so nothing more is asked. */
+export async function offerToClose(session: Session, folder: DataFolder, id: string, by: string): Promise<void> {
+  if (folder.incidents.runs(id).some(({ rebuild }) => rebuild?.handover != null)) printHowToClose(session, id, by);
+  else await askToClose(session, folder, id, by);
+}
+
+function printHowToClose({ io, command }: Session, id: string, by: string): void {
+  const questions = new Questions(io);
+  questions.say('The incident remains open. To close it later, run:');
+  questions.print(`  ${command(['incident', 'close', id, '--by', by])}`);
+}
+
 /** @returns false if the user leaves the incident open */
 export async function askToClose(session: Session, folder: DataFolder, id: string, by: string): Promise<boolean> {
   const questions = new Questions(session.io);
@@ -34,28 +46,29 @@ export async function askToClose(session: Session, folder: DataFolder, id: strin
     if (thrown instanceof EngineError) questions.say(describeError(thrown));
     else if (!(thrown instanceof QuestionCancelled)) throw thrown;
   }
-  questions.say('The incident remains open. To close it later, run:');
-  questions.print(`  ${session.command(['incident', 'close', id, '--by', by])}`);
+  printHowToClose(session, id, by);
   return false;
+}
+
+async function askWhetherWorking(questions: Questions, systems: string[]): Promise<HealthCheckAnswer | undefined> {
+  const subject = `${systems.length === 1 ? 'Is' : 'Are'} ${joinWithAnd(systems.map(systemName))}`;
+  const said = await questions.line(`\n${subject} working again? (yes/partly/no; Enter to leave the incident open): `);
+  return ANSWERS[said.trim().toLowerCase()];
 }
 
 async function ask(questions: Questions, folder: DataFolder, id: string, by: string): Promise<boolean> {
   const runs = folder.incidents.runs(id);
   const answers: ClosingAnswers = { ...NOTHING_SAID, works: {}, open: [] };
   await questions.discardTypedLines();
-  for (const system of new Set(folder.incidents.show(id).members.map((member) => member.system))) {
-    const said =
-      ANSWERS[
-        (
-          await questions.line(
-            `\nIs ${systemName(system)} working again? (yes/partly/no; Enter to leave the incident open): `,
-          )
-        )
-          .trim()
-          .toLowerCase()
-      ];
-    if (said === undefined) return false;
-    answers.works[system] = said;
+  const sites = Map.groupBy(folder.incidents.show(id).members, ({ site, system }) => site ?? system);
+  for (const members of sites.values()) {
+    const systems = [...new Set(members.map(({ system }) => system))];
+    const ofSite = await askWhetherWorking(questions, systems);
+    for (const system of systems) {
+      const said = ofSite === 'partly' && systems.length > 1 ? await askWhetherWorking(questions, [system]) : ofSite;
+      if (said === undefined) return false;
+      answers.works[system] = said;
+    }
   }
   answers.note = (await questions.line('How did you verify this? (Enter to skip): ')).trim().slice(0, 300);
   for (const item of [...listRolesToFix(runs).map(describeCreatedRole), ...listRebuildItems(runs)])

@@ -10,7 +10,7 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import { needsInspection } from '../../engine/recovery/run/rules/next-actions.ts';
 
 /** Asks the user to answer the most urgent waiting step. Returns false if the user quits the run. */
-export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<boolean> {
+export async function askOperator(at: TerminalPrompt, live: LiveRun, given?: 'other-ways'): Promise<boolean> {
   // Wait for the engine to check an interrupted step before prompting about it.
   if (live.runState.order.some((one) => needsInspection(live.runState, one))) {
     await live.nextChange();
@@ -20,7 +20,7 @@ export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<bo
   const step = nextStepNeedingPerson(view);
   if (step === null) return true;
   try {
-    const first = await askStep(at, view, step);
+    const first = given ?? (await askStep(at, view, step));
     const said = first === 'other-ways' ? await chooseStepAction(at, view, step) : first;
     if (said === 'leave') return false;
     if (typeof said === 'object')

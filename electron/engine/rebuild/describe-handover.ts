@@ -1,5 +1,6 @@
 /** Describes what is left to do after a rebuild, as plain text. */
-import { announceTunnels, type KeptItem, type SiteHandover, DNS_TEXTS, KEPT_TEXTS } from '../../contract/rebuild.ts';
+import { type KeptItem, type SiteHandover, DNS_TEXTS, KEPT_TEXTS } from '../../contract/rebuild.ts';
+import { announceTunnels } from '../../contract/cutover.ts';
 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];

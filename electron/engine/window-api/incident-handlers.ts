@@ -8,8 +8,8 @@ import { checkIncident } from '../features/start-incident/check-incident.ts';
 import type { IncidentConductor } from '../features/start-incident/conductor.ts';
 import { prepareIncident } from '../features/start-incident/prepare-incident.ts';
 import { closeOutage } from '../features/tasks/close-outage.ts';
-import { listUnfinishedClients } from '../recovery/incident/admit-run.ts';
-import { readIncidents } from '../recovery/incident/read-incidents.ts';
+import { mergeHandovers } from '../../contract/cutover.ts';
+import { resolveRecord } from '../rebuild/resolve-record.ts';
 
 /** @param changed Called after every incident update. */
 export function incidentHandlers(folder: DataFolder, conductor: IncidentConductor, changed: () => void) {
@@ -37,11 +37,10 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
     'incident.runs': ({ id }) => ({ runs: incidents.runs(id).map((view) => withOwner(folder.runs, view)) }),
     'incident.summary': ({ id }) => folder.reports.summaryOfIncident(id),
-    'incident.unfinished-clients': ({ id, system }) => {
-      const incident = readIncidents(folder.journal).find((one) => one.id === id);
-      return {
-        systems: incident === undefined ? [] : listUnfinishedClients(incident, system, folder.runs.incidentStates()),
-      };
+    'incident.resolve-record': async ({ id, name, type }) => {
+      // The page must not be able to send anything else to the network.
+      const isListed = mergeHandovers(incidents.runs(id)).dns.some((record) => record.name === name);
+      return { values: isListed ? await resolveRecord(name, type) : [] };
     },
     'run.takeover': async ({ run, ...request }) => ({
       run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,

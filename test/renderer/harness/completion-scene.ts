@@ -47,7 +47,7 @@ const WAITING = { state: 'waiting', waiting_for: 'confirmation', finished_at: nu
 
 function runOf(system: string, scene: string): RunView {
   const hasTrouble = system === 'shop' && scene !== 'end';
-  const isWaiting = hasTrouble && scene === 'end-cutover';
+  const isWaiting = scene === 'end-cutover';
   const rows = hasTrouble ? [UNSTABLE, PAUSED] : [PAUSED];
   const comparison = {
     subject: 'live',
@@ -88,6 +88,7 @@ function runOf(system: string, scene: string): RunView {
 }
 
 function incidentOf(runs: readonly RunView[]): IncidentView {
+  const cutover = { runs: runs.map(({ id }) => id), unfinished: [], is_due: true };
   const times = { target_s: 14_400, achieved_s: 4_180, met: true, forecast_at: null };
   return {
     id: 'incident',
@@ -113,6 +114,10 @@ function incidentOf(runs: readonly RunView[]): IncidentView {
       begins_at: null,
       slack_s: null,
       despite: null,
+      site: 'srv1.night.example',
+      ...(finished_at === null && {
+        needs_operator: { kind: 'confirmation', run: id, step: 'cutover', text: 'Switch users', cutover },
+      }),
       run: {
         id,
         state,
@@ -180,6 +185,7 @@ export function completionAnswers(scene: string, home: HomeView): [string, unkno
   return [
     ['home.view', { ...home, open_runs: [], incidents: scene === 'end-closed' ? [] : [incident], normal: [progress] }],
     ['incident.view', incident],
+    ['incident.resolve-record', { values: ['192.0.2.1'] }],
     ['incident.runs', { runs }],
     ['incident.summary', summariseIncident(runs, null, nightFacts(SYSTEMS, { normal, action_items: [] }))],
     ['normal.view', { normal: { ...progress, items } }],

@@ -40,6 +40,12 @@ export async function unlockAsOwner({ credentials, deviceKey }: Laptop, id: stri
   bytes.fill(0);
 }
 
+/** The command line creates a credential file without an owner, and people often give it their own passphrase. */
+export async function tryOnOwnerlessFile(credentials: Credentials, passphrase: string): Promise<void> {
+  if (credentials.owner() !== null) return;
+  if (credentials.vault.state().kind === 'locked') await opensCredentialFile(credentials, passphrase);
+}
+
 /**
  * Unlocks the credential file, and the device key if one person's passphrase protects both.
  * @param passphrase remains owned by the caller

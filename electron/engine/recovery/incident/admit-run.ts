@@ -38,16 +38,6 @@ export const hasStartedServices = ({ order, aborted }: RunState): boolean =>
 export const hasHandedOver = ({ order, aborted }: RunState): boolean =>
   aborted === null && order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state === 'succeeded');
 
-/** Returns the systems that do not wait for the cutover of this one, and cannot take their users yet. */
-export function listUnfinishedClients(incident: IncidentRecord, system: string, runs: readonly RunState[]): string[] {
-  const up = runs
-    .filter((run) => run.created.incident?.id === incident.id && (hasHandedOver(run) || hasRecoveredSystem(run)))
-    .map(({ created }) => created.system);
-  return incident.members
-    .filter(({ runbook }) => incident.plans.get(runbook.id)?.before_cutover_of?.includes(system) === true)
-    .flatMap((member) => (up.includes(member.system) ? [] : member.system));
-}
-
 /** Returns the runbooks that a member still waits for. In a joint rehearsal, it waits for any result. */
 export function listAwaited(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): string[] {
   const { after = [] } = incident.members.find((member) => member.runbook.id === runbook) ?? {};

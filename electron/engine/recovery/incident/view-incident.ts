@@ -10,6 +10,7 @@ import { iso } from '../../../contract/wording.ts';
 import { viewConduct, viewMemberConduct } from './view-conduct.ts';
 import { listLeftDown } from './left-down.ts';
 import { isLateWithUpload } from '../../../contract/recovery-time.ts';
+import { joinCutovers } from './join-cutovers.ts';
 
 interface MemberProgress {
   member: MemberRecord;
@@ -60,7 +61,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
     closed: record.closed,
     ...(reported === undefined ? {} : { report_run: reported.id }),
     ...viewConduct(record),
-    members,
+    members: joinCutovers(record, members, runs),
     ...(down.length === 0 ? {} : { left_down: down }),
     total: totalOf(members, [...placed.values()], outage, record.closed !== null),
     critical: findCriticalPath(stretches, placed, outage),

@@ -1,6 +1,6 @@
 /** The banner for an open incident. It shows what is down and the remaining RTO, and links to the recovery. */
 import type { HomeView } from '../../../../electron/contract/home.ts';
-import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { type IncidentView, isAskedNow } from '../../../../electron/contract/incident-view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -15,7 +15,7 @@ export function OutageBanner({ view, outage }: { view: HomeView; outage: Inciden
   const since = Math.max(0, (now - Date.parse(outage.outage_at)) / 1000);
   const targets = down.flatMap(({ target_s }) => target_s ?? []);
   const target = targets.length === 0 ? null : Math.min(...targets);
-  const waiting = outage.members.filter(({ needs_operator }) => needs_operator !== undefined);
+  const waiting = outage.members.filter(({ needs_operator: need }) => need !== undefined && isAskedNow(need));
   const isLeft = outage.needs_resume === true;
   return (
     <section className={`notice c-${tone} outage-banner`} aria-label={OPEN_WORK.outage(outage.title)}>

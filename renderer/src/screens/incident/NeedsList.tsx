@@ -4,10 +4,10 @@ import type { IncidentMember, IncidentView } from '../../../../electron/contract
 import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { useNow } from '../../use-now.ts';
-import { formatHourMinute, systemName } from '../../wording.ts';
+import { formatHourMinute } from '../../wording.ts';
 import { comingStops } from '../run/lines/line-steps.ts';
 import { hasFailed, listHeld, listWaiting } from './members.ts';
-import { describeHeld, describeMember, describeNeed, NEEDS } from './texts.ts';
+import { describeHeld, describeMember, describeNeed, nameAsker, NEEDS } from './texts.ts';
 import type { IncidentRuns } from './use-incident.ts';
 
 const SHOWN_STOPS = 4;
@@ -36,7 +36,7 @@ function Need({ incident, runs, member, shown, onSelect }: NeedsListProps & { me
       onClick={() => onSelect(member)}
     >
       <Glyph tone={tone} size={24} />
-      <b className="cut">{systemName(member.system)}</b>
+      <b className="cut">{nameAsker(member)}</b>
       <span className="tx med nw">{describeNeed(member, runs.get(member.run?.id ?? '')?.view)}</span>
       <span className="what few-lines t2">{describeMember(incident, member)}</span>
       {held.length > 0 && <span className={tone === 'red' ? 'what tx' : 'what t3'}>{describeHeld(held)}</span>}

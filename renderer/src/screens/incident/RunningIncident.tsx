@@ -4,7 +4,6 @@ import type { IncidentMember, IncidentView } from '../../../../electron/contract
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { systemName } from '../../wording.ts';
 import { ResumeRunDialog } from '../run/dialogs/ResumeDialog.tsx';
 import type { NextAction } from '../run/next-action.ts';
 import { RunClocksPanel } from '../run/RunClocksPanel.tsx';
@@ -18,9 +17,10 @@ import { EmptyPanel, InterruptedPanel, MemberPanel } from './MemberPanel.tsx';
 import { hasFailed, listHeld } from './members.ts';
 import { NeedsList } from './NeedsList.tsx';
 import { SystemRows } from './SystemRows.tsx';
-import { describeHeld, describeTarget, INCIDENT } from './texts.ts';
+import { describeHeld, describeTarget, nameAsker, INCIDENT } from './texts.ts';
 import type { IncidentRuns } from './use-incident.ts';
 import { useShownMember } from './use-shown-member.ts';
+import { CutoverContext } from '../run/questions/CutoverQuestion.tsx';
 
 interface SharedProps {
   incident: IncidentView;
@@ -137,7 +137,7 @@ function MemberHeading({ incident, member, other, children }: MemberHeadingProps
   const held = hasFailed(member) ? listHeld(incident, member) : [];
   return (
     <div className="member-heading">
-      <b className="semi cut">{systemName(member.system)}</b>
+      <b className="semi cut">{nameAsker(member)}</b>
       <span className="cut t3">{describeTarget(incident, member)}</span>
       <span className="grow" />
       {held.length > 0 && <span className="cut med tx c-red">{describeHeld(held)}</span>}
@@ -161,6 +161,9 @@ function MemberRun(props: MemberRunProps) {
   const view = run.view ?? known.view;
   const controls = useRunControls(run, view, { idle, onHandOver: () => onDialog({ kind: 'handover' }) });
   const reminders = <RunReminders controls={controls} />;
+  const cutover = incident.members.find((one) => one.run?.id === view.id)?.needs_operator?.cutover;
+  const isShared = incident.members.length > 1 && incident.state === 'open';
+  const atCutover = cutover?.runs.flatMap((id) => runs.get(id)?.view ?? []) ?? [];
   const { onResumed } = run;
   const resumed = (isResumed: boolean): void => {
     onResumed?.(isResumed);
@@ -177,7 +180,9 @@ function MemberRun(props: MemberRunProps) {
           {reminders}
         </IncidentClocks>
       )}
-      <RunPanes controls={controls} list={list} heading={heading} isCovered={isCovered} hasActions />
+      <CutoverContext value={isShared ? { cutover, runs: atCutover } : null}>
+        <RunPanes controls={controls} list={list} heading={heading} isCovered={isCovered} hasActions />
+      </CutoverContext>
       {onResumed !== null && <Resuming incident={incident} runs={runs} run={run} view={view} onClose={resumed} />}
     </>
   );

@@ -1,5 +1,10 @@
 /** Pure functions that decide which system of an incident needs the operator, and which one is shown. */
-import { hasOpenRun, type IncidentMember, type IncidentView } from '../../../../electron/contract/incident-view.ts';
+import {
+  hasOpenRun,
+  type IncidentMember,
+  type IncidentView,
+  isAskedNow,
+} from '../../../../electron/contract/incident-view.ts';
 
 type Members = Pick<IncidentView, 'members'>;
 
@@ -9,9 +14,11 @@ export function hasFailed({ state, run, needs_operator }: IncidentMember): boole
 
 /** A system that was only listed, as by `incident open`, does not start by itself. */
 export function needsOperator({ needs_operator: need, state, is_planned }: IncidentMember): boolean {
-  if (need !== undefined) return need.kind !== 'third-party';
+  if (need !== undefined) return need.kind !== 'third-party' && isAskedNow(need);
   return state === 'ended' || (state === 'ready' && is_planned !== true);
 }
+
+const awaitsNeighbours = ({ needs_operator: need }: IncidentMember): boolean => need?.cutover?.is_due === false;
 
 /** Returns the systems that cannot start until this one has recovered, directly or through others. */
 export function listHeld({ members }: Members, { runbook }: IncidentMember): IncidentMember[] {
@@ -43,9 +50,11 @@ export interface Shown {
 export function chooseShown(incident: IncidentView, shown: Shown, isAtKeys: boolean): IncidentMember | undefined {
   const { members } = incident;
   const [waiting] = listWaiting(incident);
-  const running = members.find(hasOpenRun);
+  const running = members.find((one) => hasOpenRun(one) && !awaitsNeighbours(one));
   const member = members.find(({ runbook }) => runbook === shown.runbook);
   if (member === undefined) return waiting ?? running ?? members[0];
+  // Enter does nothing before the cutover is due.
+  if (awaitsNeighbours(member) && !shown.isPinned && !isAtKeys) return waiting ?? running ?? member;
   const hasQuestion = needsOperator(member) || member.run?.current?.waiting_for != null;
   if (hasQuestion || shown.isPinned || isAtKeys) return member;
   if (waiting !== undefined) return shown.wasOffered ? member : waiting;

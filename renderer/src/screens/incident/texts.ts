@@ -9,6 +9,7 @@ import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
 import type { IncidentRuns } from './use-incident.ts';
+import { CUTOVER_TEXTS } from '../../../../electron/contract/cutover.ts';
 
 export const LOADING = { title: 'Incident', loading: 'Loading incident…' };
 
@@ -87,6 +88,7 @@ const NEED_LABELS: Readonly<Record<OperatorNeed['kind'], string>> = {
 
 export function describeNeed({ needs_operator: need, state }: IncidentMember, view: RunView | undefined): string {
   if (need === undefined) return state === 'ended' ? NEED_LABELS['ended-run'] : 'Ready to start';
+  if (need.cutover !== undefined) return 'Cutover';
   const step = view?.steps.find(({ id }) => id === need.step);
   if (step !== undefined && isDeferredStepDue(step)) return 'Deferred step';
   return need.kind === 'start' && step?.destructive !== undefined ? 'Destructive command' : NEED_LABELS[need.kind];
@@ -114,6 +116,7 @@ function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): Sta
 
 export function memberStatusLabel(incident: IncidentView, member: IncidentMember, view?: RunView): StatusLabel {
   if (member.needs_operator?.kind === 'failed-start') return { word: 'Start failed', shape: 'failed', tone: 'red' };
+  if (member.needs_operator?.cutover?.is_due === false) return { word: 'Waiting', shape: 'blocked', tone: 'grey' };
   switch (member.state) {
     case 'blocked':
       return { word: 'Waiting', shape: 'blocked', tone: 'grey' };
@@ -134,6 +137,11 @@ function nameLacking({ members }: IncidentView, lacking: readonly string[]): str
   return nameSystems(members.filter(({ runbook }) => lacking.includes(runbook)));
 }
 
+/** A shared cutover goes by the name of its server or cluster. */
+export function nameAsker({ system, site, needs_operator: need }: IncidentMember): string {
+  return site !== undefined && (need?.cutover?.runs.length ?? 0) > 1 ? site : systemName(system);
+}
+
 export const describeHeld = (held: readonly IncidentMember[]): string => `Holds up ${nameSystems(held)}`;
 
 export function describeTarget({ mode }: IncidentView, { target, site }: IncidentMember): string {
@@ -146,6 +154,7 @@ export function describeMember(incident: IncidentView, member: IncidentMember): 
   const { state, run, lacking, recovered_at, needs_operator: need } = member;
   if (need?.kind === 'failed-start') return 'The run could not start';
   if (state === 'ended') return 'The run ended without recovering the system';
+  if (need?.cutover?.is_due === false) return CUTOVER_TEXTS.held(need.cutover.unfinished);
   if (need !== undefined) return need.text;
   if (state === 'blocked') return `Waiting for ${nameLacking(incident, lacking)}`;
   if (state === 'ready') return 'Not started yet';

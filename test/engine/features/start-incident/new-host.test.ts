@@ -8,7 +8,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { QuestionCancelled } from '../../../../electron/cli/question-cancelled.ts';
-import { askFences, askToBegin } from '../../../../electron/cli/recover/ask-confirmations.ts';
+import { askToBegin } from '../../../../electron/cli/recover/ask-confirmations.ts';
 import { Questions } from '../../../../electron/cli/run-in-terminal/questions.ts';
 import type { ProcessContext } from '../../../../electron/cli/terminal.ts';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
@@ -120,7 +120,11 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     const stderr = new PassThrough();
     const questions = new Questions(z.custom<ProcessContext>().parse({ stdin, stderr, env: {}, cwd: at() }));
     stderr.on('data', (text) => String(text).includes('Start anyway? [y/N]') && stdin.write('\n'));
-    const afterDecliningKey = askToBegin({ questions }, await prepareIncident(folder, request), check);
+    const afterDecliningKey = askToBegin(
+      { questions, request: { ...START, ...request }, check: async () => check },
+      await prepareIncident(folder, request),
+      check,
+    );
     await expect(afterDecliningKey).rejects.toBeInstanceOf(QuestionCancelled);
 
     const { id } = await conductor.start({ ...START, ...request });
@@ -179,13 +183,13 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     let shown = '';
     stderr.on('data', (text) => {
       shown += String(text);
-      if (String(text).includes('cut off')) stdin.write('y\n');
+      if (String(text).includes('(yes/no)')) stdin.write('y\n');
     });
     const questions = new Questions(z.custom<ProcessContext>().parse({ stdin, stderr, env: {}, cwd: at() }));
     const start = { ...START, ...request };
-    await askFences({ questions, request: start, check }, outlook, before);
+    await askToBegin({ questions, request: start, check }, outlook, before);
     expect(shown).toMatch(/still answers.*cut off/su);
-    expect(start).toEqual({ ...START, ...request, fenced: [site] });
+    expect(start).toEqual({ ...START, ...request, fenced: [site], reviewed });
 
     await folder.runs.executeCommand(runOf('shop').id, { do: 'confirm', step: 'fence' });
     await recovered(...SYSTEMS);

@@ -7,8 +7,7 @@ import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
 import { splitStatement } from '../../../../../electron/contract/run/confirm-statement.ts';
-import { CutoverChanges, CutoverFindings } from '../rebuild/CutoverChanges.tsx';
-import { RunComparison } from '../../comparison/RunComparison.tsx';
+import { CutoverDetails } from '../rebuild/CutoverDetails.tsx';
 
 /** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
 export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
@@ -56,8 +55,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
-      {isCutover && run.view !== null && <CutoverFindings view={run.view} />}
-      {isCutover && run.view !== null && <RunComparison view={run.view} />}
+      {isCutover && run.view !== null && <CutoverDetails runs={[run.view]} />}
       <h2 className="s16">{QUESTION.confirmThat(statement)}</h2>
       {items.length > 0 && (
         <ul className="bullets stack">
@@ -66,7 +64,6 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
           ))}
         </ul>
       )}
-      {isCutover && run.view !== null && <CutoverChanges view={run.view} />}
       {asks.checklist.length > 0 && (
         <div className="ticks">
           {asks.checklist.map((item, index) => (

@@ -14,6 +14,8 @@ import { NotifyForm } from '../comms/NotifyForm.tsx';
 import { useNotificationDraft } from '../comms/notification-draft.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { HostKeyQuestion } from './HostKeyQuestion.tsx';
+import { isAtCutover } from '../../../../../electron/contract/cutover.ts';
+import { CutoverQuestion } from './CutoverQuestion.tsx';
 
 export function StepQuestion({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
   const { asks } = step;
@@ -21,6 +23,7 @@ export function StepQuestion({ run, view, step }: { run: RunSession; view: RunVi
     case 'decision':
       return asks?.kind === 'decide' ? <DecideQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'confirmation':
+      if (isAtCutover(view)) return <CutoverQuestion run={run} view={view} />;
       return asks?.kind === 'manual' ? <ManualQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'attestation':
       return asks?.kind === 'attest' ? <AttestQuestion run={run} step={step.id} asks={asks} /> : null;

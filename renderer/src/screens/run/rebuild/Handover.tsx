@@ -7,8 +7,18 @@ import { Table } from '../../../components/Table.tsx';
 import { formatDnsRecords } from './rebuild-facts.ts';
 import { HANDOVER } from './texts.ts';
 import './rebuild.css';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { RecordState } from './RecordState.tsx';
 
-export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPending: boolean }) {
+interface DnsRecordsProps {
+  dns: SiteHandover['dns'];
+  isPending: boolean;
+  /** The runs that wait for their cutover. */
+  runs?: readonly RunView[];
+}
+
+export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
+  const incident = runs[0]?.incident?.id;
   const [isCopied, setCopied] = useState(false);
   const copy = dns.length > 0 && (
     <CopyButton text={formatDnsRecords(dns)} onCopied={() => setCopied(true)}>
@@ -20,13 +30,18 @@ export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPen
       {dns.length === 0 ? (
         <p className="body t2">{DNS_TEXTS.none}</p>
       ) : (
-        <Table columns={DNS_TEXTS.columns}>
+        <Table columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.seen]}>
           {dns.map(({ name, type, old, new: now }) => (
-            <tr key={`${name} ${type}`}>
+            <tr key={`${name} ${type} ${now}`}>
               <td className="med">{name}</td>
               <td className="t2 nw">{type}</td>
               <td className={old === '' ? 't2' : 'mono t2'}>{old || DNS_TEXTS.noOld}</td>
               <td className={now === '' ? 'med' : 'mono semi'}>{now || DNS_TEXTS.noNew}</td>
+              {incident !== undefined && (
+                <td>
+                  <RecordState incident={incident} record={{ name, type, old, new: now }} />
+                </td>
+              )}
             </tr>
           ))}
         </Table>

@@ -1,5 +1,6 @@
 /** UI strings for the handover and the result of a rebuild. */
 import type { RebuildVerb, Site } from '../../../../../electron/contract/rebuild.ts';
+import { pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const HANDOVER = {
   dns: 'DNS records',
@@ -8,6 +9,14 @@ export const HANDOVER = {
   copied: 'Copied',
   findings: 'Findings',
   itemsAtCutover: 'Action items',
+  effects: 'When you confirm',
+  confirm: 'Confirm cutover',
+  notDue: 'The cutover follows when the other systems are ready.',
+  early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
+  seen: 'As this laptop sees it',
+  noAnswer: 'No answer',
+  switched: 'Switched',
+  still: (values: readonly string[]) => `Still ${values.join(', ')}`,
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],
   noItems: (hasList: boolean) => `No ${hasList ? 'other ' : ''}action items are open.`,

@@ -1,0 +1,113 @@
+/** Asks once for the cutover of all systems of a server or cluster. */
+import { isDeepStrictEqual } from 'node:util';
+import type { TerminalPrompt } from './terminal-prompt.ts';
+import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
+import type { Cutover } from '../../contract/incident-view.ts';
+import { askOperator } from './operator.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { describeError } from '../../contract/errors.ts';
+import { CUTOVER_TEXTS, CUTOVER_STEP, mergeHandovers, describeEffects } from '../../contract/cutover.ts';
+import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
+import { toOneLine } from '../printable.ts';
+import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
+import { DNS_TEXTS } from '../../contract/rebuild.ts';
+
+const LOOK_EVERY_MS = 1_000;
+
+export class CutoverPrompt {
+  readonly #at: TerminalPrompt;
+  readonly #mustYield: () => boolean;
+  /** The runs whose cutover the operator has left. */
+  readonly #left = new Set<string>();
+
+  /** @param mustYield Whether another question waits for the terminal. */
+  constructor(at: TerminalPrompt, mustYield: () => boolean) {
+    this.#at = at;
+    this.#mustYield = mustYield;
+  }
+
+  /** Returns false if the operator pauses the run. It returns true without an answer when there is news. */
+  async ask(live: LiveRun): Promise<boolean> {
+    if (this.#left.has(live.id)) return false;
+    if (this.#mustYield()) return true;
+    const cutover = this.#findNext(live);
+    if (cutover === undefined) return askOperator(this.#at, live);
+    try {
+      if (cutover.is_due || (await this.#offerEarly(live, cutover))) return await this.#confirm(live, cutover);
+    } catch (thrown) {
+      if (thrown instanceof QuestionCancelled) for (const run of cutover.runs) this.#left.add(run);
+      else this.#at.questions.say(describeError(thrown));
+    }
+    return true;
+  }
+
+  /** A cutover that is due comes first, also that of another server. */
+  #findNext({ runState }: LiveRun): Cutover | undefined {
+    const { incidents, runs } = this.#at.folder;
+    const { incident } = runState.created;
+    const members = incident === undefined ? [] : incidents.show(incident.id).members;
+    const open = members
+      .flatMap(({ needs_operator: need }) => need?.cutover ?? [])
+      .map((one) => ({ ...one, runs: one.runs.filter((id) => runs.live(id) !== null && !this.#left.has(id)) }))
+      .filter((one) => one.runs.length > 0);
+    return open.find(({ is_due }) => is_due) ?? open[0];
+  }
+
+  /** The offer needs no answer, and is withdrawn when anything about the cutover changes. */
+  async #offerEarly(live: LiveRun, cutover: Cutover): Promise<boolean> {
+    const { folder, questions, signal } = this.#at;
+    const outdated = new AbortController();
+    let hasNews = false;
+    const unsubscribe = folder.journal.subscribe(() => (hasNews = true));
+    const timer = setInterval(() => {
+      if (this.#mustYield() || (hasNews && !isDeepStrictEqual(this.#findNext(live), cutover))) outdated.abort();
+      hasNews = false;
+    }, LOOK_EVERY_MS);
+    try {
+      const offer = `${CUTOVER_TEXTS.held(cutover.unfinished)}\nNo action needed (e switches the finished systems early): `;
+      const said = await questions.line(offer, AbortSignal.any([signal, outdated.signal]));
+      return said.trim().toLowerCase() === 'e';
+    } catch (thrown) {
+      if (outdated.signal.aborted) return false;
+      throw thrown;
+    } finally {
+      clearInterval(timer);
+      unsubscribe();
+    }
+  }
+
+  async #confirm(live: LiveRun, cutover: Cutover): Promise<boolean> {
+    const { folder, questions, signal } = this.#at;
+    questions.print(describeCutover(this.#at, cutover).join('\n'));
+    await questions.discardTypedLines();
+    const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
+    if (said === '?') return askOperator(this.#at, live, 'other-ways');
+    if (/^y(?:es)?$/iu.test(said))
+      for (const run of cutover.runs) await folder.runs.executeCommand(run, { do: 'confirm', step: CUTOVER_STEP });
+    return true;
+  }
+}
+
+/** All findings were printed after the comparison. Other systems' output may have pushed the open ones out of sight. */
+export function describeCutover(
+  { folder, terminal }: TerminalPrompt,
+  { runs, unfinished }: Omit<Cutover, 'is_due'>,
+): string[] {
+  const views = runs.map((id) => folder.runs.view(id));
+  const systems = views.map(({ system }) => system);
+  const handover = mergeHandovers(views);
+  const findings = findingsFor(
+    'cutover',
+    views.flatMap((view) => view.findings ?? []),
+  ).filter(isOpen);
+  return [
+    '',
+    terminal.paint('bold', CUTOVER_TEXTS.title(systems)),
+    ...findings.map((one) => toOneLine(`  ${nameOwners(one)}: ${labelOf(one)}. ${describeFinding(one)}`)),
+    ...describeActionItems(handover.action_items),
+    ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
+    ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
+    ...describeEffects(handover),
+    CUTOVER_TEXTS.statement(systems),
+  ];
+}

@@ -1,0 +1,52 @@
+/** The systems of one server or cluster share their cutover. Each run still records its own confirmation. */
+import type { SiteHandover } from './rebuild.ts';
+import type { RunView } from './run.ts';
+import { joinWithAnd, systemName } from './wording.ts';
+
+export const CUTOVER_STEP = 'cutover';
+
+/** A cutover with a checklist or evidence of its own is confirmed by itself. */
+export function isAtCutover({ mode, rebuild, steps }: RunView): boolean {
+  const [step, ...others] = steps.filter(({ waiting_for }) => waiting_for !== null);
+  if (mode !== 'live' || rebuild === undefined || step?.id !== CUTOVER_STEP || others.length > 0) return false;
+  const { asks, waiting_for } = step;
+  return (
+    waiting_for === 'confirmation' && asks?.kind === 'manual' && asks.checklist.length === 0 && asks.evidence === null
+  );
+}
+
+/** A proxy and its applications name the same records. */
+export function mergeHandovers(runs: readonly RunView[]): SiteHandover {
+  const all = runs.flatMap(({ rebuild }) => rebuild?.handover ?? []);
+  const records = all.flatMap(({ dns }) => dns).map((one) => [`${one.name} ${one.type} ${one.new}`, one] as const);
+  return {
+    dns: [...new Map(records).values()],
+    paused: all.flatMap(({ paused }) => paused),
+    action_items: [...new Set(all.flatMap(({ action_items }) => action_items))],
+  };
+}
+
+export const announceTunnels = (paused: SiteHandover['paused']): string[] =>
+  paused.flatMap(({ name, effect }) =>
+    effect === 'tunnel' ? `The tunnel ${name} starts when you confirm the cutover. Test its address afterwards.` : [],
+  );
+
+/** Says what the confirmation starts, and what it does not. */
+export function describeEffects({ paused }: SiteHandover): string[] {
+  const jobs = paused.flatMap(({ name, effect }) => (effect === 'tunnel' || effect === 'login' ? [] : name));
+  return [
+    ...announceTunnels(paused),
+    ...(jobs.length === 0 ? [] : [`Paused until the return to normal: ${joinWithAnd([...new Set(jobs)])}.`]),
+  ];
+}
+
+const nameAll = (systems: readonly string[]): string => joinWithAnd(systems.map(systemName));
+
+export const CUTOVER_TEXTS = {
+  title: (systems: readonly string[]) => `Cutover of ${nameAll(systems)}`,
+  held: (unfinished: readonly string[]) => `The cutover waits for ${nameAll(unfinished)}.`,
+  leftOut: (unfinished: readonly string[]) =>
+    `Not ready yet: ${nameAll(unfinished)}. Keep their DNS records, also a shared one, until their own cutover.`,
+  statement: (systems: readonly string[]) =>
+    `Confirm when users reach the new site. That stops the clock for ${nameAll(systems)}.`,
+};

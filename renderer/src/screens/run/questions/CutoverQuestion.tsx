@@ -1,0 +1,45 @@
+/** One confirmation switches all systems of a server or cluster. */
+import { createContext, useContext } from 'react';
+import { CUTOVER_STEP, CUTOVER_TEXTS } from '../../../../../electron/contract/cutover.ts';
+import type { Cutover } from '../../../../../electron/contract/incident-view.ts';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { Notice } from '../../../components/StatusLabels.tsx';
+import { useAction, useEngine } from '../../../engine-context.ts';
+import { CutoverDetails } from '../rebuild/CutoverDetails.tsx';
+import { HANDOVER } from '../rebuild/texts.ts';
+import { useStepForm } from '../step-form.ts';
+import type { RunSession } from '../use-run.ts';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+
+/** Null on the screen of a single run. The incident's view, and so `cutover`, can arrive later than the run's. */
+export const CutoverContext = createContext<{ cutover: Cutover | undefined; runs: RunView[] } | null>(null);
+
+const CONFIRM = { do: 'confirm', step: CUTOVER_STEP } as const;
+
+export function CutoverQuestion({ run, view }: { run: RunSession; view: RunView }) {
+  const { client } = useEngine();
+  const shared = useContext(CutoverContext);
+  const { is_due: isDue = shared === null, unfinished = [] } = shared?.cutover ?? {};
+  const runs = shared?.cutover === undefined ? [view] : shared.runs;
+  const confirm = useAction(async () => {
+    if (view.resumable === true && !(await run.resume())) return;
+    await Promise.all(runs.map(({ id }) => client.call('run.command', { run: id, command: CONFIRM })));
+  });
+  useStepForm(HANDOVER.confirm, isDue ? null : HANDOVER.notDue, () => void confirm.run());
+  return (
+    <section className="ask cutover">
+      <h2 className="s16">{isDue ? CUTOVER_TEXTS.statement(runs.map(({ system }) => system)) : HANDOVER.notDue}</h2>
+      <ErrorMessage error={confirm.error} />
+      {unfinished.length > 0 && (
+        <Notice tone="amber">
+          <div className="row">
+            <span className="grow">{CUTOVER_TEXTS.leftOut(unfinished)}</span>
+            {!isDue && <Button onPress={confirm.run}>{HANDOVER.early(runs.length)}</Button>}
+          </div>
+        </Notice>
+      )}
+      <CutoverDetails runs={runs} />
+    </section>
+  );
+}
