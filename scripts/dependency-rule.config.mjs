@@ -28,7 +28,7 @@ const LAYERS = [
   ['recovery', 'run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
-  ['features', 'test-targets start-incident rehearsal'],
+  ['features', 'server-login test-targets start-incident rehearsal'],
   ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
   ['features', 'tasks lost-server add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
   ['window-api', ''],

@@ -10,6 +10,15 @@ export const HostParams = z.object({
 });
 export type HostParams = z.infer<typeof HostParams>;
 
+/** A login for which the host accepts none of this laptop's keys. `port` and `via` are empty for the default. */
+export const RefusedLogin = z.object({ destination: z.string(), port: z.string(), via: z.string() });
+export type RefusedLogin = z.infer<typeof RefusedLogin>;
+
+export const nameLogin = ({ destination, port }: RefusedLogin): string => formatHostAddress(destination, port);
+
+export const describeLoginKey = (login: RefusedLogin, file: string): string =>
+  `The key file ${file} now logs in to ${nameLogin(login)}. Keep it, and use it with ssh -i.`;
+
 const ADDRESS = /^(?:ssh:\/\/)?(?:(\w[\w.+@-]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?\/?$/iu;
 
 /** Parses [ssh://][USER@]HOST[:PORT]. The port is empty for the default. Returns null for anything else. */

@@ -4,6 +4,7 @@ import { HostKey } from './host-key.ts';
 import { TargetFinding } from './place-tests.ts';
 import type { PrerequisiteState } from './prerequisites.ts';
 import { OldSiteProbe, RebuildCheck } from './rebuild.ts';
+import { RefusedLogin } from './host-address.ts';
 
 export const SystemCheck = z.object({
   system: z.string(),
@@ -34,6 +35,8 @@ export const IncidentCheck = z.object({
   conflicts: z.array(TargetConflict),
   /** Each key that must be accepted before its host can be checked. */
   host_keys: z.array(HostKey),
+  /** The new servers that need a password or a key file. */
+  refused_logins: z.array(RefusedLogin).optional(),
   /** Only the old sites of rebuilds. */
   old_sites: z.array(OldSiteCheck),
   /** The backups that were not found, and as warnings those whose restore point has findings. */

@@ -4,6 +4,7 @@ import type { CopySlot } from './copies.ts';
 import { HostKey } from './host-key.ts';
 import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
+import { RefusedLogin } from './host-address.ts';
 
 export const TargetFinding = z.object({
   about: z.enum(['room', ...RebuildFinding.shape.about.options]),
@@ -11,6 +12,7 @@ export const TargetFinding = z.object({
   words: z.string(),
   /** The login was not tried, because this key has not been accepted. */
   host_key: HostKey.optional(),
+  refused: RefusedLogin.optional(),
 });
 export type TargetFinding = z.infer<typeof TargetFinding>;
 

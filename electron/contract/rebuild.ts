@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { HostKey } from './host-key.ts';
 import { SnapshotChange, SnapshotId } from './snapshot.ts';
 import { ProductionComparison } from './production-comparison.ts';
+import { RefusedLogin } from './host-address.ts';
 
 /** The values of `do` in a `rebuild` step, in the order of a rebuild. */
 export const RebuildVerb = z.enum([
@@ -132,6 +133,7 @@ export const RebuildFinding = z.object({
   packages: z.array(z.string()).optional(),
   /** The target gets the jobs of a server system, but none of its software. */
   is_jobs_only: z.literal(true).optional(),
+  refused: RefusedLogin.optional(),
 });
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 

@@ -20,6 +20,8 @@ export const REBUILT_SITE_METHODS = {
     params: z.strictObject({ runbook: z.string() }),
     result: z.union([run, z.strictObject({ incident: z.string() })]),
   },
+  /** Opens a site of a live rebuild at its new address. `name` is a DNS name, and defaults to the first site. */
+  'site.preview': { params: run.extend({ name: z.string().optional() }), result: none },
   'site.remove': { params: run, result: none },
 } as const;
 
@@ -30,6 +32,8 @@ export const REBUILT_SITE_METHODS = {
 export const ViewerRequest = z.strictObject({
   purpose: z.enum(['browse', 'screenshot']),
   system: z.string(),
+  /** Omitted for a rehearsal. */
+  live_address: z.string().optional(),
   /** The first one is opened. */
   urls: z.tuple([z.string()], z.string()),
   proxy: z.strictObject({ port: z.int(), user: z.string(), password: z.string(), certificate: z.string() }),

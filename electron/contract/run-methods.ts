@@ -20,6 +20,7 @@ import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
 import { SnapshotChoice } from './rebuild.ts';
 import { CopyToTest, RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
+import { RefusedLogin } from './host-address.ts';
 
 /** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
@@ -98,6 +99,17 @@ export const RUN_METHODS = {
   'ssh.public-key': {
     params: z.strictObject({}),
     result: z.object({ public_key: z.string(), created: z.string().nullable() }),
+  },
+  /** Makes a login of `incident.check` work from now on. The password only installs a key. */
+  'ssh.log-in': {
+    params: z.strictObject({
+      login: RefusedLogin,
+      credential: z.union([
+        z.strictObject({ file: z.string() }),
+        z.strictObject({ password: z.instanceof(Uint8Array) }),
+      ]),
+    }),
+    result: z.object({ file: z.string() }),
   },
   /** Searches the folder for the backups of all systems, and remembers them as further locations. */
   'run.locate-backups': { params: z.strictObject({ folder: z.string().min(1) }), result: BackupSearch },

@@ -90,6 +90,23 @@ export class SshLab {
     return this.#startHost('127.0.0.1', await freePort(), []);
   }
 
+  /** Accepts no key yet. It has its own `/etc/shadow`, in which root has this password. */
+  async withPassword(
+    password: string,
+    { settings = [], isExpired = false }: { settings?: string[]; isExpired?: boolean } = {},
+  ): Promise<SshHost> {
+    const shadow = join(this.folder, `shadow-${this.#servers.length}`);
+    const hash = run('perl', '-e', 'print crypt($ARGV[0], q($6$salt))', password);
+    writeFileSync(shadow, `root:${hash}:${isExpired ? 0 : 20_000}::::::\n`);
+    const inside = ['unshare', '--mount', 'sh', '-ec', 'mount --bind "$0" /etc/shadow; exec "$@"', shadow];
+    const keys = join(this.folder, `host-${this.#servers.length}`, 'home/.ssh/authorized_keys');
+    return this.#startHost('127.0.0.1', await freePort(), inside, [
+      ...settings,
+      'PermitRootLogin yes',
+      `AuthorizedKeysFile ${keys}`,
+    ]);
+  }
+
   /**
    * Creates two network namespaces with their own mounts, connected by a veth pair. The jump host's sessions run in the
    * first, and the target host runs in the second. The only change on this machine is the jump host's listening port on
@@ -116,7 +133,12 @@ export class SshLab {
     return { pid, inside: ['nsenter', `--net=/proc/${pid}/ns/net`, `--mount=/proc/${pid}/ns/mnt`] };
   }
 
-  async #startHost(address: string, port: number, inside: readonly string[]): Promise<SshHost> {
+  async #startHost(
+    address: string,
+    port: number,
+    inside: readonly string[],
+    overrides: string[] = [],
+  ): Promise<SshHost> {
     const folder = join(this.folder, `host-${this.#servers.length}`);
     const home = join(folder, 'home');
     const key = join(folder, 'key');
@@ -125,6 +147,7 @@ export class SshLab {
     mkdirSync(home, { recursive: true });
     mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
     const settings = [
+      ...overrides,
       `ListenAddress ${address}:${port}`,
       `HostKey ${key}`,
       `AuthorizedKeysFile ${this.identity}.pub`,

@@ -9,6 +9,7 @@ import { printTargetTests } from '../run-in-terminal/print-target-tests.ts';
 import type { StartDraft } from './start-draft.ts';
 import { askPackages } from './ask-packages.ts';
 import { askImageSource } from './ask-image-source.ts';
+import { askLogin } from './ask-login.ts';
 
 interface Setting {
   id: string;
@@ -47,6 +48,7 @@ export async function confirmTargets(draft: StartDraft): Promise<IncidentCheck> 
       if (!(await askHostKey(draft, key))) declined.add(key.fingerprint);
       continue;
     }
+    if (await askLogin(draft, check, declined)) continue;
     printCheck(draft, check);
     if (await askPackages(draft, check, declined)) continue;
     // None of the settings helps with a backup.

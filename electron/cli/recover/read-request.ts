@@ -13,6 +13,8 @@ import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
+  identity?: string;
+  sshPasswordEnv?: string;
 }
 
 const IN_PLACE = 'in-place';

@@ -34,6 +34,7 @@ import { describeSearch } from '../../contract/copies.ts';
 import { locateBackups } from '../../engine/features/tasks/locate-backups.ts';
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
+import { logInUnattended, readLoginOptions } from './ask-login.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -56,6 +57,7 @@ export async function recoverSystems(
   const others = listJointSystems(folder, systems);
   const { answersOf, packages } = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
   consentToPackages(draft, packages);
+  await readLoginOptions(session, draft, options);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   if (wrong !== null) draft.questions.say(warnOfClock(wrong));
   const servers = options.all === true ? readServerStatus(folder, ownRunbooksIn(folder.library.list())) : [];
@@ -66,6 +68,7 @@ export async function recoverSystems(
   if (isInteractiveSession(session))
     await failIfCancelled(() => askBeforeRecovery(session, draft, options, { isAttended }));
   else await findDefaultPoint(draft, options, { isAttended });
+  if (!isAttended) await logInUnattended(draft, answersOf);
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>

@@ -13,12 +13,15 @@ import { parseIncidentTime } from '../../engine/recovery/incident/incident-times
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { type IncidentPlan, planIncident } from '../../engine/features/start-incident/plan-incident.ts';
+import type { LoginCredential } from '../../engine/features/server-login/set-up-login.ts';
 
 export class StartDraft {
   readonly questions: Questions;
   readonly folder: DataFolder;
   readonly request: IncidentStart;
   readonly isSeveral: boolean;
+  /** From the options, for a new server that refuses this laptop's keys. */
+  credential: LoginCredential | null = null;
   readonly #listings: RestorePointListings = new Map();
 
   constructor({ io }: Session, folder: DataFolder, request: IncidentStart, isSeveral: boolean) {

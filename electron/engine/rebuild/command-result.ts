@@ -10,5 +10,6 @@ export function toCommandResult(outcome: ToolOutcome, mask = (text: string): str
   const said = ok ? '' : summarizeErrors(mask(stderr.text), { lines: 4, characters: 600 });
   const error = ok ? '' : `${toSentence(reason ?? 'The command failed')} ${said}`.trim();
   const hostKey = ssh?.kind === 'host-key' ? ssh.key : undefined;
-  return { ok, isStarted: how !== 'not-started', hostKey, stdout: stdout.text, stderr: stderr.text, error };
+  const refused = ssh?.kind === 'unreachable' ? ssh.refused : undefined;
+  return { ok, isStarted: how !== 'not-started', hostKey, refused, stdout: stdout.text, stderr: stderr.text, error };
 }

@@ -13,6 +13,7 @@ import { offerPackages } from './offer-packages.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import { waitAtMost } from '../base/platform/answer-timeout.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
+import type { CommandResult } from './task.ts';
 
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
 
@@ -27,16 +28,7 @@ export async function inspectHost(
   const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
   const facts = new HostFacts(answer.stdout);
   if (!answer.ok || !facts.isComplete) {
-    const fix = answer.isStarted
-      ? /\bsudo\b/u.test(answer.error)
-        ? 'Install sudo on the target and allow it without a password, or log in as root.'
-        : 'Log in as root, or as an account with passwordless sudo.'
-      : 'Check the address, and add your public key to authorized_keys on the target.';
-    const alternative = answer.isStarted && usesRootlessDocker(settings) ? ` ${ROOTLESS_LOGIN}` : '';
-    const login: RebuildFinding =
-      answer.hostKey === undefined
-        ? failed('login', answer.error || 'The target did not run the inspection.', fix + alternative)
-        : { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(answer.hostKey), fix: null };
+    const login = explainLogin(answer, usesRootlessDocker(settings));
     const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     return { ...key, findings: [login], content: null, target_address: null, addresses: {} };
   }
@@ -77,4 +69,17 @@ export async function resolveHost(host: string | null): Promise<string | null> {
   if (host === null || isIP(host) !== 0) return host;
   const found = lookup(host, { order: 'ipv4first' }).then(({ address }) => address);
   return waitAtMost(found, 2_000).catch(() => null);
+}
+
+function explainLogin({ hostKey, refused, isStarted, error }: CommandResult, isRootless: boolean): RebuildFinding {
+  if (hostKey !== undefined)
+    return { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(hostKey), fix: null };
+  const text = error || 'The target did not run the inspection.';
+  if (refused !== undefined)
+    return { ...failed('login', text, 'Or start the recovery with the server’s password or key file.'), refused };
+  if (!isStarted) return failed('login', text, 'Check the address, and that the server is running.');
+  const fix = /\bsudo\b/u.test(error)
+    ? 'Install sudo on the target and allow it without a password, or log in as root.'
+    : 'Log in as root, or as an account with passwordless sudo.';
+  return failed('login', text, isRootless ? `${fix} ${ROOTLESS_LOGIN}` : fix);
 }

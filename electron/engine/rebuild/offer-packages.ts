@@ -12,7 +12,7 @@ import { listUnreviewedPackages } from './unreviewed-packages.ts';
 import { findValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
 const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
-const HOW_TO_CONSENT = `The recovery installs it if you accept the offer, or answer "${INSTALL_PACKAGES}: true". Otherwise:`;
+const HOW_TO_CONSENT = 'The recovery installs it if you accept the offer before the start. Otherwise:';
 
 /** The braces make the shell read the whole script before a package can consume its input. */
 export function packageScript(

@@ -19,6 +19,7 @@ import type { RecoverySizes } from './restored-sizes.ts';
 import type { ServerHost } from '../snapshots/image-server/server-host.ts';
 import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { Finding } from '../../contract/findings.ts';
+import type { RefusedLogin } from '../../contract/host-address.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -26,6 +27,7 @@ export interface CommandResult {
   isStarted: boolean;
   /** Set if the host's key has not been accepted. */
   hostKey: HostKey | undefined;
+  refused?: RefusedLogin | undefined;
   stdout: string;
   stderr: string;
   /** Why the command failed, with an excerpt of its error output. */

@@ -38,7 +38,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['incident.prepare', 'incident.check'] as const),
   ...(['run.snapshots', 'incident.timeline', 'cluster.contexts', 'ssh.public-key', 'kit.label'] as const),
   ...(['recovery-plan.view', 'recovery-plan.build', 'recovery-plan.printed', 'recovery-plan.write'] as const),
-  ...(['site.list', 'site.open', 'site.remove'] as const),
+  ...(['site.list', 'site.open', 'site.remove', 'site.preview', 'ssh.log-in'] as const),
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
   ...(['system.refresh', 'system.refresh.stop'] as const),

@@ -13,6 +13,7 @@ import { offerSnapshots } from '../features/tasks/offer-snapshots.ts';
 import { readRestoreTimeline } from '../features/start-incident/restore-timeline.ts';
 import { provideLoginKey } from '../features/tasks/login-key.ts';
 import { locateBackups } from '../features/tasks/locate-backups.ts';
+import { setUpLogin } from '../features/server-login/set-up-login.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
@@ -30,6 +31,7 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       return {};
     },
     'ssh.public-key': () => provideLoginKey(folders.real),
+    'ssh.log-in': async ({ login, credential }) => ({ file: await setUpLogin(folders.real, login, credential) }),
     'run.locate-backups': ({ folder }) => locateBackups(folders.real, folder),
     'run.prove-copy': async (request) => ({ summary: (await proveOfferedRestorePoint(folders.real, request)).summary }),
     'run.copies': async ({ run }) => ({

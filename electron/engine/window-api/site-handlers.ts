@@ -23,6 +23,7 @@ export class SiteHandlers {
   readonly #publisher: EventPublisher;
   readonly #conductor: IncidentConductor;
   readonly #sites = new Set<KeptSite>();
+  readonly #previews = new Set<Viewer>();
   /** The runbooks that were started in order to open their site. */
   readonly #requested = new Set<string>();
 
@@ -40,6 +41,13 @@ export class SiteHandlers {
       if (kept === undefined)
         throw new EngineError('not-found', 'The rebuilt site has been removed.', { hint: 'Rehearse again.' });
       await this.#open(kept);
+      return {};
+    },
+    'site.preview': async ({ run, name }) => {
+      const { previewSite } = await import('../features/rebuilt-site/preview-site.ts');
+      const viewer = await previewSite(this.#folder, run, name);
+      this.#previews.add(viewer);
+      void viewer.ended.then(() => this.#previews.delete(viewer));
       return {};
     },
     'site.rehearse': ({ runbook }) => this.#rehearse(runbook),
@@ -71,6 +79,7 @@ export class SiteHandlers {
 
   async close(): Promise<void> {
     this.#folder.runs.keepHostsWith(null);
+    for (const viewer of this.#previews) viewer.close();
     await Promise.all([...this.#sites].map((kept) => this.#remove(kept)));
   }
 

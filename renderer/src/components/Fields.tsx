@@ -185,12 +185,14 @@ export function PassphraseField({
   autoFocus = false,
   required = true,
   onPresence,
+  onEnter,
   ...frame
 }: FieldProps & {
   source: RefObject<HTMLInputElement | null>;
   autoFocus?: boolean;
   required?: boolean;
   onPresence?(present: boolean): void;
+  onEnter?: TextFieldProps['onEnter'];
 }) {
   const id = useId();
   return (
@@ -205,6 +207,8 @@ export function PassphraseField({
         aria-required={required}
         aria-describedby={describedBy(id, frame)}
         onChange={(event) => onPresence?.(event.target.value !== '')}
+        data-keys={onEnter === undefined ? undefined : 'text'}
+        onKeyDown={({ key }) => key === 'Enter' && onEnter?.()}
       />
     </FieldFrame>
   );

@@ -33,6 +33,25 @@ export function OpenRebuiltSite({ runbook, tall = false }: { runbook: string; ta
   );
 }
 
+/** Opens a site of a live rebuild before DNS points at it. Without a name, it opens the system's first site. */
+export function PreviewSite({ run, name }: { run: string; name?: string }) {
+  const { client } = useEngine();
+  const open = useAction(async () => void (await client.call('site.preview', { run, name })));
+  const title = REBUILT_SITE.previewOf(name);
+  return (
+    <>
+      <Button label={title} disabled={open.busy} onPress={open.run}>
+        {open.busy ? REBUILT_SITE.opening : REBUILT_SITE.preview}
+      </Button>
+      {open.error !== null && (
+        <DialogBox title={title} actions={null} onClose={open.clear}>
+          <ErrorMessage error={open.error} />
+        </DialogBox>
+      )}
+    </>
+  );
+}
+
 export function RunningSiteNotice({ site: { run, system, is_open } }: { site: RunningSite }) {
   const { client } = useEngine();
   const action = useAction(async (method: 'site.open' | 'site.remove') => void (await client.call(method, { run })));

@@ -165,6 +165,8 @@ export const STORE = {
 
 export const REBUILT_SITE = {
   open: 'Open rebuilt site',
+  preview: 'Open',
+  previewOf: (name = 'rebuilt site') => `Open ${name}`,
   opening: 'Opening…',
   show: 'Show',
   remove: 'Remove',

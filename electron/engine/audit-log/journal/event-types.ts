@@ -29,7 +29,7 @@ const BY_TOPIC = {
   nightly: ['findings', 'untested'],
   restore: ['started', 'ended'],
   backups: ['located'],
-  'ssh-key': ['creating'],
+  'ssh-key': ['creating', 'installing', 'selected'],
   kit: [
     'pinned',
     'signing',

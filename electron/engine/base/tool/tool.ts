@@ -4,6 +4,7 @@
  */
 import type { HostKey } from '../../../contract/host-key.ts';
 import type { Redactor } from '../secrets/redactor.ts';
+import type { RefusedLogin } from '../../../contract/host-address.ts';
 
 /** Reference to the content-addressed blob that holds the masked output. */
 export interface StoredOutput {
@@ -133,7 +134,7 @@ export interface ToolOutcome {
  * it did not start.
  */
 export type SshProblem =
-  | { kind: 'unreachable' | 'busy' }
+  | { kind: 'unreachable' | 'busy'; refused?: RefusedLogin }
   /** `event` says what happened, for a caller that knows the outcome. */
   | { kind: 'lost'; event?: string }
   | { kind: 'host-key'; key: HostKey };

@@ -14,7 +14,7 @@ export interface Endpoint {
   service?: string;
 }
 
-interface SiteRoute extends Endpoint {
+export interface SiteRoute extends Endpoint {
   /** As in production. */
   url: URL;
 }
@@ -26,10 +26,10 @@ export interface SiteRoutes {
   addresses: string[];
 }
 
-const isTls = ({ protocol }: URL): boolean => protocol === 'https:';
-const portOf = (url: URL): number => Number(url.port || (isTls(url) ? 443 : 80));
+export const isTls = ({ protocol }: URL): boolean => protocol === 'https:';
+export const portOf = (url: URL): number => Number(url.port || (isTls(url) ? 443 : 80));
 
-function parseWebUrl(text: string): URL | null {
+export function parseWebUrl(text: string): URL | null {
   return /^https?:\/\//u.test(text) ? URL.parse('/', text) : null;
 }
 

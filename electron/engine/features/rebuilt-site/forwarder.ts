@@ -64,7 +64,7 @@ export class Forwarder {
       // The application may have closed an idle connection before its relay could report that.
       if (outgoing.reusedSocket && incoming.method === 'GET') return this.forward(url, incoming, response);
       response.writeHead(502, { 'Content-Type': 'text/plain; charset=utf-8' });
-      response.end(`The rehearsal did not answer. ${error.message}\n`);
+      response.end(`The rebuilt site did not answer. ${error.message}\n`);
     });
     outgoing.once('response', (answer) => {
       const headers = without(OF_CONNECTION, answer.rawHeaders);
@@ -114,7 +114,7 @@ export class Forwarder {
       // The agent expects these methods of a TCP socket.
       if (!endpoint.isTls) return Object.assign(socket, { ref: () => socket, setTimeout: () => socket });
       const isName = isIP(origin.hostname.replace(/^\[|\]$/gu, '')) === 0;
-      // The rehearsal's own steps judge the certificate, and nothing else can answer here.
+      // The run's own steps judge the certificate, which a new site may only get after the cutover.
       const secured = connectTls({
         socket,
         rejectUnauthorized: false,

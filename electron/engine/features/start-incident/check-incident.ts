@@ -24,6 +24,7 @@ import { listProvidedEarlier } from './cluster-neighbours.ts';
 import { findingsOfPoint } from '../../../contract/copies.ts';
 import { countFindings } from '../../../contract/findings.ts';
 import { listServerPackages } from './order-rebuilds.ts';
+import { nameLogin, parseHostAddress, type RefusedLogin } from '../../../contract/host-address.ts';
 
 type BackupProblems = NonNullable<IncidentCheck['backups']>;
 
@@ -74,9 +75,19 @@ async function checkAll(
     systems: checked.map(({ system, targets, rebuild }) => ({ system, targets, rebuild })),
     conflicts: findConflicts(checked.flatMap(asTenant)),
     host_keys: [...new Map(keys.map((key) => [key.host, key])).values()],
+    refused_logins: [...new Map(checked.flatMap(listRefusedLogins).map((one) => [nameLogin(one), one])).values()],
     old_sites: mergeOldSites(checked),
     backups: backups.flat(),
   };
+}
+
+/** Only the new server is offered a password, because the system's other hosts may be in an attacker's hands. */
+function listRefusedLogins({ planned, rebuild, targets }: Checked): RefusedLogin[] {
+  const host = parseHostAddress(planned.target ?? '')?.host;
+  const all = rebuild?.findings ?? targets.flatMap(({ findings }) => findings);
+  return all
+    .flatMap(({ refused }) => refused ?? [])
+    .filter(({ destination }) => destination.split('@').at(-1) === host);
 }
 
 /** A target with another release, or one that is in use, gets none of the server's software. */

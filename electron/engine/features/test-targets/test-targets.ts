@@ -19,6 +19,7 @@ import { checkRebuildTarget } from './check-rebuild-target.ts';
 import { inspectTarget } from './look-at-target.ts';
 import { withTargetAccess } from './place-access.ts';
 import { defaultsOf, describeHostMismatch, followHost } from '../../runbooks/system-file/health-check-address.ts';
+import { RefusedLogin } from '../../../contract/host-address.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -92,6 +93,7 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
       .filter(({ id }) => only.includes(id))
       .map(({ id, outcome, summary, evidence }) => {
         const key = HostKey.safeParse(evidence['host_key']).data;
+        const refused = RefusedLogin.safeParse(evidence['refused']).data;
         const problem = key === undefined ? summary : describeUnacceptedKey(key);
         const words = outcome === 'pass' ? 'Connected and authenticated.' : problem;
         const finding: TargetFinding = {
@@ -99,6 +101,7 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
           outcome: outcome === 'overridden' ? 'unknown' : outcome,
           words,
           ...(key === undefined ? {} : { host_key: key }),
+          ...(refused === undefined ? {} : { refused }),
         };
         return [id.slice(TARGET_CHECK_PREFIX.length), finding];
       }),

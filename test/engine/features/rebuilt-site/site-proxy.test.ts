@@ -13,6 +13,8 @@ import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { askProgram } from '../../../../electron/engine/base/tool/start-attached.ts';
 import { type SiteProxy, startSiteProxy } from '../../../../electron/engine/features/rebuilt-site/site-proxy.ts';
 import { type ConnectToHost, createConnector } from '../../../../electron/engine/sandbox/connect-to-host.ts';
+import { formatPreviewCommands } from '../../../../electron/engine/features/rebuilt-site/live-site.ts';
+import { startPreviewProxy } from '../../../../electron/engine/features/rebuilt-site/preview-site.ts';
 
 const env = { PATH: process.env['PATH'] ?? '' };
 const FILE = randomBytes(150_000);
@@ -117,4 +119,15 @@ it('keeps the end of a response for a slow reader', async () => {
 
 it('does not look up a name that the host gives as an address', async () => {
   expect(await relay({ port, addresses, service: 'web' })).toBeNull();
+});
+
+it('reaches a live site at its new address, through the proxy and with the printed command', async () => {
+  const site = { system: 'wiki', url: new URL('http://wiki.invalid'), address: '127.0.0.1', port, isTls: false };
+  const live = await startPreviewProxy(site);
+  const { user, password, port: own } = live.access;
+  const proxied = await askProgram(['curl', '-x', `http://${user}:${password}@127.0.0.1:${own}`, site.url.href], env);
+  live.close();
+  expect(proxied.stdout).toContain('http://wiki.invalid/');
+  expect((await askProgram(['sh', '-c', formatPreviewCommands(site).curl], env)).stdout).toContain('//wiki.invalid/');
+  await expect(startPreviewProxy({ ...site, port: own })).rejects.toThrow('cannot reach wiki.invalid');
 });

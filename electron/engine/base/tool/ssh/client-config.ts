@@ -34,11 +34,14 @@ const DEFAULTS = [
   'Ciphers ^aes256-gcm@openssh.com',
 ];
 
+/** Has a `.conf` file for each login to a new server, which names its key file. */
+export const savedLoginsFolder = (home: string): string => join(home, '.ssh', 'blackstart');
+
 /**
  * Returns a private folder that contains `config`. Each key that a host presents is logged to stderr, prefixed with
  * `FOLDER HOSTNAME`.
  */
-export function writeClientConfig(home: string, accepted: readonly HostKey[]): string {
+export function writeClientConfig(home: string, accepted: readonly HostKey[], { withSavedLogins = true } = {}): string {
   // Socket paths have a short length limit, and OpenSSH does not quote the config path.
   const folder = makeOwnedFolder(/^[\w./-]{1,50}$/u.test(tmpdir()) ? tmpdir() : '/tmp', 'bs-ssh');
   const known = accepted.map(({ host, type, key }) => `echo '${host} ${type} ${key}'\n`);
@@ -46,6 +49,7 @@ export function writeClientConfig(home: string, accepted: readonly HostKey[]): s
   const lines = [
     `KnownHostsCommand /bin/sh ${folder}/known %I %H %t %K`,
     ...FIXED,
+    ...(withSavedLogins ? [`Include ${JSON.stringify(join(savedLoginsFolder(home), '*.conf'))}`] : []),
     `Include ${JSON.stringify(join(home, '.ssh', 'config'))}`,
     'Include /etc/ssh/ssh_config',
     ...DEFAULTS,

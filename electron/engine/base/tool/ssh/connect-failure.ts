@@ -5,6 +5,7 @@ import { describeHostKey, HostKey } from '../../../../contract/host-key.ts';
 import { nonEmptyLines } from '../../files/characters.ts';
 import { attempt } from '../../platform/attempt.ts';
 import type { SshProblem } from '../tool.ts';
+import type { RefusedLogin } from '../../../../contract/host-address.ts';
 
 export interface ConnectFailure {
   problem: SshProblem;
@@ -15,6 +16,7 @@ export interface ConnectFailure {
 
 interface FailedConnection {
   destination: string;
+  options?: readonly string[];
   /** Folder that contains the connection's SSH configuration. */
   folder: string;
   stderr: string;
@@ -30,16 +32,21 @@ export function explainFailure(failed: FailedConnection): ConnectFailure {
   const why = /Bad configuration option: knownhostscommand/u.test(failed.stderr)
     ? 'OpenSSH 8.5 or later is required on this laptop'
     : lines.slice(-3).join(' ').replace(/\.$/u, '').slice(0, 500) || 'no response';
-  const hint = /Permission denied/u.test(failed.stderr)
-    ? ' Blackstart cannot enter a password or passphrase. Load the key with ssh-add.'
-    : '';
+  const hint = /Permission denied/u.test(failed.stderr) ? ' If your key has a passphrase, load it with ssh-add.' : '';
   return {
-    problem: { kind: 'unreachable' },
+    problem: { kind: 'unreachable', ...findRefusedLogin(failed) },
     isAway: !/Permission denied|Host key verification failed|Bad configuration|authentication failures/u.test(
       failed.stderr,
     ),
     reason: `Could not connect to ${failed.destination}: ${why}. Nothing was started on the host.${hint}`,
   };
+}
+
+function findRefusedLogin({ destination, options = [], stderr }: FailedConnection): { refused?: RefusedLogin } {
+  const isOfJumpHost = /Connection closed by UNKNOWN/u.test(stderr);
+  if (isOfJumpHost || !/Permission denied \(|authentication failures/u.test(stderr)) return {};
+  const valueOf = (option: string): string => options.find((_, index) => options[index - 1] === option) ?? '';
+  return { refused: { destination, port: valueOf('-p'), via: valueOf('-J') } };
 }
 
 /**

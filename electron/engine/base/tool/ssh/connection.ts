@@ -121,7 +121,7 @@ export class Connection {
 
   failure(): ConnectFailure {
     const { target, accepted } = this.#setting;
-    return explainFailure({ destination: target.destination, folder: this.#folder, stderr: this.#stderr, accepted });
+    return explainFailure({ ...target, folder: this.#folder, stderr: this.#stderr, accepted });
   }
 
   /** Keeps the connection open until `release` is called. */

@@ -40,7 +40,8 @@ export function startSshSession(login: SshLogin, command: string): SshSession {
   const env = { ...toolEnvironment(processEnv, []), ...loginVariables(processEnv), SSH_ASKPASS_REQUIRE: 'never' };
   const found = findProgram('ssh', env, '/');
   if ('problem' in found) throw new EngineError('not-found', found.problem);
-  const folder = writeClientConfig(processEnv['HOME'] ?? homedir(), accepted);
+  // A read-only key must not fall back to the operator's.
+  const folder = writeClientConfig(processEnv['HOME'] ?? homedir(), accepted, { withSavedLogins: !login.withoutAgent });
   const agent = login.withoutAgent ? ['-oIdentityAgent=none', '-oIdentitiesOnly=yes'] : [];
   const options = ['-F', join(folder, 'config'), '-T', '-a', ...agent, ...stage.options];
   const session = startSession(found.path, [...options, '--', destination, command], env);

@@ -18,10 +18,12 @@ export const probeCommand: ProbeRunner<'command'> = async (probe, context) => {
   const name = basename(probe.run[0] ?? '');
   const timeoutMs = probe.timeout === undefined ? DEFAULT_MS : durationSeconds(probe.timeout) * 1000;
   const outcome = await runWithSecrets(context, { argv: probe.run, cwd: context.resolve('.'), timeoutMs });
+  const refused = outcome.ssh?.kind === 'unreachable' ? outcome.ssh.refused : undefined;
   const evidence: Evidence = {
     program: outcome.stages[0]?.program ?? name,
     exit_code: outcome.stages[0]?.exitCode ?? null,
     run_ms: outcome.durationMs,
+    ...(refused === undefined ? {} : { refused }),
   };
   if (outcome.ssh?.kind === 'host-key') {
     const { key } = outcome.ssh;

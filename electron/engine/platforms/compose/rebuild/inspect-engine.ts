@@ -62,11 +62,13 @@ export function inspectEngine(snapshot: Snapshot): string[] {
   ];
 }
 
+const COMPOSE_PLUGIN = 'the Docker Compose plugin. Debian 12 has none, so add Docker’s apt repository there first';
+
 const majorOf = (version: string): number => Number(/\d+/u.exec(version)?.[0] ?? 0);
 
 function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
   const { engine, engine_version: before } = projectOf(snapshot);
-  const [name, plugin] = engine === 'docker' ? ['Docker', 'the Docker Compose plugin'] : ['Podman', 'podman-compose'];
+  const [name, plugin] = engine === 'docker' ? ['Docker', COMPOSE_PLUGIN] : ['Podman', 'podman-compose'];
   const version = facts.text('engine');
   const compose = facts.text('compose');
   const findings: RebuildFinding[] = [];

@@ -95,10 +95,12 @@ interface Problem {
   fix: string | null;
 }
 
-function listProblems({ systems, conflicts, host_keys, backups = [] }: IncidentCheck): Problem[] {
-  // An unknown host key has its own prompt. A replaced address changes the config, so it is listed although it passes.
+function listProblems({ systems, conflicts, host_keys, backups = [], refused_logins = [] }: IncidentCheck): Problem[] {
+  // An unknown host key and a refused login have their own prompts.
+  const hasPrompt = host_keys.length + refused_logins.length > 0;
+  // A replaced address changes the config, so it is listed although it passes.
   const isListed = ({ about, outcome }: Pick<TargetFinding, 'about' | 'outcome'>): boolean =>
-    about === 'login' && host_keys.length > 0 ? false : outcome !== 'pass' || about === 'address';
+    about === 'login' && hasPrompt ? false : outcome !== 'pass' || about === 'address';
   const ofSystems = systems.flatMap(({ system, targets, rebuild }) => {
     const logins = targets.flatMap(({ findings }) => findings.filter(isFailedLogin));
     const findings = rebuild?.findings ?? logins.map(({ words, ...one }) => ({ ...one, text: words, fix: null }));

@@ -19,6 +19,7 @@ export function ServerNeeds({ plan: { outlook, systems, check } }: { plan: Prepa
           {SERVER.needs(servers.length > 1 ? site : null, needsOf(names))}
         </p>
       ))}
+      <p className="s13 t2">{SERVER.software}</p>
       <CopyPublicKey />
     </div>
   );

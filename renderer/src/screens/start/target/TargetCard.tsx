@@ -22,6 +22,7 @@ import { PREFLIGHT, SERVER } from './texts.ts';
 import './target.css';
 import { PackageOffer } from './PackageOffer.tsx';
 import { ServerNeeds } from './ServerNeeds.tsx';
+import { ServerLogins } from './ServerLogins.tsx';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
 
@@ -229,6 +230,7 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
         <TargetTable key={one} kind={one} {...props} />
       ))}
       <div ref={details} tabIndex={-1} className="target-details">
+        <ServerLogins refused={check.result?.refused_logins} onDone={accepted} />
         {free.length > 0 && !isNew && (
           <p className="t2">{isOriginalSilent ? SERVER.isGone(kind, sites.length) : SERVER.inPlace}</p>
         )}

@@ -11,13 +11,14 @@ function describeNeeds(site: string | null, systems: readonly { processor: strin
   const needs = [
     ...(processor === undefined ? [] : [`Linux on ${processor}`]),
     ...(bytes === 0 ? [] : [`at least ${formatBytes(bytes)} of free disk space`]),
-    'this laptop’s SSH key',
+    'an SSH login with a password or a key',
   ];
   return `${site === null ? 'The new server' : `The server that replaces ${site}`} needs ${joinWithAnd(needs)}.`;
 }
 
 export const SERVER = {
   needs: describeNeeds,
+  software: 'Containers need Docker or Podman with Compose, unless you recover the whole server onto the same release.',
   legend: (kind: Site) => capitalize(kind),
   options: (kind: Site, count: number) =>
     [
@@ -35,6 +36,15 @@ export const SERVER = {
   unknown: 'Set by the runbook',
   needAddress: (kind: Site = 'server') =>
     kind === 'server' ? 'Enter the SSH address of the new server.' : 'Select the context of the new cluster.',
+};
+
+export const LOGIN = {
+  password: (address: string) => `Password of ${address}`,
+  hint: 'The server accepts no SSH key of this laptop. The password is used once to install one, and is not stored.',
+  submit: 'Log in',
+  busy: 'Logging in…',
+  keyFile: 'Use a key file…',
+  chooseKey: { title: 'Select the private SSH key', kinds: [] },
 };
 
 export const CLUSTER = {
