@@ -14,6 +14,7 @@ export const JOURNEYS = {
   'what earlier releases installed on hosts': 'released/hosts',
   'the demo': 'e2e/demo',
   "the operator's journey": 'e2e/rebuild',
+  "a colleague's recovery from the kit": 'e2e/kit-recovery',
   'an incident with several systems': 'e2e/incident',
   "the facilitator's journey": 'e2e/tabletop',
   "the custodian's journey": 'e2e/escrow',

@@ -432,7 +432,8 @@ describe('later, on the same laptop', () => {
   });
 });
 
-describe('Tomas, with only the kit and two sheets', () => {
+// A variant of kit-recovery.test.ts, with a pasted key, a host that has Docker, and a crash.
+describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
   const earlierCopy = `/var/lib/blackstart-kept/shop/before_20260301_101500_a1B2c3${SHOP.folder}/.env`;
 
   it('reaches the first command in at most 8 clicks', LONG, async () => {
@@ -510,7 +511,7 @@ describe('Tomas, with only the kit and two sheets', () => {
     expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
     expect
       .soft(await records.locator('td').allTextContents())
-      .toEqual([SHOP.hostName, 'A', old.address, fresh.address, expect.any(String)]);
+      .toEqual([SHOP.hostName, 'A', old.address, fresh.address, expect.any(String), REBUILT_SITE.preview]);
     expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
     await look('cutover');
     expect

@@ -10,29 +10,18 @@ import { NOT_NEEDED, OWN_PATHS } from '../../electron/engine/platforms/server/no
 import { countCuts, cutConnectionOnce } from '../support/hosts/cut-connection.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
-import { loadImage } from '../support/hosts/images.ts';
 import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
 import { MERGED_PACKAGES, SHOW_PACKAGES, TARGET_PACKAGES } from '../support/hosts/made-up-packages.ts';
-import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
-import { SMALL_SERVER, startSmallServer } from '../support/hosts/projects/small-server.ts';
+import { ENROLL, OPERATOR_ENV, PASSPHRASE } from '../support/hosts/operator.ts';
+import { BOARD, installBoard, SMALL_SERVER, startSmallServer } from '../support/hosts/projects/small-server.ts';
 import { quote, runProgram } from '../support/hosts/shell.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 
 useCheapScryptStandIn();
 
-const PROJECT = `services:
-  web:
-    image: busybox:1
-    command: [httpd, -f, -p, '8080', -h, /pages]
-    ports: ['8080:8080']
-    volumes: ['pages:/pages']
-    stop_signal: SIGKILL
-volumes: { pages: {} }
-`;
-const VOLUME = '/var/lib/docker/volumes/board_pages/_data';
-const NOTICE = 'The lift is out of order.\n';
 /** Programs that read whole folders skip these names, so production keeps working. */
 const STRAY_NAMES = [
   '.stray~',
@@ -81,12 +70,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
 
   it('becomes Ready with one command, and stores no secret in clear', async () => {
     old = await startSmallServer(lab, laptop.nas, { engine: 'docker' });
-    await loadImage(old, 'busybox');
-    await old.write('/srv/board/compose.yaml', PROJECT);
-    await old.run('cd /srv/board; docker compose up -d');
-    await old.write(`${VOLUME}/index.html`, NOTICE);
+    await installBoard(old, laptop.nas);
     strays = await scatterFiles(old);
-    await old.run(`tar -cz -C ${VOLUME} .`, { outputFile: join(laptop.nas, 'board_pages.tar.gz') });
     await backUp();
     const added = await laptop.run(
       'system',
@@ -126,28 +111,29 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     await fresh.run('cat /etc/sudoers.d/cloud >>/etc/sudoers; rm /etc/sudoers.d/cloud');
     await cutConnectionOnce(fresh, 'tar', ['*/software.blackstart-stage*']);
     await laptop.run(...ENROLL);
-    const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);
-    const { status, stdout, stderr } = await laptop.run(
-      'recover',
-      '--all',
-      '--to',
-      fresh.url,
-      '--incident-start',
-      'now',
-      '--operator',
-      'Kim',
-      '--answers',
-      answers,
-    );
-    expect(status, stdout + stderr).toBe(0);
-    expect(stdout + stderr).not.toMatch(/differs from production|with warnings/u);
+    const terminal = spawnInTerminal(['recover', '--all', '--data-dir', laptop.data], {
+      env: { ...lab.env, ...OPERATOR_ENV, PATH: process.env['PATH'] ?? '' },
+      cwd: laptop.folder,
+      patienceMs: 900_000,
+    });
+    // These are all the prompts, however many systems the server has.
+    await terminal.at('Passphrase for Kim', PASSPHRASE);
+    await terminal.at('New server (', fresh.url);
+    await terminal.at('Incident start (UTC)', 'now');
+    await terminal.at('Was this an attack', 'n');
+    await terminal.at('Start the recovery?', 'yes');
+    await terminal.at('Cutover of Depot and Board');
+    await terminal.at('Type yes to confirm', 'yes');
+    const { status, shown } = await terminal.end();
+    expect(status, shown).toBe(0);
+    expect(shown).not.toMatch(/differs from production|with warnings/u);
     expect(await countCuts(fresh)).toBe(1);
     expect(await fresh.run(SHOW_PACKAGES)).toBe(MERGED_PACKAGES);
   });
 
   it('serves its users, and keeps closed what was closed', async () => {
     expect(await request(80)).toBe(SMALL_SERVER.page);
-    expect(await request(8080)).toBe(NOTICE);
+    expect(await request(8080)).toBe(BOARD.notice);
     await expect(request(8081)).rejects.toThrow(/Timeout|timed out/u);
     const shown = await logIn('mara', 'stat -c %U:%G /srv/share/offer.txt; cat /etc/firm.token /var/lib/counter/value');
     expect(shown).toBe(`mara:office\n${SMALL_SERVER.secret}\n42`);

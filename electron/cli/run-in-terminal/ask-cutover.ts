@@ -11,6 +11,9 @@ import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../..
 import { toOneLine } from '../printable.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 import { DNS_TEXTS } from '../../contract/rebuild.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import type { RunView } from '../../contract/run.ts';
+import { findLiveSite, formatPreviewCommands } from '../../engine/features/rebuilt-site/live-site.ts';
 
 const LOOK_EVERY_MS = 1_000;
 
@@ -88,6 +91,17 @@ export class CutoverPrompt {
   }
 }
 
+function describePreviews(folder: DataFolder, views: readonly RunView[]): string[] {
+  const sites = views.flatMap(({ id, rebuild }) => {
+    const names = rebuild?.handover?.dns.map(({ name }) => name) ?? [];
+    return [undefined, ...names].flatMap((name) => findLiveSite(folder, id, name) ?? []);
+  });
+  const commands = [...new Map(sites.map((site) => [site.url.host, formatPreviewCommands(site)])).values()];
+  if (commands[0] === undefined) return [];
+  const lines = [...commands.map(({ curl }) => curl), commands[0].browser];
+  return ['To open the rebuilt sites first:', ...lines.map((line) => `  ${line}`)];
+}
+
 /** All findings were printed after the comparison. Other systems' output may have pushed the open ones out of sight. */
 export function describeCutover(
   { folder, terminal }: TerminalPrompt,
@@ -105,6 +119,7 @@ export function describeCutover(
     terminal.paint('bold', CUTOVER_TEXTS.title(systems)),
     ...findings.map((one) => toOneLine(`  ${nameOwners(one)}: ${labelOf(one)}. ${describeFinding(one)}`)),
     ...describeActionItems(handover.action_items),
+    ...describePreviews(folder, views),
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
     ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
     ...describeEffects(handover),

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { HostLab } from '../host-lab.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { PRODUCTION_PACKAGES } from '../made-up-packages.ts';
+import { loadImage } from '../images.ts';
 
 export const SMALL_SERVER = {
   page: '<title>Staff</title>Lunch is at noon.\n',
@@ -47,4 +48,25 @@ export async function startSmallServer(lab: HostLab, backups: string, options: H
   mkdirSync(backups, { recursive: true });
   await host.run('tar -C / -cz home srv/share', { outputFile: join(backups, 'depot-files.tar.gz') });
   return host;
+}
+
+const PROJECT = `services:
+  web:
+    image: busybox:1
+    command: [httpd, -f, -p, '8080', -h, /pages]
+    ports: ['8080:8080']
+    volumes: ['pages:/pages']
+    stop_signal: SIGKILL
+volumes: { pages: {} }
+`;
+const VOLUME = '/var/lib/docker/volumes/board_pages/_data';
+export const BOARD = { notice: 'The lift is out of order.\n' };
+
+/** Adds a container that serves its volume on port 8080. */
+export async function installBoard(host: Host, backups: string): Promise<void> {
+  await loadImage(host, 'busybox');
+  await host.write('/srv/board/compose.yaml', PROJECT);
+  await host.run('cd /srv/board; docker compose up -d');
+  await host.write(`${VOLUME}/index.html`, BOARD.notice);
+  await host.run(`tar -cz -C ${VOLUME} .`, { outputFile: join(backups, 'board_pages.tar.gz') });
 }

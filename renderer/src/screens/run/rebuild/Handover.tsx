@@ -9,6 +9,13 @@ import { HANDOVER } from './texts.ts';
 import './rebuild.css';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { RecordState } from './RecordState.tsx';
+import { PreviewSite } from '../../../components/RebuiltSite.tsx';
+
+/** An application comes after its proxy, and knows the address of its site best. */
+function Preview({ runs, name }: { runs: readonly RunView[]; name: string }) {
+  const owner = runs.findLast(({ rebuild }) => rebuild?.handover?.dns.some((record) => record.name === name));
+  return owner !== undefined && !name.startsWith('*') && <PreviewSite run={owner.id} name={name} />;
+}
 
 interface DnsRecordsProps {
   dns: SiteHandover['dns'];
@@ -30,7 +37,9 @@ export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
       {dns.length === 0 ? (
         <p className="body t2">{DNS_TEXTS.none}</p>
       ) : (
-        <Table columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.seen]}>
+        <Table
+          columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.seen, HANDOVER.preview]}
+        >
           {dns.map(({ name, type, old, new: now }) => (
             <tr key={`${name} ${type} ${now}`}>
               <td className="med">{name}</td>
@@ -42,6 +51,7 @@ export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
                   <RecordState incident={incident} record={{ name, type, old, new: now }} />
                 </td>
               )}
+              {incident !== undefined && <td>{now !== '' && <Preview runs={runs} name={name} />}</td>}
             </tr>
           ))}
         </Table>

@@ -14,6 +14,7 @@ export const HANDOVER = {
   notDue: 'The cutover follows when the other systems are ready.',
   early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
   seen: 'As this laptop sees it',
+  preview: 'New site',
   noAnswer: 'No answer',
   switched: 'Switched',
   still: (values: readonly string[]) => `Still ${values.join(', ')}`,
