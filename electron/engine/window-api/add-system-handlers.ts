@@ -47,6 +47,8 @@ export class AddSystemHandlers {
   readonly #opener: BackupOpener;
   #view = emptyView();
   #addition: ServerAddition | undefined;
+  /** The backup passphrase of a scan that waits for a host key to be accepted. */
+  #heldPassphrase: Uint8Array | undefined;
   #toSign: AddPlan[] = [];
   #stop = new AbortController();
   #ended: Promise<void> = Promise.resolve();
@@ -66,11 +68,22 @@ export class AddSystemHandlers {
     'add.view': () => this.#view,
     'add.scan': ({ request, by, trust, passphrase }) => {
       const { host_key: key } = this.#view;
-      if (key !== null && key.fingerprint === trust)
-        acceptHostKey(this.#folder.journal, key, { by, unattended: false });
-      return this.#start({ by, test: null, host_key: null, candidates: [] }, (search) =>
-        this.#scan(request, { ...search, passphrase }),
-      );
+      const isTrusted = key !== null && key.fingerprint === trust;
+      if (isTrusted) acceptHostKey(this.#folder.journal, key, { by, unattended: false });
+      return this.#start({ by, test: null, host_key: null, candidates: [] }, async (search) => {
+        const typed = passphrase ?? (isTrusted && this.#isRepeated(request) ? this.#heldPassphrase : undefined);
+        if (typed !== this.#heldPassphrase) this.#heldPassphrase?.fill(0);
+        this.#heldPassphrase = undefined;
+        try {
+          await this.#scan(request, { ...search, passphrase: typed });
+        } catch (thrown) {
+          // The key of a backup server gets the same dialog as that of production, which repeats the scan.
+          const failure = thrown instanceof EngineError && thrown.hostKey ? new HostKeyError(thrown.hostKey) : thrown;
+          if (failure instanceof HostKeyError) this.#heldPassphrase = typed;
+          else typed?.fill(0);
+          throw failure;
+        }
+      });
     },
     'add.select': ({ row, is_selected }) => {
       const addition = this.#current();
@@ -121,6 +134,8 @@ export class AddSystemHandlers {
     await this.#ended;
     this.#addition?.forget();
     this.#addition = undefined;
+    this.#heldPassphrase?.fill(0);
+    this.#heldPassphrase = undefined;
     this.#toSign = [];
     this.#update(emptyView());
   }
@@ -130,8 +145,12 @@ export class AddSystemHandlers {
     if (this.#view.work === null) void this.close();
   }
 
+  #isRepeated(request: ScanRequest): boolean {
+    return this.#view.added === null && JSON.stringify(request) === JSON.stringify(this.#view.request);
+  }
+
   async #scan(typed: ScanRequest, search: BackupSearch): Promise<void> {
-    const isSame = this.#view.added === null && JSON.stringify(typed) === JSON.stringify(this.#view.request);
+    const isSame = this.#isRepeated(typed);
     if (!isSame) this.#addition?.forget();
     if (!isSame) this.#addition = undefined;
     this.#update({ request: typed, added: null, is_signed: false, proposal: isSame ? this.#view.proposal : null });
