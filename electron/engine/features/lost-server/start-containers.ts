@@ -1,4 +1,5 @@
 /** Starts the containers in the copy of a lost server, and names those that the backup cannot bring back. */
+import { posix } from 'node:path';
 import { z } from 'zod';
 import { call } from './call.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
@@ -56,10 +57,13 @@ export async function startContainers(
     gaps.push(
       notRebuilt(`Some containers do not start from the backup. It may lack their images: ${[...images].join(', ')}.`),
     );
-  if (root.paths.has('usr/bin/docker') && !root.paths.has(`${engineFolder.slice(1)}/containers`)) {
+  const folder = posix.join('.', engineFolder, 'containers');
+  // An exclusion of a folder's contents leaves the folder itself in the backup.
+  if (root.paths.has('usr/bin/docker') && ![...root.paths.keys()].some((path) => path.startsWith(`${folder}/`))) {
     const named = [...new Set(await listComposeImages(host, root))].join(', ');
     const which = named === '' ? '' : ` The Compose files need these images: ${named}.`;
-    gaps.push(notRebuilt(`The backup lacks the containers in ${engineFolder}, so they are not rebuilt.${which}`));
+    if (named !== '' || !root.paths.has(folder))
+      gaps.push(notRebuilt(`The backup lacks the containers in ${engineFolder}, so they are not rebuilt.${which}`));
   }
   const ofOthers =
     /^(?:var\/lib|home\/[^/]+\/\.local\/share)\/containers\/storage\/\w+-containers\/\w{64}$|\/\.local\/share\/docker\/containers\/\w+$/u;
