@@ -1,10 +1,10 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { isVerified } from '../../contract/nightly.ts';
-import type { RecognisedBackup } from '../../contract/prove.ts';
 import type { BackupRestore } from '../../contract/restore.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { restoreBackup } from '../../engine/features/tasks/restore.ts';
+import { requireOneBackup, requireOneSeries } from '../../engine/backups/recognise/require-one.ts';
 import { parseTarget } from '../../engine/backups/restore/restore-target.ts';
 import type { RestoreRequest } from '../../engine/checks/restore-test/restore-to-target.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -56,7 +56,8 @@ export function restoreCommand(): CliCommand {
         const open = () => openBackup(session, sourceOf(session, path, options), signal);
         const opened = await withHostKeys(contextOf(session, options, signal), open);
         try {
-          refuseSeveral(opened.backup, copy);
+          requireOneBackup(opened.backup);
+          if (copy === undefined) requireOneSeries(opened.backup);
           session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
           const restore = await restoreWithPassword(session, { ...opened, target, only, copy, time, by, signal });
           printRestore(session, restore);
@@ -65,21 +66,6 @@ export function restoreCommand(): CliCommand {
           opened.passphrase?.fill(0);
         }
       });
-    });
-}
-
-/** A restore test covers every backup at a location, but a restore must not guess which one the user wants. */
-function refuseSeveral(
-  { pattern, others, other_stanzas: stanzas = [], source }: RecognisedBackup,
-  copy?: string,
-): void {
-  if (others.length > 0)
-    throw new EngineError('usage', `Found ${others.length + 1} different backups at ${source.at}.`, {
-      hint: `Specify one of these, in quotes: ${[pattern, ...others].join(', ')}.`,
-    });
-  if (stanzas.length > 0 && copy === undefined)
-    throw new EngineError('usage', `The repository contains ${stanzas.length + 1} different backups.`, {
-      hint: `Select one with --stanza: ${[source.stanza ?? '', ...stanzas].join(', ')}.`,
     });
 }
 

@@ -7,7 +7,7 @@ import { MIN_SECRET_BYTES } from '../../engine/base/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
-import { quoteForShell } from '../own-command.ts';
+import { requireOneBackup } from '../../engine/backups/recognise/require-one.ts';
 import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
 import {
   isRemoteLocation,
@@ -174,9 +174,6 @@ function handleLockedBackup(opened: OpenedBackup): OpenedBackup {
 }
 
 /** Guards operations that accept only a single backup. */
-export function refuseSeveral({ source, pattern, others }: RecognisedBackup): void {
-  if (others.length > 0 && source.at !== pattern)
-    throw new EngineError('usage', `Found multiple backups at ${source.at}.`, {
-      hint: `Specify one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
-    });
+export function refuseSeveral(backup: RecognisedBackup): void {
+  if (backup.source.at !== backup.pattern) requireOneBackup(backup);
 }
