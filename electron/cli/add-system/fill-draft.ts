@@ -1,5 +1,5 @@
 /** Applies the options of `system add` to the selected systems, and searches for their backups. */
-import type { ServerProposal } from '../../contract/add-server.ts';
+import type { ProposedBackup } from '../../contract/add-server.ts';
 import { settingsProblem, uncoveredData } from '../../contract/add-system.ts';
 import { pickCheck } from '../../contract/check-settings.ts';
 import { EngineError } from '../../contract/errors.ts';
@@ -15,6 +15,7 @@ import {
   optionsOfSystem,
   readSandbox,
   requireKnownSystems,
+  rootBackupOf,
   sandboxServerOf,
   splitPair,
   withOptions,
@@ -66,10 +67,14 @@ async function completeRow({ draft, options, pairs, lacksUrl }: PreparedRow): Pr
 }
 
 /** --yes is no consent to contact an address that only production names. */
-function listLocations({ terminal }: Session, options: AddOptions, proposal: ServerProposal): string[] {
-  const { backups = [], backupsFromJobs } = options;
-  if (backupsFromJobs !== true) return backups;
-  const { proposed_backups: proposed = [] } = proposal;
+export function listLocations(
+  terminal: Pick<Session['terminal'], 'progress'>,
+  options: Partial<AddOptions>,
+  proposed: readonly ProposedBackup[] = [],
+): string[] {
+  // The scan has already tested the backup of a lost server's root.
+  const backups = options.backups?.filter((at) => at !== rootBackupOf(options)) ?? [];
+  if (options.backupsFromJobs !== true) return backups;
   if (proposed.length === 0) terminal.progress("No new restic or Borg repository was found in the server's jobs.");
   for (const { at, description } of proposed) terminal.progress(`Using ${at}`, description);
   return [...new Set([...backups, ...proposed.map(({ at }) => at)])];
@@ -93,9 +98,10 @@ export async function fillDraft({ session, options, dialog }: AddContext, server
   const lacksBackups = rows.some(
     ({ draft, pairs }) => pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0,
   );
-  const locations = listLocations(session, options, proposal);
+  const locations = listLocations(session.terminal, options, proposal.proposed_backups);
   if (locations.length > 0 && rows.length > 0) await server.search(locations);
-  else if (lacksBackups) await (asker === null ? server.search([]) : askBackups(asker, server));
+  else if (lacksBackups && rootBackupOf(options) === undefined)
+    await (asker === null ? server.search([]) : askBackups(asker, server));
   for (const row of rows) await completeRow(row);
   if (asker !== null && named !== undefined) await askOpenQuestions(asker, named);
 }

@@ -214,7 +214,7 @@ export function readTemplate({ template, param = [] }: AddOptions): Example | un
 }
 
 /** Without a source, the first backup is that of a lost server's root. */
-export const rootBackupOf = ({ all, from, backups }: AddOptions): string | undefined =>
+export const rootBackupOf = ({ all, from, backups }: Partial<AddOptions>): string | undefined =>
   all === true && from === undefined ? backups?.[0] : undefined;
 
 export const sandboxServerOf = ({ sandbox = '' }: Pick<AddOptions, 'sandbox'>): string | undefined =>

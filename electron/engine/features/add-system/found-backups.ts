@@ -59,14 +59,20 @@ export interface BackupSearch extends Work {
   by: string;
   /** It is kept until `forget`. */
   passphrase?: Uint8Array | undefined;
-  /** Tests the last restore point before this time instead of the latest. */
-  time?: string | undefined;
   unlock?: Unlock | undefined;
   /** Repeats the work after the user has accepted the host key of a backup server. */
   logIn?: (<T>(work: () => Promise<T>) => Promise<T>) | undefined;
   /** Called before the credential store may prompt for its passphrase. */
   onPrompt?: (() => void) | undefined;
 }
+
+export const unlockerOf = ({ proofs }: DataFolder, { unlock, signal }: BackupSearch): Unlock =>
+  unlock ??
+  (async (source, passphrase, onRecognised) => {
+    const backup = await proofs.recognise(source, { passphrase, signal });
+    onRecognised(backup);
+    return { backup, passphrase };
+  });
 
 const MAX_KNOWN = 10;
 const MAX_SUGGESTED = 8;
@@ -95,6 +101,8 @@ interface Found extends Omit<FoundBackup, 'credentials'> {
 
 /** Serves all systems that are added together. The caller identifies each by a key of its own choice. */
 export class FoundBackups {
+  /** If set, the last restore point before it is tested instead of the latest. */
+  time: string | undefined;
   readonly images: EarlyImages;
   /** The checks of the saved systems reuse these reads. */
   readonly reads: SharedReads;
@@ -186,14 +194,8 @@ export class FoundBackups {
     const given = withShellSettings(this.#jobs.withLogin(asked), this.#folder.options.env);
     // A location that could not be listed is known under its own address, and its backups under theirs.
     if (this.#found.get(keyOf(given))?.needs === 'store-keys') this.#found.delete(keyOf(given));
-    const {
-      signal,
-      unlock = async (source, passphrase, onRecognised) => {
-        const backup = await this.#folder.proofs.recognise(source, { passphrase, signal });
-        onRecognised(backup);
-        return { backup, passphrase };
-      },
-    } = search;
+    const { signal } = search;
+    const unlock = unlockerOf(this.#folder, search);
     if (search.passphrase !== undefined) this.#passphrases.push(search.passphrase);
     // An earlier passphrase would take precedence over the key that the source names.
     let last = search.passphrase ?? (namesKey(given) ? undefined : this.#passphrases.at(-1));
@@ -297,7 +299,7 @@ export class FoundBackups {
       // The checks of the saved system reuse this read, and need its restore time.
       isTimed: true,
       isSearch: true,
-      time: search.time,
+      time: this.time,
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),

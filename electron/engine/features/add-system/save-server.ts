@@ -119,6 +119,7 @@ export async function rehearseTogether(
   saved: readonly SavedSystem[],
   linked: readonly string[],
   search: BackupSearch,
+  time?: string,
 ): Promise<AddedSystem[]> {
   const { by, signal } = search;
   const obstacles = findObstacles(folder, saved);
@@ -126,7 +127,8 @@ export async function rehearseTogether(
   const secrets = Object.fromEntries(saved.map(({ added, typed }) => [added.system, typed]));
   const onRun = (system: string): void => report(search, `Rehearsing the rebuild of ${systemName(system)}`);
   report(search, 'Rehearsing the rebuild');
-  const results = systems.length === 0 ? [] : await rehearseSystems(folder, { systems, by, signal, secrets, onRun });
+  const results =
+    systems.length === 0 ? [] : await rehearseSystems(folder, { systems, by, signal, secrets, time, onRun });
   return saved.map(({ added, lacksSandbox }) => {
     const result = results.find(({ system }) => system === added.system);
     if (result === undefined) {

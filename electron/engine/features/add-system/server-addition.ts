@@ -109,11 +109,12 @@ export class ServerAddition {
       if (Array.isArray(found)) return found;
       addition = new ServerAddition(folder, found, earlier);
       addition.#lost = lost;
+      addition.#backups.time = root?.time;
       if (found.selected === null) await addition.#selectAll(request, search);
       else await addition.#selectFirst(search);
       await addition.#findBackupJobs(search);
       if (lost === undefined) await addition.#update(search);
-      else await addition.addBackups([lost.source], { ...search, ...lost.access });
+      else await addition.addBackups([lost.source], { ...search, passphrase: lost.passphrase });
       return addition;
     } catch (thrown) {
       if (earlier !== undefined) throw thrown;
@@ -418,7 +419,7 @@ export class ServerAddition {
     // The rehearsal needs the disk space of the restored repository.
     await this.#backups.reads.close();
     const linked = listChanged(added);
-    return { ...added, systems: await rehearseTogether(this.#folder, this.#saved, linked, search) };
+    return { ...added, systems: await rehearseTogether(this.#folder, this.#saved, linked, search, this.#backups.time) };
   }
 
   forget(): void {

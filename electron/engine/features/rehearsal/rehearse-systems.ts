@@ -10,6 +10,8 @@ import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
 import { selectSystems } from '../start-incident/select-systems.ts';
 import { abortUnfinished, conductRehearsal, notStarted } from './conduct-rehearsal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { withRecoveryTime } from '../../runbooks/system-file/recovery-time-param.ts';
 
 interface RehearsalRequest {
   /** System names, runbook ids or paths. */
@@ -18,6 +20,8 @@ interface RehearsalRequest {
   signal: AbortSignal;
   /** Passphrases that the user has entered, keyed by system and then by their names in its system file. */
   secrets?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** Uses the last restore point before this time instead of the latest. */
+  time?: string | undefined;
   onRun?(system: string, run: string): void;
 }
 
@@ -40,8 +44,12 @@ export async function rehearseSystems(folder: DataFolder, request: RehearsalRequ
   }
 }
 
+/** A system without data has no step that restores a backup. */
+const takesTime = (runbook: Runbook): boolean =>
+  withRecoveryTime(runbook).front.params?.[RECOVERY_TIME]?.type === 'datetime';
+
 async function rehearse(folder: DataFolder, request: RehearsalRequest): Promise<SystemRehearsal[]> {
-  const { systems, by, signal } = request;
+  const { systems, by, signal, time } = request;
   const selected = selectSystems(folder, { systems, mode: 'rehearsal' });
   const confirmations = new Map(selected.map(({ system, runbook }) => [system, confirmRestores(runbook)]));
   const drive = (live: LiveRun) => {
@@ -56,7 +64,11 @@ async function rehearse(folder: DataFolder, request: RehearsalRequest): Promise<
       { people: folder.people, folder: folder.dataDir, env, signal },
     );
   };
-  const rehearsed = await conductRehearsal(folder, { systems, operator: by }, { drive, signal, isTolerant: true });
+  const timed = selected.flatMap(({ system, runbook }) =>
+    time !== undefined && takesTime(runbook) ? [[system, { [RECOVERY_TIME]: time }] as const] : [],
+  );
+  const start = { systems, operator: by, params: Object.fromEntries(timed) };
+  const rehearsed = await conductRehearsal(folder, start, { drive, signal, isTolerant: true });
   const results = rehearsed.map(({ result }) => result);
   await abortUnfinished(
     folder,
