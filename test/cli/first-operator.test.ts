@@ -24,6 +24,7 @@ it('enrolls the first operator at the start of a recovery, and nobody after that
   };
   await enroll(PASSPHRASE, 'a mistyped passphrase');
   await first.at('do not match');
+  await enroll('short');
   await enroll(PASSPHRASE);
   while ((await first.atAny(['Reason for starting anyway', 'The team knows.'])).startsWith('Reason'))
     first.press('a test\r');

@@ -38,7 +38,7 @@ async function enrollFirstOperator(questions: Questions, { people }: DataFolder,
       const { id } = await people.enroll({ name, roles: ['operator'], passphrase });
       return { operator: id, passphrase };
     } catch (thrown) {
-      if (!(thrown instanceof EngineError) || thrown.code !== 'usage') throw thrown;
+      if (!(thrown instanceof EngineError) || !['usage', 'refused'].includes(thrown.code)) throw thrown;
       questions.say(describeError(thrown));
     }
   }
