@@ -69,7 +69,7 @@ async function prepareKit(): Promise<void> {
     'Kim',
     '--no-rehearse',
   );
-  expect(added.stdout, added.stderr).toContain('Stored snapshot');
+  expect(added.stdout, added.stderr).toContain('Stored the snapshots and files of 2 systems');
   const split = ['--people', 'Kim,Tomas,Ada', '--threshold', '2', '--folder', at('sheets')];
   await laptop.run('keys', 'create', '--snapshot-key', ...split);
   for (const x of [1, 2, 3])

@@ -4,6 +4,7 @@ import { findingsFor, keyOf } from '../../../../../electron/contract/findings.ts
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Card } from '../../../components/Card.tsx';
 import { FindingList } from '../../../components/FindingList.tsx';
+import { PreviewSite } from '../../../components/RebuiltSite.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { RunComparison } from '../../comparison/RunComparison.tsx';
 import { DnsRecords } from './Handover.tsx';
@@ -45,6 +46,10 @@ function TextList({ title, items }: { title: string; items: readonly string[] })
   );
 }
 
+const hasSiteWithoutName = ({ rebuild }: RunView): boolean =>
+  rebuild?.handover?.dns.length === 0 &&
+  rebuild.comparison?.rows.some(({ part, item }) => part === 'sites' && URL.canParse(item)) === true;
+
 export function CutoverDetails({ runs }: Props) {
   const handover = mergeHandovers(runs);
   const hasHandover = runs.some(({ rebuild }) => rebuild?.handover != null);
@@ -53,6 +58,12 @@ export function CutoverDetails({ runs }: Props) {
       <Findings runs={runs} />
       <TextList title={HANDOVER.itemsAtCutover} items={handover.action_items} />
       {hasHandover && <DnsRecords dns={handover.dns} isPending runs={runs} />}
+      {runs.filter(hasSiteWithoutName).map(({ id, system }) => (
+        <div key={id} className="row">
+          <span className="grow">{HANDOVER.withoutName(systemName(system))}</span>
+          <PreviewSite run={id} />
+        </div>
+      ))}
       <TextList title={HANDOVER.effects} items={describeEffects(handover)} />
       {runs.map((view) => (
         <RunComparison key={view.id} view={view} name={runs.length > 1 ? systemName(view.system) : undefined} />

@@ -15,6 +15,7 @@ export const HANDOVER = {
   early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
   seen: 'As this laptop sees it',
   preview: 'New site',
+  withoutName: (system: string) => `${system} has a site without a known DNS name.`,
   noAnswer: 'No answer',
   switched: 'Switched',
   still: (values: readonly string[]) => `Still ${values.join(', ')}`,
