@@ -59,8 +59,6 @@ export function onHost(
   };
 }
 
-const MAX_NAMES = 12;
-
 /** @param healthUrl Empty if the health check is not a URL. */
 export function hostNames({ system, certificates, links }: Snapshot, healthUrl: string, dataDir: string): string[] {
   const urls = healthUrl === '' ? measuredUrls(dataDir, system) : [healthUrl];
@@ -71,8 +69,7 @@ export function hostNames({ system, certificates, links }: Snapshot, healthUrl: 
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
   return [...new Set([...served, ...certified])]
-    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0 && !isLostAddress(name))
-    .slice(0, MAX_NAMES);
+    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0 && !isLostAddress(name));
 }
 
 function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
