@@ -27,6 +27,7 @@ sed 's/WORD=.*/WORD=outdated/' /etc/club.env >/etc/a-club.env; touch -d '1 year 
 cd /; systemctl start postgresql@15-main
 runuser -u postgres -- psql -c "CREATE USER clerk PASSWORD '${PASSWORD}'" -c 'CREATE DATABASE club OWNER clerk'
 (. /etc/club.env; psql -c "CREATE TABLE members AS SELECT 1 AS id, 'Lund' AS name")
+runuser -u postgres -- psql club -c 'CREATE USER mara; CREATE USER auditor; GRANT SELECT ON members TO mara, auditor'
 echo '/dev/sdb1 /srv/photos ext4 defaults 0 2' >>/etc/fstab
 BORG_PASSPHRASE=${REPOSITORY.passphrase} borg init --encryption repokey-blake2 ${REPOSITORY.path}; borgmatic create`;
 
@@ -39,11 +40,12 @@ it('names what the backup lacks, and lets a user log in to her data', { timeout:
   const added = await loseAndAdd(old, '--no-rehearse');
   expect(added).toContain('Production was never measured');
   expect(added).toMatch(/lacks the PostgreSQL account clerk.*CREATE ROLE "clerk"/u);
+  expect(added).toMatch(/account auditor.*without a login.*ALTER ROLE auditor LOGIN/u);
   expect(added).toContain('/srv/photos was mounted from /dev/sdb1');
   expect(added).not.toContain(PASSWORD);
   expect(filesWith(laptop.data, PASSWORD)).toEqual([]);
 
   const { address } = await recover();
-  const work = "cat minutes.txt; . /etc/club.env; psql -Atc 'SELECT name FROM members'";
-  expect(await runProgram(['ssh', '-F', lab.sshConfig, `mara@${address}`, work])).toBe('Minutes\nLund\n');
+  const work = "cat minutes.txt; psql club -Atc 'TABLE members'; . /etc/club.env; psql -Atc 'SELECT name FROM members'";
+  expect(await runProgram(['ssh', '-F', lab.sshConfig, `mara@${address}`, work])).toBe('Minutes\n1|Lund\nLund\n');
 });

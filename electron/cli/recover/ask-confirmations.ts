@@ -18,6 +18,7 @@ import type { StartDraft } from './start-draft.ts';
 import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { describeTransfer } from '../../contract/transfer-forecast.ts';
+import { isLostAddress } from '../../contract/lost-server.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
@@ -122,9 +123,11 @@ async function askExplicitly(questions: Questions, question: string): Promise<bo
 export async function askToBegin(draft: ConfirmedDraft, outlook: IncidentOutlook, check: IncidentCheck): Promise<void> {
   const { questions, request } = draft;
   const sites = outlook.sites.flatMap(({ site, needs_fence }) => (needs_fence ? site : []));
-  const probes = check.old_sites.filter(({ site }) => sites.includes(site));
+  const probes = check.old_sites.filter(({ site }) => sites.includes(site) && !isLostAddress(site));
   const changed = outlook.systems.filter(({ snapshot }) => snapshot?.needs_review);
-  const statements = sites.map((site) => `${site} is stopped, or cut off from the network`);
+  const statements = sites.map(
+    (site) => `${isLostAddress(site) ? 'the lost server' : site} is stopped, or cut off from the network`,
+  );
   if (changed.length > 0) statements.push('you trust the snapshots above');
   const facts = [...describeOrder(outlook), ...changed.flatMap(describeReview), ...probes.map(({ text }) => text)];
   for (const line of ['', ...facts]) questions.say(line);

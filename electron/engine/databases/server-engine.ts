@@ -206,7 +206,8 @@ export interface PackagedServer {
    * - `list_absent` prints the product, major version and folder of each enabled server without a data directory.
    * - `load_dump FILE NAME` uses the name if the dump has none, and `run_sql` runs its input.
    * - `list_databases` and `list_accounts` leave out the server's own.
-   * - `admit_local_accounts` lets a Unix account log in to the database that it owns. It prints that, a tab and the SQL.
+   * - `admit_local_accounts` goes through the accounts that only a dump names, and lets those with a Unix account log in.
+   *   For each, it prints the name, `admitted` or `locked`, the SQL that admits it and its databases, separated by tabs.
    */
   fromDumps: string;
   /**

@@ -51,10 +51,12 @@ list_accounts() {
 }
 
 admit_local_accounts() {
-  run_sql -F ' ' -c 'SELECT rolname, datname FROM pg_database JOIN pg_roles r ON r.oid = datdba WHERE NOT rolcanlogin' |
-    while read -r role database; do
-      getent passwd "$role" >/dev/null || continue
-      run_sql -c "ALTER ROLE \"$role\" LOGIN" </dev/null
-      printf '%s\t%s\n' "$database" "CREATE ROLE \"$role\" LOGIN"
+  tab=$(printf '\t')
+  run_sql -F "$tab" -c "SELECT rolname, format('ALTER ROLE %I LOGIN', rolname), string_agg(datname, chr(9)) FROM pg_roles r
+    LEFT JOIN pg_database ON r.oid = datdba WHERE NOT rolcanlogin AND rolname !~ '^pg_' GROUP BY rolname ORDER BY 1" |
+    while IFS=$tab read -r role statement databases; do
+      state=locked
+      if getent passwd "$role" >/dev/null && run_sql -c "$statement" </dev/null; then state=admitted; fi
+      printf '%s\t%s\t%s\t%s\n' "$role" "$state" "$statement" "$databases"
     done
 }

@@ -84,11 +84,13 @@ async function createAccounts(
     );
   }
   for (const line of await host.run(call('admit_local_accounts', functions))) {
-    const [database = '', statement = ''] = line.split('\t');
-    served.push(database);
-    texts.push(
-      `the account of the database ${database}. A rebuild creates it for the Unix account of the same name: ${statement}`,
-    );
+    const [user = '', state, statement = '', ...owned] = line.split('\t');
+    served.push(...owned);
+    const outcome =
+      state === 'admitted'
+        ? `for the Unix account of the same name, without a password: ${statement}`
+        : `without a login. Unless it is a group, run after the rebuild: ${statement} PASSWORD 'PASSWORD'`;
+    texts.push(`the ${engine.family} account ${user}. A rebuild creates it ${outcome}`);
   }
   for (const database of databases.filter((name) => !served.includes(name))) {
     const statement = logins.describe({ user: 'USER', databases: [database] });
