@@ -73,7 +73,7 @@ export async function logInUnattended(draft: StartDraft, answersOf: AnswersOf): 
     const named = answers.find((one) => one?.fingerprint === key.fingerprint);
     if (named === undefined)
       throw new EngineError('waiting', describeHostKey(key), {
-        hint: 'Verify the fingerprint, and add it to host_keys in the answers file.',
+        hint: 'Verify the fingerprint, and add it to "host_keys" in the answers file.',
       });
     acceptHostKey(draft.folder.journal, key, { by: named.by, unattended: true });
   }
