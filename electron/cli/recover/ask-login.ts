@@ -58,7 +58,7 @@ export async function askLogin(draft: StartDraft, check: IncidentCheck, asked: S
 
 async function askPassword({ questions }: StartDraft, login: RefusedLogin): Promise<LoginCredential | null> {
   questions.say(
-    'The server accepts no SSH key of this laptop. Its password installs one, and is not stored. To use a key file, start again with --identity FILE.',
+    'The server accepts none of your SSH keys. Its password installs one, and is not stored. To use a key file, start again with --identity FILE.',
   );
   const typed = await questions.hidden(`Password of ${nameLogin(login)} (Enter to skip): `);
   return typed === '' ? null : { password: Buffer.from(typed) };

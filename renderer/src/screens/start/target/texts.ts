@@ -40,7 +40,7 @@ export const SERVER = {
 
 export const LOGIN = {
   password: (address: string) => `Password of ${address}`,
-  hint: 'The server accepts no SSH key of this laptop. The password is used once to install one, and is not stored.',
+  hint: 'The server accepts none of your SSH keys. The password is used once to install one, and is not stored.',
   submit: 'Log in',
   busy: 'Logging in…',
   keyFile: 'Use a key file…',
