@@ -13,9 +13,9 @@ import { JOURNEYS, TESTS_BY_FOLDER } from './test-journeys.mjs';
 /** The commits of one turn share their part of the rotation, so a failed file runs again for its fix. */
 const TURN_SECONDS = 6 * 60 * 60;
 /** An odd number, so that commits which are always made at the same time of day also reach every file. */
-export const TURNS = 27;
-/** The CPU seconds for the tests of changed folders. */
-export const CHANGE_BUDGET = 300;
+export const TURNS = 67;
+/** The CPU seconds for a turn and the tests of changed folders together. An average turn takes half. */
+export const BUDGET = 360;
 
 export const JOURNEY_PATHS = Object.values(JOURNEYS).map((name) => `test/${name}.test.ts`);
 
@@ -52,6 +52,17 @@ function countChanges(file, changed) {
   return changed.filter((path) => path === file.path || folders.some((folder) => path.startsWith(`${folder}/`))).length;
 }
 
+/** Gives each file, costliest first, to the turn that costs least so far. */
+function planTurns(rotated) {
+  const turns = Array.from({ length: TURNS }, () => ({ files: [], cost: 0 }));
+  for (const file of rotated.toSorted((a, b) => costOf(b) - costOf(a))) {
+    const cheapest = turns.reduce((best, turn) => (turn.cost < best.cost ? turn : best));
+    cheapest.files.push(file);
+    cheapest.cost += costOf(file);
+  }
+  return turns;
+}
+
 /**
  * Returns the files whose turn it is, and then those with the most changes that fit into the budget.
  * @param {TestFile[]} files
@@ -60,15 +71,14 @@ function countChanges(file, changed) {
  */
 export function selectForCommit(files, { turn, changed }) {
   const rotated = files.filter(isRotated);
-  const selected = rotated.filter((_, index) => index % TURNS === turn % TURNS);
+  const { files: selected, cost } = planTurns(rotated)[turn % TURNS];
   const affected = rotated
     .map((file) => ({ file, changes: countChanges(file, changed) }))
     .filter(({ file, changes }) => changes > 0 && !selected.includes(file))
     .toSorted((a, b) => b.changes - a.changes);
-  let spent = 0;
+  let spent = cost;
   for (const { file } of affected) {
-    // The first one always runs, or no change could select a file that exceeds the budget.
-    if (spent > 0 && spent + costOf(file) > CHANGE_BUDGET) continue;
+    if (spent + costOf(file) > BUDGET) continue;
     spent += costOf(file);
     selected.push(file);
   }

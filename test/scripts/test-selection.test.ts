@@ -7,22 +7,16 @@ import { ROOT } from '../../scripts/places.mjs';
 import { costOf } from '../../scripts/test-costs.mjs';
 import { testFiles } from '../../scripts/test-files.mjs';
 import { TESTS_BY_FOLDER } from '../../scripts/test-journeys.mjs';
-import {
-  CHANGE_BUDGET,
-  foldersOf,
-  isRotated,
-  readCommit,
-  selectForCommit,
-  TURNS,
-} from '../../scripts/test-selection.mjs';
+import { BUDGET, foldersOf, isRotated, readCommit, selectForCommit, TURNS } from '../../scripts/test-selection.mjs';
 
 const FILES = testFiles();
 const ROTATED = FILES.filter(isRotated);
+const EVERY_TURN = Array.from({ length: TURNS }, (_, turn) => turn);
 const select = (turn: number, ...changed: string[]): string[] =>
   selectForCommit(FILES, { turn, changed }).map(({ path }) => path);
 
 it.each([1, 4])('reaches every rotated file once, with a commit every %i turns', (step) => {
-  const run = Array.from({ length: TURNS }, (_, index) => select(1000 + index * step)).flat();
+  const run = EVERY_TURN.flatMap((turn) => select(1000 + turn * step));
   expect(run.toSorted()).toEqual(ROTATED.map(({ path }) => path));
   expect(run).toContain('test/e2e/ransomware-night.test.ts');
   expect(run).not.toContain('test/integration/whole-day.test.ts');
@@ -31,19 +25,19 @@ it.each([1, 4])('reaches every rotated file once, with a commit every %i turns',
 it.each([
   ['renderer/src/screens/editor/texts.ts', 'test/e2e/editor.test.ts'],
   ['electron/engine/databases/postgres/engine.ts', 'test/engine/databases/postgres/rebuild.test.ts'],
-  ['test/hosts/whole-server-variants.test.ts', 'test/hosts/whole-server-variants.test.ts'],
-])('a change of %s selects %s', (changed, test) => {
-  expect(select(0, changed)).toContain(test);
-  expect(select(1, changed)).toContain(test);
+  ['test/hosts/side-services.test.ts', 'test/hosts/side-services.test.ts'],
+])('a change of %s selects %s in most turns', (changed, test) => {
+  expect(EVERY_TURN.filter((turn) => select(turn, changed).includes(test)).length).toBeGreaterThan(TURNS / 2);
 });
 
 it('selects nothing for a change of the manual', () => expect(select(3, 'docs/install.md')).toEqual(select(3)));
 
-it('keeps the budget when everything has changed', () => {
+it('keeps the budget when everything has changed, unless a single file exceeds it', () => {
   const changed = ROTATED.map(({ path }) => path);
-  const costs = selectForCommit(FILES, { turn: 0, changed }).slice(select(0).length).map(costOf);
-  const total = costs.reduce((sum, cost) => sum + cost);
-  expect(total).toBeLessThanOrEqual(Math.max(CHANGE_BUDGET, ...costs));
+  for (const turn of EVERY_TURN) {
+    const costs = selectForCommit(FILES, { turn, changed }).map(costOf);
+    expect(costs.reduce((sum, cost) => sum + cost)).toBeLessThanOrEqual(Math.max(BUDGET, costs[0] ?? 0));
+  }
 });
 
 it('knows a folder for every rotated file, and names only what exists', () => {
