@@ -138,11 +138,5 @@ export const config = {
       { path: '^renderer/src/app/', pathNot: '^renderer/src/app/screens\\.tsx$' },
       { path: '^renderer/src/screens/.*Screen\\.tsx$' },
     ),
-    rule(
-      'no-circles',
-      'Circular imports are not allowed.',
-      { path: '^(electron|renderer|scripts)/' },
-      { circular: true },
-    ),
   ],
 };

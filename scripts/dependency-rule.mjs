@@ -6,6 +6,7 @@ import { cruise } from 'dependency-cruiser';
 import { config, SCOPE } from './dependency-rule.config.mjs';
 
 const OURS = /\.(ts|tsx)$/;
+const NO_CIRCLES = { name: 'no-circles', comment: 'Circular imports are not allowed.' };
 
 function countModules(folder) {
   let count = 0;
@@ -14,6 +15,26 @@ function countModules(folder) {
     else if (entry.isFile() && OURS.test(entry.name)) count += 1;
   }
   return count;
+}
+
+/** Returns the imports that close a cycle. dependency-cruiser's own rule searches the whole graph for every import. */
+function findCycles(modules) {
+  const checked = modules.filter(({ source }) => /^(electron|renderer|scripts)\//.test(source));
+  const unvisited = new Map(checked.map(({ source, dependencies }) => [source, dependencies]));
+  const importers = new Set();
+  const violations = [];
+  const visit = (from) => {
+    const dependencies = unvisited.get(from) ?? [];
+    unvisited.delete(from);
+    importers.add(from);
+    for (const { resolved: to } of dependencies) {
+      if (importers.has(to)) violations.push({ rule: NO_CIRCLES, from, to });
+      else visit(to);
+    }
+    importers.delete(from);
+  };
+  for (const { source } of checked) visit(source);
+  return violations;
 }
 
 /**
@@ -36,19 +57,19 @@ export async function checkDependencies(root) {
     ({ source }) => OURS.test(source) && SCOPE.some((folder) => source.startsWith(`${folder}/`)),
   ).length;
   const present = SCOPE.reduce((sum, folder) => sum + countModules(join(root, folder)), 0);
+  const violations = [...output.summary.violations, ...findCycles(output.modules)];
   return {
     read,
     present,
-    violations: output.summary.violations.map(({ rule, from, to }) => ({ rule: rule.name, from, to })),
+    violations: violations.map(({ rule, from, to }) => ({ rule: rule.name, from, to })),
   };
 }
 
 async function report(root) {
   const { read, present, violations } = await checkDependencies(root);
+  const rules = [...config.forbidden, NO_CIRCLES];
   for (const { rule, from, to } of violations)
-    process.stderr.write(
-      `${from} → ${to}: ${rule} (${config.forbidden.find(({ name }) => name === rule)?.comment ?? ''})\n`,
-    );
+    process.stderr.write(`${from} → ${to}: ${rule} (${rules.find(({ name }) => name === rule)?.comment ?? ''})\n`);
   if (read < present)
     process.stderr.write(`only ${read} of ${present} modules were read, so the result is not reliable\n`);
   process.stderr.write(`dependency rule: ${read} modules read, ${violations.length} violations\n`);
