@@ -25,7 +25,7 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     testTimeout: 240_000,
     hookTimeout: 240_000,
-    maxWorkers: 3, // Suits two cores: a test file waits for child processes half of the time.
+    maxWorkers: 4, // Suits two cores: a test file waits for child processes half of the time.
     // Use a larger heap, or garbage collection takes a quarter of a worker's time.
     execArgv: [
       '--min-semi-space-size=16',
