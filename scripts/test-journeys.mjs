@@ -29,6 +29,7 @@ const SCREENS = 'renderer/src/screens';
  * entry, because it mirrors its folder. Imports cannot decide this: one command imports most of the source.
  */
 export const TESTS_BY_FOLDER = {
+  [`${ENGINE}/audit-log`]: ['cli/altered-record'],
   [`${ENGINE}/backups/servers`]: ['hosts/database-image', 'e2e/postgres-recovery', 'e2e/untrusted-backup'],
   [`${ENGINE}/backups/applications`]: ['integration/gitea-starts', 'integration/wordpress-starts', 'cli/gitea'],
   [`${ENGINE}/backups/target-fetch`]: ['e2e/fetch-on-target'],
@@ -37,6 +38,7 @@ export const TESTS_BY_FOLDER = {
   [`${ENGINE}/databases`]: ['hosts/copied-directories'],
   [`${ENGINE}/features/add-system`]: ['cli/system-add', 'hosts/add-cluster'],
   [`${ENGINE}/features/audit-pack`]: ['e2e/audit-pack'],
+  [`${ENGINE}/features/demo`]: ['integration/demo'],
   [`${ENGINE}/features/kit`]: ['hosts/second-laptop', 'e2e/second-laptop'],
   [`${ENGINE}/features/lost-server`]: ['hosts/lost-server-docker', 'e2e/lost-server'],
   [`${ENGINE}/features/printed-steps`]: ['hosts/printed-steps'],

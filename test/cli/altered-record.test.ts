@@ -1,4 +1,4 @@
-// @integration
+// @long variant of test/engine/audit-log/verify/verify-bundle.test.ts
 /**
  * Tampers with an audit log written by the CLI. Every kind of change must be detected and identified, both by
  * Blackstart and by the standalone Python verifier.
@@ -190,7 +190,7 @@ describe('a bundle that another program repacked', () => {
   // The manifest has the digests of the other files, so a few changes of each are enough for them.
   it.each(
     FILES.flatMap((name) => CHANGES.map((how) => [name, how] as const)).filter(
-      ([name], index) => isLongRun || name === 'MANIFEST' || index % 3 === 0,
+      ([name], index) => isLongRun || name === 'MANIFEST' || index % 6 === 0,
     ),
   )('fails both verifiers: %s, %s', async (name, how) => {
     const file = join(root, `${name.replace(/\W/gu, '-')}-${how}.zip`);

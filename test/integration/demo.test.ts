@@ -1,4 +1,4 @@
-// @integration
+// @long variant of test/cli/demo.test.ts
 /** Runs the demo through the CLI from an empty data folder to a report, and tests it with corrupted demo files. */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
