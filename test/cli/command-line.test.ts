@@ -66,7 +66,8 @@ describe('exit statuses', () => {
     ['3 for a PDF, which needs the window', ['report', 'last', '--format', 'pdf', '-o', 'x.pdf'], 3],
     ['0 for help', ['ready', '--help'], 0],
   ])('are %s', async (_, argv, status) => {
-    const result = await start(...argv);
+    // The tests below check that a real process exits with its command's status.
+    const result = await run(...argv);
     expect(result.status, result.stderr).toBe(status);
     if (status !== 0) expect(result.stdout).toBe('');
   });
@@ -130,8 +131,8 @@ describe('an unattended run', () => {
     );
     expect(done.status, done.stderr).toBe(0);
     expect(runOf(done)).toMatchObject({ state: 'succeeded', rto: { met: true } });
-    expect(runOf(await start('status', 'last', '--json'))).toEqual(runOf(done));
-    expect(z.object({ runs: z.array(RunDocument) }).parse((await start('runs', '--json')).json()).runs).toHaveLength(1);
+    expect(runOf(await run('status', 'last', '--json'))).toEqual(runOf(done));
+    expect(z.object({ runs: z.array(RunDocument) }).parse((await run('runs', '--json')).json()).runs).toHaveLength(1);
   });
 
   it('reports a sent notification and a time window from the runbook', async () => {

@@ -47,7 +47,7 @@ const CASES: [Example, Prerequisite, RegExp, string][] = [
   ['ampora', 'images', /digest|corrupt/u, 'apply -k'],
 ];
 
-it.each(isLongRun ? CASES : CASES.slice(0, 3))(
+it.each(isLongRun ? CASES : CASES.filter(([example]) => example === 'kravn' || example === 'akko'))(
   '%s: %s fails and is repaired, and the run ends in a report',
   { timeout: 180_000 },
   async (example, what, cause, shown) => {

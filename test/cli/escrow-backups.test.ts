@@ -151,7 +151,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     sh(
       `restic -q --no-cache -r restic -p right backup shop.db
       borg init -e repokey borg; borg create borg::shop-1 shop.db
-      duplicity --allow-source-mismatch shop.db file://duplicity; gpgconf --kill all`,
+      duplicity --allow-source-mismatch --gpg-options=--s2k-count=65536 shop.db file://duplicity; gpgconf --kill all`,
       { BORG_PASSPHRASE: RIGHT, PASSPHRASE: RIGHT },
     );
     await tryBothKeys(['restic', 'borg', 'duplicity']);

@@ -183,7 +183,10 @@ describe('keys create', () => {
       });
 
       const job = (number: number): string => join(bin.folder, `job-${number}.pdf`);
-      const first = photograph(readFileSync(job(0)), 1, join(here.folder, 'first.jpg'));
+      // A poor photo takes seconds to make and to decode. In CI, sheets.test.ts reads one.
+      const first = isLongRun
+        ? photograph(readFileSync(job(0)), 1, join(here.folder, 'first.jpg'))
+        : scanOfPdf(job(0), 1);
       const second = scanOfPdf(job(1), 1);
       const third = scanOfPdf(job(2), 1);
       // Verifying the laptop's copy of the key must not count as verifying the printed shares.

@@ -18,6 +18,9 @@ import { commandFolder } from '../support/command-folder.ts';
 import { ROWS } from '../support/sample-comparison.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const cli = commandFolder({ PASSPHRASE: 'the notes are back by noon' });
 const at = (name: string): string => join(cli.folder, name);

@@ -8,6 +8,9 @@ import { openJournal } from '../../electron/engine/audit-log/journal/open-journa
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { RunAnswer } from '../integration/command-line.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 it('signs and verifies a report with a screenshot of the maximum size', async () => {
   const cli = commandFolder({ PASS: 'a long passphrase of Kim' });

@@ -8,6 +8,9 @@ import { z } from 'zod';
 import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 import { listTemplates, templateFor } from '../../electron/engine/features/system-plan/templates/templates.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let here: CommandFolder;
 beforeEach(() => {

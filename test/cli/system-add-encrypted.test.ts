@@ -76,7 +76,7 @@ it.each([
   const secretsOf = (text: string) => /^secrets:.*?^backups:/msu.exec(text)?.[0];
   const before = cli.read('shop.system.yaml');
   cli.write('shop.system.yaml', before.replace(/^ {2}exclude:.*\n/mu, ''));
-  const more = await cli.add(...later);
+  const more = await cli.add(...later, '--no-rehearse');
   expect(cli.read('shop.runbook.md'), more).toContain('only: volumes/shop_exports/_data');
   expect(secretsOf(cli.read('shop.system.yaml'))).toBe(secretsOf(before));
   expect(more).toMatch(/Backups\W+OK/u);

@@ -11,6 +11,9 @@ const { testPath } = expect.getState();
 if (isRecordingCosts && testPath !== undefined) afterAll(startMeter(testPath));
 const environment = { ...process.env };
 
+// Vitest compares buffers element by element, which takes a second for each megabyte.
+expect.addEqualityTesters([(a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined)]);
+
 afterEach(() => expect(takeFaultsOfErrors()).toEqual([]));
 
 afterAll(() => {

@@ -1,5 +1,6 @@
 /** Sets and lists extended attributes and ACLs with Python, because few machines have setfattr and setfacl. */
 import { execFileSync } from 'node:child_process';
+import { PYTHON } from './python.ts';
 
 const CREATE = String.raw`
 import os, struct, sys
@@ -33,11 +34,11 @@ for path in ['.', *glob.glob('**', recursive=True)]:
 
 /** As root, the file `tool` also gets attributes that a restore must not set. */
 export function createAttributedFolder(path: string): void {
-  execFileSync('python3', ['-c', CREATE, path]);
+  execFileSync(PYTHON, ['-c', CREATE, path]);
 }
 
 export const listAttributes = (cwd: string): string[] =>
-  execFileSync('python3', ['-c', LIST], { cwd, encoding: 'utf8' }).split('\n').filter(Boolean).sort();
+  execFileSync(PYTHON, ['-c', LIST], { cwd, encoding: 'utf8' }).split('\n').filter(Boolean).sort();
 
 export const portableAttributes = (folder: string): string[] =>
   listAttributes(folder).filter((line) => /^(?:user|system)\./u.test(line));

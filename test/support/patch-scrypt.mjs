@@ -4,7 +4,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { scryptModes } from './scrypt-modes.mjs';
 
-const { scrypt, hash } = crypto;
+const { scrypt, scryptSync, hash } = crypto;
 /** @type {Map<string, Buffer>} */
 const answers = new Map();
 
@@ -27,6 +27,14 @@ function rememberingScrypt(password, salt, length, cost, done) {
   });
 }
 
+/** @type {typeof scryptSync} */
+const rememberingScryptSync = (password, salt, length, cost) => {
+  const question = JSON.stringify([hash('sha256', password), hash('sha256', salt), length, cost]);
+  const key = answers.get(question) ?? scryptSync(password, salt, length, cost);
+  answers.set(question, key);
+  return Buffer.from(key);
+};
+
 /** @param {unknown} args */
 function withPreload(args) {
   if (scryptModes.has('unchanged-key-process')) return args;
@@ -42,5 +50,5 @@ if (inherited.has('cheap-commitments')) scryptModes.add('cheap-commitments');
 childProcess.spawn = new Proxy(childProcess.spawn, {
   apply: (spawn, self, [command, args, options]) => Reflect.apply(spawn, self, [command, withPreload(args), options]),
 });
-Object.assign(crypto, { scrypt: rememberingScrypt });
+Object.assign(crypto, { scrypt: rememberingScrypt, scryptSync: rememberingScryptSync });
 syncBuiltinESMExports();

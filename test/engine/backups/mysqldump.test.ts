@@ -13,6 +13,7 @@ import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import type { BackupFault } from '../../../electron/contract/readiness.ts';
 import { TEXTS } from '../../support/texts.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const TENANTS = { query: 'SELECT count(*) FROM tenants', number: { min: 500 } };
 const PROOF = {
@@ -301,7 +302,8 @@ describe('a MariaDB dump', () => {
     expect(missing.outcome).toBe('fail');
   });
 
-  it('fails with a rotated key, although everything else passes', async () => {
+  // In CI, postgres.test.ts covers this rule, which does not depend on the engine.
+  it.runIf(isLongRun)('fails with a rotated key, although everything else passes', async () => {
     const rotated = makeBench({ master_key: 'a key from after the rotation' });
     const found = await rotated.probe({
       ...probe,
@@ -431,7 +433,8 @@ describe('a scratch MariaDB', () => {
     expect(readdirSync(tmpdir()).filter((name) => name.startsWith(`bs-my-${process.pid}-`))).toEqual([]);
   });
 
-  it('restores a dump that is too old, and says that it is', async () => {
+  // In CI, postgres.test.ts covers this rule, which does not depend on the engine.
+  it.runIf(isLongRun)('restores a dump that is too old, and says that it is', async () => {
     const found = await bench.probe(
       { ...probe, at: 'a.sql.gz', level: 'restored', max_age: '26h' },
       { clock: clockAhead(27 * 3600) },

@@ -75,6 +75,7 @@ beforeAll(() => {
       `lock-path=${home}/lock`,
       `spool-path=${home}/spool`,
       'start-fast=y',
+      'compress-level=1',
       '[ampora]',
       `pg1-path=${home}/data`,
       `pg1-port=${PORT}`,

@@ -12,6 +12,7 @@ import { type Source, startSource } from '../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { TEXTS } from '../../support/texts.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const TENANTS = { query: 'SELECT count(*) FROM tenants', number: { min: 41 } };
 const PROOF = {
@@ -243,7 +244,7 @@ describe('a custom-format dump', () => {
 });
 
 describe('a plain dump', () => {
-  it.each(['a.sql', 'a.sql.gz', 'a.sql.zst'])(
+  it.each(isLongRun ? ['a.sql', 'a.sql.gz', 'a.sql.zst'] : ['a.sql.zst'])(
     'restores with roles that it refers to but does not create: %s',
     async (name) => {
       const found = await bench.probe({

@@ -13,6 +13,7 @@ import { startSource } from '../../support/postgres.ts';
 import { type Bench, makeBench } from '../../support/probe.ts';
 import { filesWith } from '../../support/secret-traces.ts';
 import { numbers } from '../../support/shop-nights.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const TIMEOUT_MS = 300_000;
 const ATTACK = 'UPDATE products SET price = 0.01;';
@@ -73,7 +74,8 @@ it('compares PostgreSQL dumps', { timeout: TIMEOUT_MS }, async () => {
   });
 });
 
-it('compares physical PostgreSQL backups', { timeout: TIMEOUT_MS }, async () => {
+// The rows are read from the restored server, as for a dump.
+it.runIf(isLongRun)('compares physical PostgreSQL backups', { timeout: TIMEOUT_MS }, async () => {
   const bench = openBench();
   const settings = { wal_level: 'replica', max_wal_senders: '4' };
   const server = await startScratchPostgres(bench.context(), { database: 'ampora', settings });

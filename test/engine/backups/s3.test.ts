@@ -14,6 +14,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { serverAccount, runAsAccount } from '../../../electron/engine/backups/contents/postgres/account.ts';
+import { requirePostgres } from '../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
 import { flipped } from '../../support/damage.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { mongoArchive, writeMongoFolder } from '../../support/mongo-dump.ts';
@@ -26,6 +27,7 @@ import { writeVeleroBackup } from '../../support/velero-backup.ts';
 import { TEXTS } from '../../support/texts.ts';
 import { isLongRun } from '../../support/property-seed.ts';
 import { factsOf } from '../../../electron/contract/backup-facts.ts';
+import { resticInitStandIn } from '../../support/restic.ts';
 
 const PASSWORD = 'the lamp is lit at nine';
 const SQL = `CREATE TABLE tenants(id int PRIMARY KEY, secret text); INSERT INTO tenants VALUES (1, '${SEALED}'), (2, '${SEALED}');`;
@@ -290,7 +292,8 @@ describe('a backup in a real object store', () => {
         ['--no-cache', '-q', '-o', 's3.bucket-lookup=path', '-r', `s3:${store.endpoint}/kit/restic`, ...args],
         { env: { ...store.env, RESTIC_PASSWORD: PASSWORD }, stdio: 'pipe' },
       );
-    restic('init');
+    resticInitStandIn(at('restic'), PASSWORD);
+    await putFolder(at('restic'), 'restic');
     restic('backup', at('source'));
     const check = {
       engine: 'restic',
@@ -331,9 +334,7 @@ describe('a backup in a real object store', () => {
     chmodSync(bench.folder, 0o755);
     mkdirSync(home);
     if (account !== null) chownSync(home, account.uid, account.gid);
-    const source = await startSource(bench, 'SELECT 1');
-    const programs = source.server.programs.folder;
-    await source.server.stop();
+    const programs = requirePostgres(bench.context().env).folder;
     const run = (program: string, ...args: string[]): void => {
       const [file = '', ...rest] = runAsAccount(account, [program, ...args]);
       execFileSync(file, rest, {
@@ -352,6 +353,7 @@ describe('a backup in a real object store', () => {
         `lock-path=${home}/lock`,
         `spool-path=${home}/spool`,
         'start-fast=y',
+        'compress-level=1',
         // Without bundling there are about 1,000 objects, which take the store a minute to process.
         ...(isLongRun ? [] : ['repo1-bundle=y']),
         '[ampora]',

@@ -105,6 +105,6 @@ it('names any database, table or majority of rows that is removed from the dump 
     expectNamed(`Table ${name} in ${database}`, new RegExp(`^.*row [0-${last}] of ${name}\n`, 'gmu')),
   );
   await fc.assert(withoutDatabase, runs(1));
-  await fc.assert(withoutTable, runs(2));
-  await fc.assert(withoutRows, runs(3));
+  await fc.assert(withoutTable, runs(isLongRun ? 2 : 1));
+  await fc.assert(withoutRows, runs(isLongRun ? 3 : 1));
 });

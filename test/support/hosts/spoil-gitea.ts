@@ -84,6 +84,9 @@ const SPOILERS: Record<string, Spoiler> = {
   },
 };
 
+/** In CI, the tests in `test/engine/baselines/` find these losses in real folders and databases, without a host. */
+const ONLY_IN_LONG_RUN = ['owner', 'setting', 'database'];
+
 /** Gives production settings that a rebuild can lose. */
 export async function tuneGitea(production: Host): Promise<void> {
   await production.run(`${PRELUDE}
@@ -103,6 +106,7 @@ export async function expectEachLossNamed(rebuilt: Host, compare: CompareAgain):
   for (const [kind, { list, spoil, undo, row, isUndoneAtOnce }] of rounds) {
     const victims = (await run(list)).split('\n').filter(Boolean).toSorted();
     const victim = victims[random.below(victims.length)] ?? expect.fail(`no ${kind} to spoil`);
+    if (!isLongRun && ONLY_IN_LONG_RUN.includes(kind)) continue;
     const label = `${kind} ${victim} (seed ${random.seed})`;
     await run(spoil, victim);
     const { rows } = await compare(impatientClock());

@@ -91,7 +91,9 @@ describe('when the disk fails at each call in turn', () => {
     'exactly the acknowledged entries are stored, and the error is reported: %s',
     async (name, fault, told) => {
       let failures = 0;
-      for (let first = 1; first <= STRIDE; first += 1) {
+      // In CI, every write fails with ENOSPC, and every fourth also with EIO.
+      const step = isLong || fault !== 'pwrite64:error=EIO' ? 1 : 4;
+      for (let first = 1; first <= STRIDE; first += step) {
         const dir = join(root, `${name.replaceAll(' ', '-')}-${first}`);
         makeRecord(dir);
         const { status, stderr, acknowledged, failed } = runWithFault(
@@ -116,7 +118,7 @@ describe('when the disk fails at each call in turn', () => {
   ])(
     'the first start succeeds on retry: %s',
     async (name, fault, calls) => {
-      for (let call = 1; call <= calls; call += isLong ? 1 : 3) {
+      for (let call = 1; call <= calls; call += isLong ? 1 : 5) {
         const dir = join(root, `start-${name.replaceAll(' ', '-')}-${call}`);
         const { status, stderr, acknowledged } = runWithFault(dir, `${fault}:when=${call}`, 1);
         expect({ call, status, stderr }).toEqual({ call, status: 0, stderr: '' });

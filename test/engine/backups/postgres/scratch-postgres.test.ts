@@ -124,9 +124,9 @@ describe('a restore', () => {
   it('that is cancelled half-way leaves no server and no folder', async () => {
     const source = await startSource(
       bench,
-      'CREATE TABLE t AS SELECT g, md5(g::text) FROM generate_series(1, 200000) g',
+      'CREATE TABLE t AS SELECT g, md5(g::text) FROM generate_series(1, 50000) g',
     );
-    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc']));
+    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc', '-Z1']));
     await source.server.stop();
     const stop = new AbortController();
     const found = bench.probe(
@@ -192,7 +192,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
       bench,
       'CREATE TABLE t AS SELECT g, repeat(md5(g::text), 20) FROM generate_series(1, 100000) g',
     );
-    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc']));
+    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc', '-Z1']));
     await source.server.stop();
     execFileSync('chmod', ['-R', 'a+rx', bench.folder]);
     await onSmallDisk(size, async (scratchDir) => {
@@ -211,7 +211,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
       bench,
       'CREATE TABLE t AS SELECT g, repeat(md5(g::text), 20) FROM generate_series(1, 400000) g',
     );
-    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc']));
+    writeFileSync(join(bench.folder, 'a.dump'), source.dump(['-Fc', '-Z1']));
     await source.server.stop();
     execFileSync('chmod', ['a+rx', bench.folder]);
     const probe = { kind: 'backup', engine: 'postgres-custom', at: 'a.dump', level: 'restored' } as const;

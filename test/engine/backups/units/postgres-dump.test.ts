@@ -12,6 +12,7 @@ import { ScratchCluster } from '../../../../electron/engine/backups/formats/post
 import { startSource, type Source } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 /** Contains objects that exist in production but not on a laptop, and data that looks like dump syntax. */
 const HARBOUR = String.raw`
@@ -84,7 +85,7 @@ describe('a full application dump', () => {
       const bytes = readFileSync(at(name));
       // pg_restore does not need the SQL script at the end of a tar archive.
       const needed = name === 'a.tar' ? bytes.lastIndexOf('blobs') : bytes.length;
-      for (let part = 1; part < 12; part += 1) {
+      for (let part = 1; part < 12; part += isLongRun ? 1 : 2) {
         writeFileSync(at('cut'), bytes.subarray(0, Math.floor((needed * part) / 12)));
         expect(await listed('cut')).toBe('fail');
       }

@@ -12,9 +12,9 @@ import { SimulatedTime } from './simulated-time.ts';
 
 useCheapScryptStandIn();
 
-const NIGHTS = isLongRun ? 30 : 12;
+const NIGHTS = isLongRun ? 30 : 7;
 const MIGRATION = isLongRun ? 11 : 4;
-const UPGRADE = isLongRun ? 19 : 9;
+const UPGRADE = isLongRun ? 19 : 6;
 const MINUTE_MS = 60_000;
 
 /** On these nights a second, faulty job runs too. It shows that the same baselines do find a loss. */

@@ -20,9 +20,7 @@ import type { ShareSet } from '../../../../electron/engine/keys/quorum/quorum.ts
 import { listOwnChildren, type OwnChild } from '../../../support/own-children.ts';
 import { vaultShares } from '../../../support/shares.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
-import { useUnchangedKeyProcess } from '../../../support/scrypt.ts';
-
-useUnchangedKeyProcess();
+import { useUnchangedKeyProcess, useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
 
 const CHILD = fileURLToPath(new URL('../../../../electron/engine/keys/quorum/escrow-child.ts', import.meta.url));
 
@@ -58,6 +56,8 @@ async function marked(): Promise<{ set: ShareSet; secrets: Uint8Array[] }> {
 }
 
 describe.runIf(process.platform === 'linux')('the escrow child process', () => {
+  useUnchangedKeyProcess();
+
   it('keeps key and shares out of its arguments and environment, leaves no core dump, and exits', async () => {
     const { set, secrets } = await marked();
     const asked = enrollShares({ ...set, method: 'scrypt' });
@@ -132,6 +132,8 @@ describe.runIf(process.platform === 'linux')('the escrow child process', () => {
 });
 
 describe('verdicts and errors', () => {
+  useCheapCommitmentsStandIn();
+
   it('contain no key or share, even one pasted into the wrong field', async () => {
     const { set, secrets } = await marked();
     const enrolled = await enrollShares({ ...set, method: 'sha256' });

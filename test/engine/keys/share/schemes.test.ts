@@ -21,6 +21,7 @@ import {
 } from '../../../support/shares.ts';
 import { diffuse } from '../../../support/ssss-diffusion.ts';
 import { useCheapCommitmentsStandIn } from '../../../support/scrypt.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 useCheapCommitmentsStandIn();
 
@@ -143,7 +144,8 @@ describe('ssss-split shares', () => {
 
   it('of every size, with and without diffusion, reconstruct the original secret', async () => {
     for (const bits of sizes) {
-      for (const diffusion of [true, false]) {
+      // Each size has its own modulus. Without diffusion, only a step is left out.
+      for (const diffusion of isLongRun || bits <= 128 ? [true, false] : [true]) {
         const secret = randomBytes(bits / 8).toString('hex');
         const shares = ssssShares(secret, 4, 3, ['-x', ...(diffusion ? [] : ['-D'])]);
         expect(await secretOf(ssss(diffusion), shares.slice(1))).toBe(secret);

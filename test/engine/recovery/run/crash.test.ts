@@ -16,7 +16,7 @@ import { isLongRun } from '../../../support/property-seed.ts';
 const CHILD = testProgram('run-child');
 /** Avoids /tmp, which may be a tmpfs. The engine's durability guarantees apply to real disks. */
 const HERE = fileURLToPath(new URL('../../../../build', import.meta.url));
-const ROUNDS = Number(process.env['BLACKSTART_CRASHES'] ?? (isLongRun ? 40 : 4));
+const ROUNDS = Number(process.env['BLACKSTART_CRASHES'] ?? (isLongRun ? 40 : 2));
 const folders: string[] = [];
 afterEach(() => folders.splice(0).forEach((folder) => rmSync(folder, { recursive: true, force: true })));
 

@@ -265,7 +265,11 @@ describe('known-answer by gpg', () => {
     const at = (name: string): string => join(bench.folder, name);
     writeFileSync(
       at('sealed.gpg'),
-      gpg(home('sym'), ['--passphrase', 'a good passphrase', '--symmetric', '-o', '-'], 'x'.repeat(50_000)),
+      gpg(
+        home('sym'),
+        ['--passphrase', 'a good passphrase', '--s2k-count=65536', '--symmetric', '-o', '-'],
+        'x'.repeat(50_000),
+      ),
     );
     expect(await judge('a good passphrase', 'sealed.gpg')).toMatchObject({
       outcome: 'pass',
@@ -291,7 +295,7 @@ describe('known-answer by gpg', () => {
     const ours = home('ours');
     const theirs = home('theirs');
     for (const one of [ours, theirs])
-      gpg(one, ['--passphrase', '', '--quick-gen-key', 'dr@ampora.example', 'default', 'default']);
+      gpg(one, ['--passphrase', '', '--quick-gen-key', 'dr@ampora.example', 'future-default', 'default']);
     writeFileSync(
       join(bench.folder, 'made.gpg'),
       gpg(ours, ['--trust-model', 'always', '-r', 'dr@ampora.example', '-e', '-o', '-'], 'canary'),

@@ -5,6 +5,9 @@ import { linesOfRun, linesOfRunbook } from '../../../../../electron/contract/run
 import { simulatedRun, type SimulatedRunOptions, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 import { runView, stepView } from '../../../../support/run-view.ts';
+import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const run = (id: string, more = {}) => ({ id, kind: 'run', run: ['true'], ...more });
 const DROP = ['dropdb', 'shop'];
