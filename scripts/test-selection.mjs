@@ -13,7 +13,7 @@ import { JOURNEYS, TESTS_BY_FOLDER } from './test-journeys.mjs';
 /** The commits of one turn share their part of the rotation, so a failed file runs again for its fix. */
 const TURN_SECONDS = 6 * 60 * 60;
 /** An odd number, so that commits which are always made at the same time of day also reach every file. */
-export const TURNS = 67;
+export const TURNS = 75;
 /** The CPU seconds for a turn and the tests of changed folders together. An average turn takes half. */
 export const BUDGET = 360;
 
