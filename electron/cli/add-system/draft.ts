@@ -1,4 +1,4 @@
-/** What is being added in the terminal. */
+/** What is being added in the terminal, and the locations that were searched for its backups. */
 import type { ServerProposal } from '../../contract/add-server.ts';
 import type { AddSettings, SystemProposal } from '../../contract/add-system.ts';
 import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
@@ -16,6 +16,7 @@ export type NightlyOffer = Pick<ServerDraft, 'wantsNightly'>;
 export class ServerDraft {
   readonly addition: ServerAddition;
   readonly withProgress: WithProgress;
+  readonly locations: string[] = [];
   /** The settings of the object store that were entered at a prompt. */
   readonly store: Pick<SourceOptions, 'endpoint' | 'credentials' | 'ca'> = {};
   /** Whether confirming the proposal also schedules the nightly test. */
@@ -61,11 +62,13 @@ export class ServerDraft {
   async search(paths: readonly string[]): Promise<void> {
     const sources = paths.map((path) => sourceOf(this.#session, path, this.options));
     await this.withProgress((search) => this.addition.addBackups(sources, search));
+    this.locations.push(...sources.map(({ at }) => at));
   }
 
   async cover(row: string, item: string, path: string): Promise<void> {
     const source = sourceOf(this.#session, path, this.options);
     await this.withProgress((search) => this.addition.cover(row, item, source, search));
+    this.locations.push(source.at);
   }
 
   select(row: string, isWanted: boolean): Promise<void> {
