@@ -2,8 +2,8 @@
 import { escapeInvisible } from '../contract/escape-invisible.ts';
 import { describeProgress } from '../contract/home.ts';
 import type { NormalItem, NormalState, ReturnToNormal } from '../contract/return-to-normal.ts';
-import { describeRotation } from '../contract/secret-rotation.ts';
-import { readSecretLists, toRotation } from '../engine/audit-log/action-items/listed-secrets.ts';
+import { formatStolenSecrets } from './secrets-text.ts';
+import { listStolenSecrets } from '../engine/audit-log/action-items/listed-secrets.ts';
 import { findNormalList } from '../engine/features/return-to-normal/find-item.ts';
 import { describeDnsChanges } from '../engine/rebuild/describe-handover.ts';
 import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
@@ -49,7 +49,7 @@ function listDetails(journal: SiteJournal, incident: string, item: NormalItem): 
   // An answers file confirms the cutover before anybody has seen the records.
   if (item.dns !== undefined) return describeDnsChanges({ dns: item.dns });
   if (item.state === 'done' || item.kind !== 'rotation') return [];
-  return describeRotation(toRotation(readSecretLists(journal, incident)));
+  return formatStolenSecrets(listStolenSecrets({ journal }, incident));
 }
 
 /** Prints nothing if the incident has no list. */

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { PausedJob, SiteHandover } from './rebuild.ts';
 import { Finding } from './findings.ts';
+import { SecretRotation } from './secret-rotation.ts';
 
 export const NormalState = z.enum(['open', 'failed', 'done']);
 export type NormalState = z.infer<typeof NormalState>;
@@ -44,6 +45,11 @@ export const NORMAL_METHODS = {
   'normal.view': {
     params: Request.pick({ incident: true }),
     result: z.object({ normal: ReturnToNormal.nullable() }),
+  },
+  /** The secrets of these systems that may be stolen. */
+  'normal.secrets': {
+    params: z.strictObject({ incident: z.string(), systems: z.array(z.string()) }),
+    result: SecretRotation,
   },
   /** Runs the job's release command on the new site. */
   'normal.release': { params: Request.extend({ item: z.string() }), result: Nothing },

@@ -1,6 +1,6 @@
 /** The secrets and certificates that an attacker may have copied, and that a recovery has put back into use. */
 import { z } from 'zod';
-import { joinWithAnd, systemName } from './wording.ts';
+import { joinWithAnd, pluralize, systemName } from './wording.ts';
 
 /** Most urgent first. */
 export const SecretKind = z.enum([
@@ -49,7 +49,7 @@ export const SECRET_KINDS: Readonly<Record<SecretKind, { label: string; task: st
   'key-file': {
     label: 'Key files',
     task: 'replace the key files',
-    advice: 'Create new keys, and remove the old ones wherever they are authorised.',
+    advice: 'Create new keys, and remove the old ones wherever they are authorised or trusted as a CA.',
   },
   secret: {
     label: 'Secrets',
@@ -76,16 +76,10 @@ export const ROTATION_TEXTS = {
     `The list is incomplete for ${joinWithAnd(systems.map(systemName))}, because ${systems.length === 1 ? 'it has' : 'they have'} no snapshot.`,
 };
 
-/** Returns one line for each kind of secret and each system, or group of systems that share them. */
-export function describeRotation({ secrets, incomplete }: SecretRotation): string[] {
-  const bySystem = Map.groupBy(secrets, ({ systems }) => joinWithAnd(systems.map(systemName)));
-  return [
-    ...[...bySystem].flatMap(([owner, own]) =>
-      SecretKind.options.flatMap((kind) => {
-        const names = own.filter((secret) => secret.kind === kind).map(({ name }) => name);
-        return names.length === 0 ? [] : `${owner}: ${SECRET_KINDS[kind].task}: ${names.join(', ')}`;
-      }),
-    ),
-    ...(incomplete.length === 0 ? [] : [ROTATION_TEXTS.incomplete(incomplete)]),
-  ];
-}
+export const countStolen = ({ secrets: { length } }: SecretRotation): string =>
+  `${length === 0 ? 'Secrets' : pluralize(length, 'secret', 'secrets')} may be stolen`;
+
+export const listCaveats = ({ incomplete }: Pick<SecretRotation, 'incomplete'>): string[] => [
+  ...(incomplete.length === 0 ? [] : [ROTATION_TEXTS.incomplete(incomplete)]),
+  ROTATION_TEXTS.inData,
+];

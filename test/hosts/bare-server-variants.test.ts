@@ -2,7 +2,6 @@
 /** One stored server is rebuilt after an attack, on a target that is in use, and behind a firewall that locks the operator out. */
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { expectMatch } from '../support/hosts/expect-match.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
@@ -56,8 +55,9 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const fresh = await lab.startHost({ systemd: 'bare' });
     const run = await laptop.rebuildOn(fresh, '--attack');
     expect(run.state, troubleOf(run)).toBe('succeeded');
-    expectMatch(run);
-    expect(run.rebuild?.handover?.action_items).toContain("Replace the old server's address in /var/lib/zones/firm.db");
+    const differences = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
+    expect(differences).toMatchObject([{ item: 'File /var/lib/zones/firm.db' }]);
+    expect(run.coverage?.comparison?.uncompared).toEqual([]);
     expect(await fresh.run(`${AS_POSTGRES} psql -Atc 'TABLE parts' -c 'SHOW archive_mode' stock`)).toBe('Bolt\noff\n');
     expect(await fresh.run('passwd --status mara')).toMatch(/^mara L /u);
     await expect(logIn('mara', fresh)).rejects.toThrow('Permission denied');

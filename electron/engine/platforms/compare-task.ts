@@ -21,15 +21,17 @@ import { attempt } from '../base/platform/attempt.ts';
 import { compareProvisions } from '../rebuild/provisions.ts';
 import { checkIntegrity } from './check-integrity.ts';
 import { lostServerOf } from '../../contract/lost-server.ts';
+import { findOldAddresses } from './old-address.ts';
 
 export const compareWithProduction: Runner<'compare'> = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
   if (comparing === undefined) return {};
   const selected = comparing.baseline();
-  const { rows, uncompared, backup_at } = await findRows(context, comparing, selected);
+  const snapshot = attempt(context.snapshot);
+  const old = snapshot === null ? { lost: [], rows: [] } : await findOldAddresses(context);
+  const { rows, uncompared, backup_at } = await findRows(context, comparing, selected, old.lost);
   const integrity = await checkIntegrity(context, comparing);
   const closed = await checkProxyPorts(context, comparing, rows);
-  const snapshot = attempt(context.snapshot);
   const provisions = snapshot === null ? [] : await compareProvisions(snapshot, context);
   if (context.signal.aborted) return {};
   const changes = selected && attempt(() => platformOf(context.settings).measuring.listChanges?.(context));
@@ -44,6 +46,7 @@ export const compareWithProduction: Runner<'compare'> = async (context) => {
       ...provisions,
       ...integrity,
       ...rows,
+      ...old.rows,
       ...(changes ?? []),
       ...listOutsideRoutes(context),
       ...noteLostServer(context),
@@ -67,6 +70,7 @@ async function findRows(
   context: ContextOf<'compare'>,
   comparing: RunComparison,
   selected: SelectedBaseline | null,
+  lostAddresses: readonly string[],
 ): Promise<RebuildRows> {
   const checkData = 'Log in and check the data before the cutover.';
   if (selected === null)
@@ -76,7 +80,7 @@ async function findRows(
   try {
     // From here on, the snapshot's secrets are masked.
     await context.open();
-    return await measureRebuild(context, comparing, selected);
+    return await measureRebuild(context, comparing, selected, lostAddresses);
   } catch (thrown) {
     const { isLive, mask = String } = context;
     return nothingCompared(

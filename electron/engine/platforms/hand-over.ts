@@ -6,6 +6,8 @@ import { platformOf } from './registry.ts';
 import type { Runner, TaskContext } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { PRIVATE_KEY } from '../rebuild/examine-secrets.ts';
+import { searchRestored } from './search-restored.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
@@ -50,11 +52,24 @@ async function withWalDestination({ open }: TaskContext, paused: PausedJob[]): P
   return paused.map((job) => (job === archiving ? { ...job, backup } : job));
 }
 
+/** Adds the private keys in the restored data to the stolen secrets. Returns an action item if some may be missing. */
+async function recordRestoredKeys(context: TaskContext): Promise<string[]> {
+  if (context.records?.isAttack() !== true) return [];
+  const { output = '', isComplete = true } =
+    (await searchRestored(context, 'find_keys', () => PRIVATE_KEY.source)) ?? {};
+  const found = [...output.matchAll(/^\\?([\da-f]{64}) {2}(\/.*)$/gmu)];
+  const keys = new Map(found.slice(0, MAX_ENTRIES).map(([, digest = '', path = '']) => [path, digest]));
+  const isRecorded = await context.recordSecrets?.(keys);
+  if (isRecorded === true && isComplete && found.length <= MAX_ENTRIES) return [];
+  return ['Find and replace the private keys in the restored data, which could not all be listed'];
+}
+
 export const handOver: Runner<'hand-over'> = async (context) => {
   const { records, print } = context;
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
   const action_items = [...(await listRenewals(context)), ...listServerWarnings(context), ...ofSite.action_items];
+  action_items.push(...(await recordRestoredKeys(context)));
   const paused = await withWalDestination(context, ofSite.paused);
   const all = { ...ofSite, paused, kept, action_items };
   const handover = shorten(all);

@@ -7,7 +7,7 @@ import type { Occasion } from '../baselines/occasion.ts';
 import { arrangeRows, notCompared } from '../baselines/rows.ts';
 import { listUncomparedParts } from '../baselines/services/completeness.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
-import { parseHostMap } from '../rebuild/addresses.ts';
+import { hasAddress, parseHostMap } from '../rebuild/addresses.ts';
 import { compareData, type DataRows } from '../rebuild/compare-data.ts';
 import { pausedServices } from '../rebuild/paused-workloads.ts';
 import type { ContextOf, RunComparison } from '../rebuild/task.ts';
@@ -19,6 +19,7 @@ import { describeError } from '../../contract/errors.ts';
 import { platformOf } from './registry.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { compareHost } from './compare-host.ts';
+import { listPagesWithOldAddress } from './old-address.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,
@@ -36,6 +37,7 @@ export async function measureRebuild(
   context: RebuildContext,
   comparing: Pick<RunComparison, 'access' | 'restores' | 'acceptances'>,
   selected: SelectedBaseline,
+  lostAddresses: readonly string[] = [],
 ): Promise<RebuildRows> {
   const { clock, print, mask = String } = context;
   const { baseline, history } = selected;
@@ -51,6 +53,7 @@ export async function measureRebuild(
     site: context.isLive ? 'live' : 'rehearsal',
     references: [baseline.measurement, mergeRestores(restored.restores)],
     addresses: occasion.addresses,
+    findLostAddresses: (response) => lostAddresses.filter((address) => hasAddress(response, address)),
     now: clock.now(),
     signal: AbortSignal.any([context.signal, ended.signal]),
   };
@@ -87,7 +90,12 @@ export async function measureRebuild(
     ]);
     const times = restored.restores.flatMap(({ made_ms }) => made_ms ?? []);
     return {
-      rows: arrangeRows([...compareMeasurements(compared, occasion), ...host.rows, ...data.rows]),
+      rows: arrangeRows([
+        ...compareMeasurements(compared, occasion),
+        ...listPagesWithOldAddress(compared.found.sites),
+        ...host.rows,
+        ...data.rows,
+      ]),
       uncompared: [...uncompared],
       backup_at: times.length === 0 ? null : iso(Math.min(...times)),
     };

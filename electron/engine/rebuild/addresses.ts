@@ -64,8 +64,10 @@ export function withNewAddresses(file: ConfigFile, map: AddressMap): ConfigFile 
   return replaced === text ? file : { ...file, content: Buffer.from(replaced, 'latin1') };
 }
 
+export const hasAddress = (text: string, address: string): boolean => patternOf([address]).test(text);
+
 export const filesWithAddress = (files: readonly ConfigFile[], address: string): string[] =>
-  files.filter((file) => patternOf([address]).test(textOf(file) ?? '')).map(({ path }) => path);
+  files.filter((file) => hasAddress(textOf(file) ?? '', address)).map(({ path }) => path);
 
 /** The gateways of container networks come back with their networks. */
 export function ownAddresses({ host, runtime }: Snapshot): string[] {

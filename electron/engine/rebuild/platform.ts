@@ -1,6 +1,6 @@
 /** The part of a `Platform` that rebuilds it once the snapshot is known. Its `RebuildTarget` compiles the steps. */
 import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../contract/rebuild.ts';
-import type { Snapshot } from '../../contract/snapshot.ts';
+import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import type { OutsideDatabase } from '../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
@@ -9,6 +9,7 @@ import type { HostFacts } from './host-facts.ts';
 import type { CommandResult, ContextOf, SiteMove, SomeRunners, TaskContext } from './task.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
 import type { TaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
+import type { ProductionHost } from '../snapshots/sources/production-host.ts';
 
 /** `run` runs `sh -s` on a host. */
 export interface CheckRequest extends Pick<
@@ -68,6 +69,8 @@ export interface PlatformRebuild {
   handOver(context: ContextOf<'hand-over'>): Promise<SiteHandover>;
   /** Absent if this part of the hand-over has to ask the target. */
   listRemainingWork?(context: TaskContext): Pick<SiteHandover, 'dns' | 'paused'>;
+  /** Returns where the restored files are on the new host. Defaults to the paths that the items had in production. */
+  listRestoredFolders?(context: TaskContext, host: ProductionHost, items: readonly DataItem[]): Promise<string[]>;
   /** Returns how the system file must change, or why it stays as it is. */
   move(context: ContextOf<'move-site'>): Promise<SiteMove | string>;
 }

@@ -1,4 +1,4 @@
-/** Names the secrets that were on a system's old host. It reads only what is stored in clear, so it never sees a value. */
+/** Names the secrets that were on a system's old host. It never sees a value. */
 import { posix } from 'node:path';
 import type { SecretSpec } from '../../contract/front-matter.ts';
 import type { Runbook } from '../../contract/runbook.ts';
@@ -12,7 +12,13 @@ import { fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { databaseOf } from '../databases/registry.ts';
 
+export type Examined = Pick<RestoredSecret, 'value_id' | 'is_reference'> & { where?: string };
+
+/** What only the decrypted snapshot and the new host can tell. Keyed by name, path or SERVER/ACCOUNT. */
+export type Examination = Record<'secrets' | 'keyFiles' | 'accounts' | 'ofRun', ReadonlyMap<string, Examined>>;
+
 export interface RestoredSystem {
+  examination?: Examination | undefined;
   /** The runbook of the run, and those that it calls. */
   runbooks: readonly Runbook[];
   values: Readonly<Record<string, string>>;
@@ -29,11 +35,12 @@ const PUBLIC_KEY = /pub(?:lic)?[._-]?(?:key)?\.(?:pem|key)$/iu;
 const STORAGE = /^(?:(?:rest|s3):(?=https?:))?([a-z][a-z\d+]+:(?:\/\/)?)(?:.*@)?([^/?#,]+)/iu;
 
 /** @param owner Whatever makes this name refer to one secret: a system, or a place that several systems share. */
-const secret = (kind: SecretKind, owner: string, name: string, where: string): RestoredSecret => ({
+const secret = (kind: SecretKind, owner: string, name: string, where: string, examined?: Examined): RestoredSecret => ({
   kind,
   name,
   where,
   key: JSON.stringify([owner, name]),
+  ...examined,
 });
 
 export function listRestoredSecrets(restored: RestoredSystem): RestoredSecret[] {
@@ -42,7 +49,7 @@ export function listRestoredSecrets(restored: RestoredSystem): RestoredSecret[] 
   const known = new Set(snapshot?.database_servers.flatMap((server) => server.accounts));
   const logins = [...accounts, ...(snapshot === null ? listLogins(definition, restored.values) : [])];
   const all = [
-    ...(snapshot === null ? [] : listInSnapshot(snapshot, definition, system)),
+    ...(snapshot === null ? [] : listInSnapshot(snapshot, definition, restored)),
     ...logins
       .filter((name) => !known.has(name))
       .map((name) => secret('database-account', `account of ${system}`, name, 'the restored database')),
@@ -55,7 +62,7 @@ export function listRestoredSecrets(restored: RestoredSystem): RestoredSecret[] 
 function listInSnapshot(
   { secrets, certificates, files, database_servers, runtime, host: source }: Snapshot,
   definition: SystemFile | undefined,
-  system: string,
+  { system, examination }: RestoredSystem,
 ): RestoredSecret[] {
   const { master_key } = definition ?? {};
   const masterKey = master_key !== undefined && 'secret' in master_key ? master_key.secret : null;
@@ -64,27 +71,44 @@ function listInSnapshot(
   const host = site === 'cluster' ? system : (siteOfHost(source?.address ?? '') ?? system);
   const serverOwner = hasContainers ? system : host;
   const ownerOf = (where: string): string => `${where.startsWith('/') ? host : system} ${where}`;
+  const { keyFiles = new Map<string, Examined>() } = examination ?? {};
   const covered = new Set([
     ...certificates.flatMap(({ path, key_path }) => [path, key_path]),
     ...secrets.map(({ found_in }) => found_in),
   ]);
   const isKeyFile = (path: string): boolean => KEY_FILE.test(posix.basename(path)) && !PUBLIC_KEY.test(path);
+  const named = files.flatMap(({ kind, path }) => (kind === 'file' && isKeyFile(path) ? path : []));
   return [
     ...secrets.map(({ name, found_in }) =>
       name === masterKey
-        ? secret('master-key', `master key of ${system}`, name, found_in)
-        : secret('secret', ownerOf(found_in), name, found_in),
+        ? secret('master-key', `master key of ${system}`, name, found_in, examination?.secrets.get(name))
+        : secret('secret', ownerOf(found_in), name, found_in, examination?.secrets.get(name)),
     ),
     ...certificates.map(({ path, key_path }) =>
-      secret('certificate', host, path, key_path === null ? 'private key not found' : `private key in ${key_path}`),
+      secret(
+        'certificate',
+        host,
+        path,
+        key_path === null ? 'private key not found' : `private key in ${key_path}`,
+        keyFiles.get(key_path ?? ''),
+      ),
     ),
-    ...files
-      .filter(({ kind, path }) => kind === 'file' && !covered.has(path) && isKeyFile(path))
-      .map(({ path }) => secret('key-file', host, path, 'the snapshot')),
+    ...[...named, ...keyFiles.keys()]
+      .filter((path) => !covered.has(path))
+      .map((path) => {
+        const where = files.some((file) => file.path === path) ? 'the snapshot' : 'the restored data';
+        return secret('key-file', host, path, where, keyFiles.get(path));
+      }),
     ...database_servers.flatMap(({ id, accounts, placement }) => {
       const owner = placement === 'outside' ? '' : serverOwner;
       return accounts.map((name) =>
-        secret('database-account', `${owner} database ${id}`, name, `database server ${id}`),
+        secret(
+          'database-account',
+          `${owner} database ${id}`,
+          name,
+          `database server ${id}`,
+          examination?.accounts.get(`${id}/${name}`),
+        ),
       );
     }),
   ];
@@ -101,7 +125,7 @@ function listLogins(definition: SystemFile | undefined, values: RestoredSystem['
 }
 
 /** The key of the snapshots never leaves this laptop, so the old host did not have it. */
-function listOfRunbooks({ runbooks, system }: RestoredSystem): RestoredSecret[] {
+function listOfRunbooks({ runbooks, system, examination }: RestoredSystem): RestoredSecret[] {
   return runbooks.flatMap(({ front, system: own }) => {
     const backups = Object.entries(own?.definition.backups ?? {});
     return Object.entries(front.secrets ?? {})
@@ -109,9 +133,10 @@ function listOfRunbooks({ runbooks, system }: RestoredSystem): RestoredSecret[] 
       .map(([name, spec]) => {
         const opened = backups.filter(([, { key }]) => key === name).map(([id]) => id);
         const key = sharedSourceOf(spec) ?? JSON.stringify([`runbook of ${system}`, name]);
+        const known = { name, key, ...examination?.ofRun.get(name) };
         return opened.length === 0
-          ? { kind: 'secret' as const, name, where: `runbook ${front.id}`, key }
-          : { kind: 'backup-key' as const, name, where: `backup ${opened.join(', ')}`, key };
+          ? { kind: 'secret' as const, where: `runbook ${front.id}`, ...known }
+          : { kind: 'backup-key' as const, where: `backup ${opened.join(', ')}`, ...known };
       });
   });
 }

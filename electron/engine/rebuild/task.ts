@@ -20,6 +20,7 @@ import type { ServerHost } from '../snapshots/image-server/server-host.ts';
 import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { Finding } from '../../contract/findings.ts';
 import type { RefusedLogin } from '../../contract/host-address.ts';
+import type { Examination } from './restored-secrets.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -68,6 +69,11 @@ export interface TaskContext<Args = unknown> {
   comparing?: RunComparison | undefined;
   /** Masks the run's secrets, and after `open` also the snapshot's. */
   mask?: (text: string) => string;
+  /**
+   * After an attack, lists the snapshot's secrets as stolen. Returns false if that failed.
+   * @param restoredKeys The SHA-256 of each key file in the restored data.
+   */
+  recordSecrets?: (restoredKeys: ReadonlyMap<string, string>) => Promise<boolean>;
   /** Absent on paper and in a cluster. */
   services?: RebuiltServices;
   /** Absent outside a run. */
@@ -116,6 +122,7 @@ export interface RebuildRecords {
   listKeptData(): KeptItem[];
   /** Returns what was known to be missing from a rebuild, whichever restore point it has. */
   listKnownFindings(): Promise<Finding[]>;
+  raiseRotation(examination: Examination): void;
   raiseActionItems(titles: readonly string[]): void;
   /** Puts the new site on the list "Return to normal", unless this run has already done so. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;

@@ -6,6 +6,7 @@ import { refreshNewSite, verifyNewBackups } from '../features/return-to-normal/p
 import { releaseJob } from '../features/return-to-normal/release-job.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import { moveServedImages } from '../features/return-to-normal/move-served-images.ts';
+import { listStolenSecrets } from '../audit-log/action-items/listed-secrets.ts';
 
 export function normalHandlers(folder: DataFolder, publisher: EventPublisher, signal: AbortSignal) {
   const changing = async (work: () => Promise<void> | void) => {
@@ -18,6 +19,7 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, si
   };
   return {
     'normal.view': ({ incident }) => ({ normal: findNormalList(folder.journal, incident) }),
+    'normal.secrets': ({ incident, systems }) => listStolenSecrets(folder, incident, systems),
     'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
     'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
     'normal.move-images': (request) => changing(() => moveServedImages(folder, { ...request, signal })),

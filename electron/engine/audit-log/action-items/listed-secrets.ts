@@ -12,13 +12,19 @@ const SECRETS_LISTED = 'finding.secrets-listed';
 const Listed = z.object({ incident: z.string(), list: z.object({ sha256: z.string(), size: z.int() }) });
 
 /** Systems that share a secret give it the same `key`. */
-const RestoredSecret = SecretToRotate.omit({ systems: true }).extend({ key: z.string() });
+const RestoredSecret = SecretToRotate.omit({ systems: true }).extend({
+  key: z.string(),
+  /** Equal for equal values within an incident. It is an HMAC under the snapshot key, so it does not help to guess one. */
+  value_id: z.string().optional(),
+  /** It only names a variable, so there is nothing to rotate. */
+  is_reference: z.literal(true).optional(),
+});
 export type RestoredSecret = z.infer<typeof RestoredSecret>;
 
 const SecretList = z.object({
   system: z.string(),
   is_complete: z.boolean(),
-  /** Those that no earlier list of this system has. */
+  /** Those that no earlier list of this system has, or has without their value's id. */
   secrets: z.array(RestoredSecret),
   /** The action items that were raised with it, as RUNBOOK/ID. */
   items: z.array(z.string()),
@@ -39,17 +45,49 @@ export function readSecretLists(journal: Pick<JournalReader, 'events' | 'blobs'>
     .map((text) => SecretList.parse(JSON.parse(text)));
 }
 
-export function toRotation(lists: readonly SecretList[]): SecretRotation {
-  const merged = new Map<string, SecretToRotate>();
+const rank = ({ kind }: Pick<SecretToRotate, 'kind'>): number => SecretKind.options.indexOf(kind);
+
+/** Any other kind says more about a value than `secret` does, and a file is where it has to be changed. */
+function precedence(one: RestoredSecret): number {
+  return one.kind === 'secret' ? SecretKind.options.length + Number(!one.where.startsWith('/')) : rank(one);
+}
+
+/** Returns one row for each value. Its `where` has all locations, each with the other names that the value has there. */
+export function mergeByValue(lists: readonly Pick<SecretList, 'system' | 'secrets'>[]): SecretToRotate[] {
+  const byKey = new Map<string, RestoredSecret & SecretToRotate>();
   for (const { system, secrets } of lists)
-    for (const { key, ...secret } of secrets) {
-      const { systems, ...first } = merged.get(key) ?? { ...secret, systems: [] };
-      merged.set(key, { ...first, systems: [...systems, system] });
+    for (const one of secrets) {
+      const known = byKey.get(one.key);
+      byKey.set(one.key, { ...known, ...one, systems: [...(known?.systems ?? []), system] });
     }
-  const rank = ({ kind }: SecretToRotate): number => SecretKind.options.indexOf(kind);
-  const systems = [...new Set(lists.map(({ system }) => system))];
+  const all = [...byKey.values()].filter((one) => one.is_reference !== true);
+  const rows = [...Map.groupBy(all, (one) => one.value_id ?? one.key).values()].flatMap((same) => {
+    const [first] = same.sort((a, b) => precedence(a) - precedence(b));
+    if (first === undefined) return [];
+    const locations = [...Map.groupBy(same, ({ where }) => where)].map(([where, there]) => {
+      const names = [...new Set(there.map(({ name }) => name))].join(', ');
+      return names === first.name ? where : `${where} (${names})`;
+    });
+    const systems = [...new Set(same.flatMap((one) => one.systems))];
+    return { kind: first.kind, name: first.name, where: locations.join('; '), systems };
+  });
+  return rows.sort((a, b) => rank(a) - rank(b));
+}
+
+/**
+ * Returns an empty list unless the incident is an attack.
+ * @param systems Defaults to all. A row also names the other systems that share its value.
+ */
+export function listStolenSecrets(
+  { journal }: { journal: Pick<JournalReader, 'events' | 'blobs'> },
+  incident: string,
+  systems?: readonly string[],
+): SecretRotation {
+  const lists = readSecretLists(journal, incident);
+  const isWanted = (system: string): boolean => systems?.includes(system) ?? true;
+  const listed = [...new Set(lists.map(({ system }) => system))].filter(isWanted);
   return {
-    secrets: [...merged.values()].sort((a, b) => rank(a) - rank(b)),
-    incomplete: systems.filter((system) => !lists.some((list) => list.system === system && list.is_complete)),
+    secrets: mergeByValue(lists).filter((row) => row.systems.some(isWanted)),
+    incomplete: listed.filter((system) => !lists.some((list) => list.system === system && list.is_complete)),
   };
 }

@@ -57,6 +57,8 @@ const MeasuredSite = z.object({
   page: MeasuredPage.nullable(),
   /** Null without TLS, or if the host has no program that prints it. */
   certificate: MeasuredCertificate.nullable(),
+  /** The addresses of lost servers in its response. Only set after a live rebuild. */
+  lost_addresses: z.array(Text).optional(),
   unmeasured: Text.optional(),
   /** It was not measured because its service needs the internet. */
   is_cut_off: z.boolean().optional(),

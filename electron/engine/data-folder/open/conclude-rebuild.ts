@@ -37,6 +37,7 @@ import { valuesInScope } from '../../recovery/run/state/state.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { DataFolderOptions } from './folder-options.ts';
+import { raiseRotation } from './raise-rotation.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -145,6 +146,7 @@ export function createRebuildRecords(
       return [...earlier.map(({ id }) => id), run].flatMap((id) => listKeptData(folder.runs.stateOf(id)));
     },
     listKnownFindings: () => listKnownFindings(folder, run),
+    raiseRotation: (examination) => raiseRotation(folder, run, examination),
     raiseActionItems(titles) {
       // An earlier attempt may have raised them. An item that was closed since then was about another server.
       const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);

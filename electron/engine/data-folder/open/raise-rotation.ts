@@ -4,18 +4,23 @@ import type { NewActionItem } from '../../../contract/after-action.ts';
 import { listCreatedAccounts } from '../../recovery/run/state/note-created-roles.ts';
 import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { type RunState, valuesInScope } from '../../recovery/run/state/state.ts';
-import { SECRET_KINDS, SecretKind } from '../../../contract/secret-rotation.ts';
+import { SECRET_KINDS, SecretKind, type SecretToRotate } from '../../../contract/secret-rotation.ts';
 import { iso, systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
 import type { ActionItems } from '../../audit-log/action-items/action-items.ts';
-import { readSecretLists, type RestoredSecret, toListingEvent } from '../../audit-log/action-items/listed-secrets.ts';
+import {
+  mergeByValue,
+  readSecretLists,
+  type RestoredSecret,
+  toListingEvent,
+} from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey } from '../../audit-log/action-items/reduce-action-items.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
-import { listRestoredSecrets } from '../../rebuild/restored-secrets.ts';
+import { type Examination, listRestoredSecrets } from '../../rebuild/restored-secrets.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
 
@@ -41,23 +46,33 @@ export function raiseRotationWhenRestored(folder: RotationFolder): void {
 }
 
 /** It can be repeated: a secret that an earlier attempt or another system has listed gets no second item. */
-export function raiseRotation(folder: RotationFolder, id: string): void {
+export function raiseRotation(folder: RotationFolder, id: string, examination?: Examination): void {
   const { journal, runs, actionItems, options } = folder;
   const run = runs.stateOf(id);
   const incident = run.created.incident?.id;
-  if (incident === undefined || run.mode !== 'live' || !hasRestored(run)) return;
+  if (incident === undefined || run.mode !== 'live') return;
+  if (examination === undefined && !hasRestored(run)) return;
   if (viewIncidentByName(journal, incident, [], options.clock.now()).is_attack !== true) return;
   const { system, id: runbook } = runbookOf(run.plan, '').front;
   const lists = readSecretLists(journal, incident);
   const own = lists.filter((list) => list.system === system);
-  const { secrets: all, is_complete } = findSecrets(folder.dataDir, run);
-  const isNewTo = (earlier: typeof lists) => {
-    const keys = new Set(earlier.flatMap(({ secrets }) => secrets.map(({ key }) => key)));
-    return ({ key }: RestoredSecret): boolean => !keys.has(key);
-  };
-  const secrets = all.filter(isNewTo(own));
+  const { secrets: all, is_complete } = findSecrets(folder.dataDir, run, examination);
+  const listed = new Map(own.flatMap((list) => list.secrets).map((one) => [one.key, one]));
+  const secrets = all.filter(({ key, value_id, is_reference }) => {
+    const known = listed.get(key);
+    if (known === undefined) return true;
+    return (value_id !== undefined && value_id !== known.value_id) || (is_reference && !known.is_reference);
+  });
   if (own.length > 0 && secrets.length === 0) return;
-  const tasks = [...listTasks(secrets.filter(isNewTo(lists))), ...(is_complete || own.length > 0 ? [] : [FIND_OTHERS])];
+  const raised = new Set(lists.flatMap((list) => list.secrets).flatMap(({ key, value_id = key }) => [key, value_id]));
+  // Another system may have listed the value of a master key as an ordinary secret.
+  const fresh = secrets.filter(
+    ({ kind, key, value_id = key }) => !raised.has(key) && (kind === 'master-key' || !raised.has(value_id)),
+  );
+  const tasks = [
+    ...listTasks(mergeByValue([{ system, secrets: fresh }])),
+    ...(is_complete || own.length > 0 ? [] : [FIND_OTHERS]),
+  ];
   const owner = run.operator?.name ?? null;
   const due = iso(options.clock.now()).slice(0, 10);
   const events = actionItems.toRaisingEvents(
@@ -82,7 +97,11 @@ const hasRestored = ({ restoredCopies, restoredAt, finished, order }: Readonly<R
   finished?.state === 'succeeded' ||
   order.some(({ plan: { block }, attempts }) => block.at?.verb === 'install' && attempts > 0);
 
-function findSecrets(dataDir: string, run: Readonly<RunState>): { secrets: RestoredSecret[]; is_complete: boolean } {
+function findSecrets(
+  dataDir: string,
+  run: Readonly<RunState>,
+  examination: Examination | undefined,
+): { secrets: RestoredSecret[]; is_complete: boolean } {
   const root = runbookOf(run.plan, '');
   const { system } = root.front;
   const values = valuesInScope(run, '');
@@ -93,6 +112,7 @@ function findSecrets(dataDir: string, run: Readonly<RunState>): { secrets: Resto
     system,
     values,
     snapshot,
+    examination,
     runbooks: [...new Set([root, ...run.order.map(({ plan }) => runbookOf(run.plan, plan.scope))])],
     accounts: [...run.order.flatMap(listCreatedAccounts), ...run.createdRoles.map(({ name }) => name)],
   });
@@ -109,7 +129,7 @@ const FIND_OTHERS: Task = {
   action: 'The system has no snapshot, so the list is incomplete. Search its configuration, and its database accounts.',
 };
 
-function listTasks(secrets: readonly RestoredSecret[]): Task[] {
+function listTasks(secrets: readonly SecretToRotate[]): Task[] {
   return SecretKind.options.flatMap((kind) => {
     const { task, advice } = SECRET_KINDS[kind];
     const names = secrets.filter((secret) => secret.kind === kind).map(({ name }) => name);

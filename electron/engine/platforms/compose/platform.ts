@@ -26,6 +26,8 @@ const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings
 
 export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
   ...onHost(COMPOSE, listMissingBuildContexts),
+  listRestoredFolders: async ({ snapshot }, host, items) =>
+    (await import('./measure/files.ts')).locateItems(host, snapshot(), items),
   model: COMPOSE_MODEL,
   discovery: {
     noun: 'Compose project',

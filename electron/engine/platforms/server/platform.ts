@@ -18,12 +18,13 @@ import { SERVER } from './rebuild/tasks.ts';
 import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import { listOldAddresses } from './rebuild/old-address.ts';
+import { listRestoredFolders } from './rebuild/restored-folders.ts';
 
-const REBUILD = onHost(SERVER, listOldAddresses);
+const REBUILD = onHost(SERVER);
 
 export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
   ...REBUILD,
+  listRestoredFolders,
   // Even a new server has dozens of files that production's replace.
   async handOver(context) {
     const { kept = [], ...rest } = await REBUILD.handOver(context);

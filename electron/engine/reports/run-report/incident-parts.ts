@@ -1,7 +1,7 @@
 /** Builds the annex sections about the incident as a whole. They have everything that page one shortens. */
 import { listOpenItems, listOverrides, mergeNotes } from '../../../contract/outage-open-items.ts';
 import type { IncidentFacts, IncidentSummary } from '../../../contract/incident-summary.ts';
-import { ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
+import { listCaveats, ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
 import { systemName } from '../../../contract/wording.ts';
 import {
   formatReportDateTime,
@@ -88,9 +88,8 @@ function pathTable(critical: IncidentFacts['critical']): ReportBlock {
 
 function rotationBlocks({ secrets, incomplete }: SecretRotation): ReportBlock[] {
   if (secrets.length + incomplete.length === 0) return [];
-  const gaps = incomplete.length === 0 ? [] : [ROTATION_TEXTS.incomplete(incomplete)];
   return [
-    ...texts([[ROTATION_TEXTS.intro, ...gaps, ROTATION_TEXTS.inData].join(' ')]),
+    ...texts([[ROTATION_TEXTS.intro, ...listCaveats({ incomplete })].join(' ')]),
     ...[...Map.groupBy(secrets, ({ kind }) => kind)].flatMap(([kind, same]) =>
       titled(SECRET_KINDS[kind].label, [
         { kind: 'text', text: SECRET_KINDS[kind].advice, quiet: true },

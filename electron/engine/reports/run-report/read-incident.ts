@@ -6,7 +6,7 @@ import { readRunEvent } from '../../../contract/run/events.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { readActionItems } from '../../audit-log/action-items/action-items.ts';
-import { readSecretLists, toRotation } from '../../audit-log/action-items/listed-secrets.ts';
+import { listStolenSecrets, readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
@@ -36,7 +36,7 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
   const normal = items?.map(({ kind, title, detail, state }) => ({ kind, title, detail, is_done: state === 'done' }));
   return toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
     ...(normal === undefined ? {} : { normal }),
-    rotation: toRotation(lists),
+    rotation: listStolenSecrets({ journal: reader }, id),
     action_items: open.toSorted(compareByDueDate).flatMap(({ run, runbook, id: item, title, owner, due }) => {
       const system = systemOf.get(run);
       const is_rotation = ofRotation.has(actionItemKey(runbook, item));

@@ -3,7 +3,6 @@ import { useState, use } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
 import type { NormalItem, ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { describeRotation, ROTATION_TEXTS } from '../../../../electron/contract/secret-rotation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { TextField } from '../../components/Fields.tsx';
@@ -20,6 +19,7 @@ import { MOVE_CAUTION } from '../../../../electron/contract/image-server.ts';
 import { describeFinding, keyOf, nameOwners } from '../../../../electron/contract/findings.ts';
 import { HomeContext } from '../../app/home-context.ts';
 import { describeServerKeys } from '../../../../electron/contract/server-key.ts';
+import { SecretTables } from '../run/rebuild/StolenSecrets.tsx';
 
 export interface NormalListProps {
   list: ReturnToNormal;
@@ -76,13 +76,7 @@ function Details({ item, summary, runs }: ItemProps) {
       )}
       {dns !== undefined && <DnsRecords dns={dns} isPending={state !== 'done'} />}
       {keys.length > 0 && state !== 'done' && <KeysToInstall systems={keys} />}
-      {rotation !== undefined && (
-        <ul className="bullets stack tight anywhere" aria-label={ROTATION_TEXTS.title}>
-          {[...describeRotation(rotation), ROTATION_TEXTS.inData].map((line) => (
-            <li key={line}>{line}</li>
-          ))}
-        </ul>
-      )}
+      {rotation !== undefined && <SecretTables rotation={rotation} />}
     </>
   );
 }

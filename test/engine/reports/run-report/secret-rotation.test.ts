@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { LATEST } from '../../../../electron/contract/incident-start.ts';
-import { describeRotation } from '../../../../electron/contract/secret-rotation.ts';
+import { formatStolenSecrets } from '../../../../electron/cli/secrets-text.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { confirmItem } from '../../../../electron/engine/features/return-to-normal/confirm-item.ts';
@@ -19,6 +19,8 @@ import { listRestoredSecrets } from '../../../../electron/engine/rebuild/restore
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { SAMPLE_APP_KEY, sampleFile, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import { mergeByValue } from '../../../../electron/engine/audit-log/action-items/listed-secrets.ts';
+import { examineSecrets } from '../../../../electron/engine/rebuild/examine-secrets.ts';
 
 useCheapScryptStandIn();
 
@@ -121,7 +123,7 @@ it('raises each secret once, as soon as the data is restored, and names it in th
   for (const { name } of rotation.secrets) expect(html).toContain(`>${name}<`);
   expect(html).toMatch(/After an attack.*Rotate the secrets and certificates.*incomplete for Login/u);
   expect(rotation.secrets.find(({ kind }) => kind === 'certificate')?.systems.toSorted()).toEqual(['shop', 'wiki']);
-  expect(describeRotation(rotation)).toContain('Shop: replace the key files: /srv/shop/id_ed25519');
+  expect(formatStolenSecrets(rotation)).toContain('    /srv/shop/id_ed25519 (Shop): the snapshot');
   const everything = [html, await incidentReportText(data, id, 'json'), ...raised].join();
   for (const value of [SAMPLE_APP_KEY, 'hunter2', 'the-smtp-password']) expect(everything).not.toContain(value);
   expect(findNormalList(data.journal, id)).toMatchObject({ done: 0, items: [{ id: 'rotation' }] });
@@ -169,4 +171,35 @@ it('names the master key, the backup keys and the storage, without the credentia
     'backup-access vault.example',
     'backup-access rclone://offsite',
   ]);
+});
+
+it('has one row for each value of all systems, and ids that depend on the snapshot key', async () => {
+  const { data } = await prepareCompany();
+  const { runbook } = data.library.find('login');
+  const { system: own = expect.fail('no system file') } = runbook;
+  const definition = { ...own.definition, master_key: { secret: 'APP_KEY' } };
+  const list = async (system: string, secrets: Record<string, string>, key = 'first key') => {
+    const files = [sampleFile('/etc/wireguard/wg0.conf', '[Interface]\nPrivateKey = abc\n')];
+    const opened = await sampleReading({ secrets, files });
+    const snapshot = await storeSnapshot(data.dataDir, opened, { system });
+    const ofRun = new Map(Object.entries({ snapshot_key: key, smtp_password: 'hunter2' }));
+    const restoredKeys = new Map([['/data/root.key', 'digest']]);
+    const examination = await examineSecrets({ snapshot, opened, incident: 'one', ofRun, restoredKeys });
+    const runbooks = [{ ...runbook, system: { ...own, definition } }];
+    return {
+      system,
+      secrets: listRestoredSecrets({ system, snapshot, examination, runbooks, values: {}, accounts: [] }),
+    };
+  };
+  const ofJobs = { SECRET_KEY: SAMPLE_APP_KEY, MYSQL_PWD: '"$DB_PASSWORD"', MAIL_PASS: 'hunter2', PIN_PW: '$ECRET1' };
+  const lists = [await list('jobs', ofJobs), await list('git', { APP_KEY: SAMPLE_APP_KEY })];
+  expect(mergeByValue(lists)).toMatchObject([
+    { kind: 'master-key', where: '/srv/shop/.env (APP_KEY, SECRET_KEY)', systems: ['git', 'jobs'] },
+    { kind: 'key-file', name: '/data/root.key' },
+    { kind: 'key-file', name: '/etc/wireguard/wg0.conf' },
+    { name: 'MAIL_PASS', where: '/srv/shop/.env; runbook login (smtp_password)' },
+    { name: 'PIN_PW' },
+  ]);
+  const ids = (await list('other', ofJobs, 'second key')).secrets.flatMap(({ value_id }) => value_id ?? []);
+  for (const text of [...ids, 'hunter2', SAMPLE_APP_KEY]) expect(JSON.stringify(lists)).not.toContain(text);
 });

@@ -1,6 +1,6 @@
 /** Measures what the containers of a project really have mounted, and what they have written elsewhere. */
 import { posix } from 'node:path';
-import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import type { DataItem, Deployment, Snapshot } from '../../../../contract/snapshot.ts';
 import {
   FILE_LIMITS,
   type MeasuredFiles,
@@ -22,6 +22,7 @@ import { lastWords } from '../../../base/tool/last-words.ts';
 import { foldersAround } from '../../../backups/streamed/entry-tree.ts';
 import { summarizeLayer, type WrittenFile } from '../../../baselines/files/container-layer.ts';
 import { ALL_LEVELS } from '../../../snapshots/sources/config-files.ts';
+import { projectOf } from '../rebuild/project.ts';
 
 /** A mount of the snapshot, and what the service's container has at its target. */
 interface Use {
@@ -112,6 +113,17 @@ export async function measureFiles(
   const mounts = await Promise.all(binds.map((use) => measureMount(host, use)));
   entries.push(...mounts.flat().filter(({ file }) => file !== null || request.site !== 'production'));
   return entries.slice(0, FILE_LIMITS.entries);
+}
+
+export async function locateItems(
+  host: ProductionHost,
+  snapshot: Snapshot,
+  items: readonly DataItem[],
+): Promise<string[]> {
+  if (items.every(({ kind }) => kind === 'folder')) return items.map(({ name }) => name);
+  const containers = parseContainers(await host.ask('containers'), projectOf(snapshot).engine, host.address);
+  const uses = listUses(snapshot, containersByService(containers));
+  return items.flatMap((item) => locateItem(item, uses).path ?? []);
 }
 
 function listUses({ workloads }: Deployment, containers: ReadonlyMap<string, Container>): Use[] {

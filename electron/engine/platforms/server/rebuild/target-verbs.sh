@@ -32,13 +32,3 @@ do_confirm_policy() {
 do_take_undone() {
   if rm /var/lib/blackstart-server/undone 2>/dev/null; then echo undone; fi
 }
-
-# Prints small text files that have one of the addresses, unless this host has it too. Arguments: ADDRESS_LINES FOLDER...
-do_files_with_addresses() {
-  lost=$(printf '%s\n' "$1" | grep -vxF -e '' -e "$(hostname -I | tr ' ' '\n')") || return 0
-  shift
-  for folder; do
-    timeout 2 find "$folder" -xdev -maxdepth 3 -type f -size -256k ! -name '*log' ! -name 'known_hosts*' ! -name '*history' \
-      -exec grep -lIwF -e "$lost" {} + | head -n 5
-  done
-}

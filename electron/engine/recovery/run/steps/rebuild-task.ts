@@ -35,6 +35,9 @@ const SHORTEST_SECRET = 6;
 const QUERY_PATIENCE_MS = 20_000;
 const TENANT_POLL_MS = 500;
 
+/** A step has several tasks, and only the first has to list the secrets. */
+const examined = new WeakSet<StepExecution>();
+
 interface ActionAttempt {
   attempt: Attempt;
   print: (text: string) => void;
@@ -131,6 +134,10 @@ export async function executeTaskAction(
   if (verb === 'compare' || verb === 'health-check') await waitForTenants(context, signal, action);
   if (verb === 'compare') await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
   const task = await createTaskContext(context, execution, args, action);
+  const { recordSecrets } = await import('./record-secrets.ts');
+  task.recordSecrets = (restoredKeys) => recordSecrets(context, task, restoredKeys);
+  if (verb === 'install' && !examined.has(execution)) await task.recordSecrets(new Map());
+  examined.add(execution);
   const outcome = await withRebuiltServices(task, (watched) => runTask(name, watched)).catch((thrown: unknown) =>
     asProblem(thrown, signal),
   );

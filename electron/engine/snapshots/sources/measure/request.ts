@@ -19,6 +19,8 @@ export interface MeasureRequest<Settings extends SnapshotSettings = SnapshotSett
   integrityMs?: number;
   /** The new address for each address of the old site. */
   addresses: ReadonlyMap<string, string>;
+  /** Only for a rebuilt site. Returns the addresses of lost servers that a response contains. */
+  findLostAddresses?: (response: string) => string[];
   /** This laptop's time, in Unix milliseconds. */
   now: number;
   signal: AbortSignal;

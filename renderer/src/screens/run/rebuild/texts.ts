@@ -2,6 +2,8 @@
 import type { RebuildVerb, Site } from '../../../../../electron/contract/rebuild.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
+export const STOLEN = { open: 'Rotate…', close: 'Close', columns: ['Name', 'System', 'Location'] };
+
 export const HANDOVER = {
   dns: 'DNS records',
   dnsToChange: 'DNS records to change',

@@ -152,19 +152,26 @@ export async function requestPage(
   const origins = approach.origins.join('\n');
   const scheme = url.protocol.slice(0, -1);
   const { hasTls = scheme === 'https' } = approach;
+  const { findLostAddresses = (): string[] => [] } = request;
   const seconds = String(TIMEOUT_SECONDS[request.site]);
   for (const { address, port } of approach.endpoints) {
     const target = [...approach.subject, address, String(port), url.hostname];
-    const args = [...target, hasTls ? 'https' : 'http', url.host, origins, seconds, scheme];
-    const answer = await host.ask('site', args);
+    const ask = (authority: string) =>
+      host.ask('site', [...target, hasTls ? 'https' : 'http', authority, origins, seconds, scheme]);
+    const answer = await ask(url.host);
     if (answer.isRefused) return { ...closed, unmeasured: OUTDATED_SCRIPT };
     if (answer.status === NOT_INSTALLED) return { ...closed, unmeasured: 'Install curl on the host.' };
     const first = parsePage(answer.stdout.toString(), url, request.key);
     if (first === null) continue;
-    const again = first.status < 500 ? await host.ask('site', args) : answer;
+    const again = first.status < 500 ? await ask(url.host) : answer;
     const handshake = hasTls ? await host.ask('site_certificate', target) : null;
+    let lost = findLostAddresses(answer.stdout.toString());
+    // Many pages repeat the address under which they were requested.
+    if (lost.map(asUrlHost).includes(url.hostname))
+      lost = findLostAddresses((await ask('localhost')).stdout.toString());
     return {
       ...closed,
+      ...(lost.length > 0 && { lost_addresses: lost }),
       endpoint: `${asUrlHost(address)}:${port}`,
       page: commonPart(first, parsePage(again.stdout.toString(), url, request.key)),
       certificate: handshake && parseCertificate(handshake.stdout.toString(), url.hostname, request.now),

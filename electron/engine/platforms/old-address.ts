@@ -1,0 +1,70 @@
+/** Names the restored files and the pages that still have the address of a lost server. Data is never edited. */
+import { isIP } from 'node:net';
+import { COMPARISON_LIMITS, type ComparisonRow } from '../../contract/production-comparison.ts';
+import { shellWord } from '../../contract/quoting.ts';
+import { joinWithAnd, pluralize } from '../../contract/wording.ts';
+import { different, notCompared } from '../baselines/rows.ts';
+import type { MeasuredSites } from '../baselines/sites/measured.ts';
+import { type AddressMap, mapMovedHost, parseHostMap, reachedAddresses } from '../rebuild/addresses.ts';
+import type { TaskContext } from '../rebuild/task.ts';
+import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { searchRestored } from './search-restored.ts';
+
+const MAX_FILES = 10;
+
+interface Mention {
+  path: string;
+  line: string;
+  address: string;
+}
+
+function toRow(part: ComparisonRow['part'], item: string, found: string, reason: string): ComparisonRow {
+  const cells = { part, item, production: 'That address was valid', found };
+  return { ...different(cells, { identity: [item, 'old-address'], effect: 'at-risk' }), reason };
+}
+
+/** Maps each lost address to its successor, or to an empty string if that is not known. */
+function mapLostAddresses({ snapshot, values }: TaskContext, hostAddresses: string[]): AddressMap {
+  const own = reachedAddresses(snapshot());
+  const target = readValue(values, 'target_address');
+  const moves = { ...mapMovedHost(own, hostAddresses, target), ...parseHostMap(readValue(values, 'addresses')) };
+  const lost = [...own, ...Object.keys(moves)].filter((old) => isIP(old) !== 0 && old !== target && moves[old] !== old);
+  return Object.fromEntries(lost.map((old) => [old, moves[old] ?? '']));
+}
+
+function describeFile(path: string, mentions: readonly Mention[], lost: AddressMap): ComparisonRow {
+  const lines = [...new Set(mentions.map(({ line }) => line))];
+  const addresses = [...new Set(mentions.map(({ address }) => address))];
+  const edits = addresses.map((old) => `s/\\b${old.replaceAll('.', '\\.')}\\b/${lost[old] ?? ''}/g`);
+  const fix = `On the new server, run sed -i '${edits.join('; ')}' ${shellWord(path)} and restart the service that reads it.`;
+  const isUsable = fix.length <= COMPARISON_LIMITS.text && addresses.every((old) => lost[old] !== '');
+  const found = `Has the old address ${joinWithAnd(addresses)} in ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}`;
+  return toRow('files', `File ${path}`, found, isUsable ? fix : 'Replace it, and restart the service that reads it.');
+}
+
+/** A rehearsal has production's addresses, so nothing is lost there. */
+export async function findOldAddresses(context: TaskContext): Promise<{ lost: string[]; rows: ComparisonRow[] }> {
+  const patternFor = (own: string[]): string => Object.keys(mapLostAddresses(context, own)).join('\n');
+  const result = context.isLive ? await searchRestored(context, 'find_addresses', patternFor) : null;
+  if (result === null) return { lost: [], rows: [] };
+  const lost = mapLostAddresses(context, result.hostAddresses);
+  const mentions = [...result.output.matchAll(/^(\/.*?):(\d+):([\da-f.:]+)$/gmu)]
+    .map(([, path = '', line = '', address = '']) => ({ path, line, address }))
+    .filter(({ address }) => address in lost)
+    .toSorted((a, b) => a.path.split('/').length - b.path.split('/').length);
+  const files = [...Map.groupBy(mentions, ({ path }) => path)];
+  const rest = files.splice(MAX_FILES).length;
+  const rows = files.map(([path, own]) => describeFile(path, own, lost));
+  const advice = `Search the restored data for ${joinWithAnd(Object.keys(lost))} with grep -rnwF.`;
+  if (rest > 0) rows.push(toRow('files', pluralize(rest, 'more file', 'more files'), 'With the old address', advice));
+  const cells = { item: 'The old address in restored files', production: 'Not measured', found: 'Not fully searched' };
+  if (!result.isComplete) rows.push(notCompared({ ...cells, part: 'files' }, advice));
+  return { lost: Object.keys(lost), rows };
+}
+
+export function listPagesWithOldAddress(sites: MeasuredSites): ComparisonRow[] {
+  const fix = 'Change it in the application’s files or settings.';
+  return sites.flatMap(({ url, lost_addresses: lost = [] }) =>
+    lost.length === 0 ? [] : toRow('sites', `Page ${url}`, `Has the old address ${joinWithAnd(lost)}`, fix),
+  );
+}

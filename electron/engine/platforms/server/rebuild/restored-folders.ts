@@ -1,0 +1,14 @@
+/** Lists the folders that hold only the server's own restored files. /etc is left out, because the snapshot has its text. */
+import type { TaskContext } from '../../../rebuild/task.ts';
+import { isJobsOnly } from './jobs-only.ts';
+
+export async function listRestoredFolders(context: TaskContext): Promise<string[]> {
+  if (isJobsOnly(context)) return [];
+  const { parts = [] } = context.snapshot().storage ?? {};
+  const paths = parts
+    .filter((part) => ['data', 'settings'].includes(part.class) && part.files !== 0)
+    .map(({ path }) => path);
+  const isWhole = (folder: string): boolean =>
+    !parts.some(({ path }) => path.startsWith(`${folder}/`) && !path.endsWith('/.ssh'));
+  return paths.filter((path) => !/^\/(?:$|etc|usr\/(?!local))/u.test(path) && isWhole(path));
+}
