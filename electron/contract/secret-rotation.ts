@@ -71,7 +71,7 @@ export const SECRET_KINDS: Readonly<Record<SecretKind, { label: string; task: st
 export const ROTATION_TEXTS = {
   title: 'Secrets and certificates to rotate',
   intro: 'Assume that the attacker has copied them.',
-  inData: 'Secrets inside the restored data, such as user passwords and API tokens, are not listed.',
+  inData: 'Other secrets in the restored data, such as user passwords and API tokens, are not listed.',
   incomplete: (systems: readonly string[]): string =>
     `The list is incomplete for ${joinWithAnd(systems.map(systemName))}, because ${systems.length === 1 ? 'it has' : 'they have'} no snapshot.`,
 };

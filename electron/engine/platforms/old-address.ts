@@ -19,7 +19,7 @@ interface Mention {
 }
 
 function toRow(part: ComparisonRow['part'], item: string, found: string, reason: string): ComparisonRow {
-  const cells = { part, item, production: 'That address was valid', found };
+  const cells = { part, item, production: 'Its own address', found };
   return { ...different(cells, { identity: [item, 'old-address'], effect: 'at-risk' }), reason };
 }
 

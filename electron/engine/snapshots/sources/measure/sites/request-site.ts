@@ -143,6 +143,12 @@ export async function requestSite(
   return requestPage(host, request, { closed, url }, approach);
 }
 
+/** The answer has one response on each line, in base64. */
+function findLostAddresses(request: SiteRequest, { stdout }: { stdout: Buffer }): string[] {
+  const lines = stdout.toString().split('\n');
+  return request.findLostAddresses?.(lines.map((line) => Buffer.from(line, 'base64').toString()).join('\n')) ?? [];
+}
+
 export async function requestPage(
   host: ProductionHost,
   request: SiteRequest,
@@ -152,7 +158,6 @@ export async function requestPage(
   const origins = approach.origins.join('\n');
   const scheme = url.protocol.slice(0, -1);
   const { hasTls = scheme === 'https' } = approach;
-  const { findLostAddresses = (): string[] => [] } = request;
   const seconds = String(TIMEOUT_SECONDS[request.site]);
   for (const { address, port } of approach.endpoints) {
     const target = [...approach.subject, address, String(port), url.hostname];
@@ -165,10 +170,9 @@ export async function requestPage(
     if (first === null) continue;
     const again = first.status < 500 ? await ask(url.host) : answer;
     const handshake = hasTls ? await host.ask('site_certificate', target) : null;
-    let lost = findLostAddresses(answer.stdout.toString());
+    let lost = findLostAddresses(request, answer);
     // Many pages repeat the address under which they were requested.
-    if (lost.map(asUrlHost).includes(url.hostname))
-      lost = findLostAddresses((await ask('localhost')).stdout.toString());
+    if (lost.map(asUrlHost).includes(url.hostname)) lost = findLostAddresses(request, await ask('localhost'));
     return {
       ...closed,
       ...(lost.length > 0 && { lost_addresses: lost }),
