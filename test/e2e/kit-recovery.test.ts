@@ -11,7 +11,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { FIELDS, REBUILT_SITE } from '../../renderer/src/components/texts.ts';
 import { SHEET } from '../../renderer/src/screens/escrow/sheet/texts.ts';
 import { FROM_KIT, SIGNER } from '../../renderer/src/screens/recover-from-kit/texts.ts';
-import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
+import { HANDOVER, STOLEN } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { LOGIN, PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
 import { CONFIRM, MODES, OUTAGE, START } from '../../renderer/src/screens/start/texts.ts';
 import { NOTES } from '../../renderer/src/screens/start/timeline/texts.ts';
@@ -153,6 +153,7 @@ async function cutOver(): Promise<void> {
   await question.or(page.locator('.need')).first().waitFor(LONG);
   expect(await page.locator('.need').allInnerTexts()).toEqual([expect.stringContaining('Cutover')]);
   await question.waitFor();
+  await button(STOLEN.open).waitFor();
   await look('cutover');
   await button(REBUILT_SITE.previewOf(SITE)).click();
   await (await attachToViewer(at('tomas', 'data'))).site.getByText('Lunch is at noon.').waitFor();

@@ -14,6 +14,8 @@ import { DNS_TEXTS } from '../../contract/rebuild.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { RunView } from '../../contract/run.ts';
 import { findLiveSite, formatPreviewCommands } from '../../engine/features/rebuilt-site/live-site.ts';
+import { formatStolenSecrets } from '../secrets-text.ts';
+import { listStolenSecrets } from '../../engine/audit-log/action-items/listed-secrets.ts';
 
 const LOOK_EVERY_MS = 1_000;
 
@@ -109,6 +111,7 @@ export function describeCutover(
 ): string[] {
   const views = runs.map((id) => folder.runs.view(id));
   const systems = views.map(({ system }) => system);
+  const incident = views[0]?.incident?.id;
   const handover = mergeHandovers(views);
   const findings = findingsFor(
     'cutover',
@@ -118,6 +121,7 @@ export function describeCutover(
     '',
     terminal.paint('bold', CUTOVER_TEXTS.title(systems)),
     ...findings.map((one) => toOneLine(`  ${nameOwners(one)}: ${labelOf(one)}. ${describeFinding(one)}`)),
+    ...(incident === undefined ? [] : formatStolenSecrets(listStolenSecrets(folder, incident, systems))),
     ...describeActionItems(handover.action_items),
     ...describePreviews(folder, views),
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),

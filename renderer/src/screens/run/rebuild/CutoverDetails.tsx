@@ -8,6 +8,7 @@ import { PreviewSite } from '../../../components/RebuiltSite.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { RunComparison } from '../../comparison/RunComparison.tsx';
 import { DnsRecords } from './Handover.tsx';
+import { StolenSecrets } from './StolenSecrets.tsx';
 import { HANDOVER } from './texts.ts';
 import { systemName } from '../../../../../electron/contract/wording.ts';
 
@@ -52,9 +53,13 @@ const hasSiteWithoutName = ({ rebuild }: RunView): boolean =>
 
 export function CutoverDetails({ runs }: Props) {
   const handover = mergeHandovers(runs);
+  const incident = runs[0]?.incident?.id;
   const hasHandover = runs.some(({ rebuild }) => rebuild?.handover != null);
   return (
     <>
+      {incident !== undefined && hasHandover && (
+        <StolenSecrets incident={incident} systems={runs.map(({ system }) => system)} />
+      )}
       <Findings runs={runs} />
       <TextList title={HANDOVER.itemsAtCutover} items={handover.action_items} />
       {hasHandover && <DnsRecords dns={handover.dns} isPending runs={runs} />}
