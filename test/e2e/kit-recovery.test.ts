@@ -175,7 +175,7 @@ it('recovers the server with at most 12 clicks and no terminal', { timeout: FIRS
   expect(await fresh.run('cat /srv/share/offer.txt')).toBe('Offer\n');
   expect([ROOT_PASSWORD, PASSPHRASE].flatMap((secret) => filesWith(at('tomas'), secret))).toEqual([]);
 
-  await list.getByRole('button', { name: /^Release .*tidy/u }).click();
+  await list.getByRole('button', { name: 'Release tidy' }).click();
   await page.getByRole('dialog').waitFor();
   await enterToHide(page, page.getByRole('dialog'));
   await list.getByText(/^Released by/u).waitFor();

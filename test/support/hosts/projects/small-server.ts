@@ -57,6 +57,7 @@ const PROJECT = `services:
     ports: ['8080:8080']
     volumes: ['pages:/pages']
     stop_signal: SIGKILL
+    environment: { API_TOKEN: made-up-token-of-the-board }
 volumes: { pages: {} }
 `;
 const VOLUME = '/var/lib/docker/volumes/board_pages/_data';
