@@ -124,6 +124,8 @@ export const RUN_METHODS = {
     params: z.strictObject({
       id: z.string(),
       mode: Mode.exclude(['live']),
+      /** This start covers all stages, like that of an incident. */
+      continuous: z.boolean().optional(),
       params: z.record(z.string(), z.string()),
       outage_at: z.string().optional(),
       operator: z.string().optional(),

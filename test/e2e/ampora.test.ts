@@ -166,8 +166,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
       },
     });
     expect(await page.locator('.line-head').count()).toBe(6);
-    expect(stops.filter(({ asked }) => asked === 'line').length).toBeLessThanOrEqual(6);
-    expect(stops.filter(({ asked }) => asked === 'start')).toEqual([]);
+    expect(stops.filter(({ asked }) => asked === 'line' || asked === 'start')).toEqual([]);
     await look('end');
     expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 4 h');
     expect(await page.getByRole('region', { name: CLOCKS.dataLoss }).textContent()).toMatch(

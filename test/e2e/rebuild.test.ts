@@ -345,7 +345,7 @@ describe('later, on the same laptop', () => {
     expect.soft(await page.locator('.line-list').innerText()).not.toMatch(/fence|overwrite/u);
     const stops = await drive(PASSPHRASES.kim, () => page.locator('.outcome').isVisible());
     await look('rehearsal-end');
-    expect.soft(stops).toEqual(['check-target start', 'check-target secret']);
+    expect.soft(stops).toEqual(['check-target secret']);
     expect.soft(await page.locator('.outcome h1').innerText()).toBe('Rehearsal complete');
     expect
       .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())

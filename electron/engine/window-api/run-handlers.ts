@@ -18,9 +18,11 @@ import { setUpLogin } from '../features/server-login/set-up-login.ts';
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
     'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
-    'run.start': async (request) => ({
-      run: (await (await folders.openForWrite(request.id)).runs.start(request, 'step')).id,
-    }),
+    'run.start': async ({ continuous, ...request }) => {
+      const { runs } = await folders.openForWrite(request.id);
+      const { id } = await runs.start({ ...request, isContinuous: continuous }, 'step');
+      return { run: id };
+    },
     'run.test-places': async ({ id, params, run }) => ({
       tests: await testTargets(folders.ofRunbook(id), id, params, run),
     }),

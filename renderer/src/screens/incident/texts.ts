@@ -65,7 +65,7 @@ export const NEEDS = {
     count === 0 ? 'No action needed' : `${pluralize(count, 'system needs', 'systems need')} you now`,
   none: 'Approvals, manual steps and failures of all systems appear here.',
   resumeFirst: 'Resume the recovery to continue.',
-  upcoming: 'Input needed next, UTC',
+  upcoming: 'Upcoming prompts, UTC',
   stop: (system: string, title: string) => `${systemName(system)}: ${title}`,
 };
 

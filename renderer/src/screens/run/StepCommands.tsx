@@ -9,7 +9,11 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
   return (
     <>
       {step.place !== undefined && <p className="step-place s13 t2">{ROWS.place(step.place)}</p>}
-      {actions.length === 0 ? <OneCommand step={step} {...named} /> : <Actions actions={actions} />}
+      {actions.length === 0 ? (
+        <OneCommand step={step} {...named} />
+      ) : (
+        <Actions actions={actions} isRunning={step.state === 'running'} />
+      )}
     </>
   );
 }
@@ -17,8 +21,8 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
 /** Longer commands are usually scripts, which few operators read during an incident, so they are collapsed. */
 const MAX_EXPANDED_COMMAND_LENGTH = 240;
 
-/** Collapses finished and long actions to one line, so that the running action stays visible. */
-function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
+/** A command is only expanded while the operator can still decide whether to run it. */
+function Actions({ actions, isRunning }: { actions: NonNullable<StepView['rows']>; isRunning: boolean }) {
   return (
     <ol className="step-actions">
       {actions.map(({ name, done, commands }, index) => {
@@ -32,7 +36,7 @@ function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
             {commands.length === 0 ? (
               <p className="s13 no-command">{title}</p>
             ) : (
-              <details open={!done && commands.flat().join(' ').length <= MAX_EXPANDED_COMMAND_LENGTH}>
+              <details open={!isRunning && !done && commands.flat().join(' ').length <= MAX_EXPANDED_COMMAND_LENGTH}>
                 <summary className="s13">{title}</summary>
                 <CommandText commands={commands} label={name} />
               </details>

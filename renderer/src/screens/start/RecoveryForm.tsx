@@ -194,6 +194,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
       const { run } = await client.call('run.start', {
         id,
         mode: 'rehearsal',
+        continuous: true,
         params,
         outage_at,
         ...takeOperator(operator),

@@ -46,7 +46,7 @@ function ComingStops({ view, now }: { view: RunView; now: number }) {
   if (next === undefined) return <p className="coming t2">{LINE_PANEL.nothingAhead}</p>;
   return (
     <section className="line-facts coming">
-      <p className="next-stop">{LINE_PANEL.needsYou((next.at - now) / 1000, next.title)}</p>
+      <p className="next-stop">{LINE_PANEL.nextPrompt((next.at - now) / 1000, next.title)}</p>
       {later.length > 0 && <p className="label">{LINE_PANEL.afterThat}</p>}
       {later.slice(0, SHOWN_STOPS).map(({ step, title, at }) => (
         <p key={step.id} className="row">

@@ -3,9 +3,8 @@ import { formatOneLine } from '../../../command-line.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { LiveOutput } from '../LiveOutput.tsx';
 import { LINE_PANEL } from './texts.ts';
-import { currentCommands } from '../../../../../electron/contract/run/step-commands.ts';
 
-/** Shows the running or most recent command and the tail of its output while another step is selected. */
+/** Shows the running or most recent step and the tail of its output while another step is selected. */
 export function WatchedStep({
   view,
   step,
@@ -16,8 +15,7 @@ export function WatchedStep({
   onDialog(dialog: RunDialog): void;
 }) {
   const title = LINE_PANEL.watched(step.state === 'running', step.number, step.title);
-  const stages = currentCommands(step);
-  const command = stages.length === 0 ? '' : `$ ${stages.map(formatOneLine).join(' | ')}`;
+  const command = step.commands.length === 0 ? '' : `$ ${step.commands.map(formatOneLine).join(' | ')}`;
   return (
     <section className="watched" aria-label={title}>
       <p className="cut s13" title={command}>

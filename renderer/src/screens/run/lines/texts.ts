@@ -64,8 +64,8 @@ export const LINE_PANEL = {
     `The steps in this stage run automatically once you start it. The run pauses ${stops === 0 ? '' : 'before manual or irreversible steps, and '}if a step fails.`,
   allStages:
     'All stages of the rebuild run automatically once you start this one. The run pauses before manual steps, and if a step fails.',
-  needsYou: (seconds: number, title: string) =>
-    `Input needed ${seconds < 60 ? 'next' : `within about ${formatRoughDuration(seconds)}`}: ${title}`,
+  nextPrompt: (seconds: number, title: string) =>
+    `Next prompt${seconds < 60 ? '' : ` in about ${formatRoughDuration(seconds)}`}: ${title}`,
   onlyRead: 'simulated: do not perform',
   startLine: (title: string) => `Start the stage “${title}”`,
   nothingAhead: 'No remaining steps need input. Keep monitoring for failures.',
