@@ -156,7 +156,7 @@ describe('the result of a tabletop', () => {
     [null, 'Not evaluated. The objectives were not rated.', null, 'inconclusive', 'unmeasured'],
   ])('with all points and the rating %s is the same everywhere', async (rating, words, met, result, status) => {
     const run = await hold({ ratings: rating === null ? {} : { pay: { rating } } });
-    const line = `${words} The expected actions scored 20 of 20 points (15 required to pass).`;
+    const line = rating === 'U' ? words : `${words} The expected actions scored 20 of 20 points (15 required to pass).`;
     expect(run.stdout).toContain(line);
     expect(run.stdout).not.toContain('Recovery time');
     const score = await here.run('drill', 'score', 'last');

@@ -171,7 +171,8 @@ describe('a tabletop', () => {
     await page.getByRole('heading', { level: 1, name: /A journalist is on the line/u }).waitFor();
     await wall.getByRole('heading', { name: 'A journalist is on the line' }).waitFor();
     await note('n', 'We give them the number of the press office');
-    await pressToShow(page, 'm', page.getByText(`5 ${CLOCKS.ofPoints(5)}`, { exact: true }));
+    await page.locator('.side').getByText('the number of the press office').waitFor();
+    await pressToShow(page, 'm', page.locator('.score button[aria-pressed="true"]'));
     await page.keyboard.type('dNo interviews');
     await page.keyboard.press('Escape');
     await jumpTo('H+0:52');

@@ -1,12 +1,11 @@
-/** The tabletop clocks: exercise time (separate from real time), the next inject, the response time and the score. */
+/** The tabletop clocks: exercise time (separate from real time), the next inject and the response time. */
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
-import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { formatStepClock } from '../../wording.ts';
 import { CLOCKS, speedWords } from './texts.ts';
 import { latestInject, nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
-import { countedPoints, describeResult } from '../../../../electron/contract/tabletop/result.ts';
+import { describeResult } from '../../../../electron/contract/tabletop/result.ts';
 
 function NextInject({ table, now }: { table: TabletopSession; now: number }) {
   const next = nextInject(table.exercise);
@@ -60,23 +59,9 @@ function ThisAnswer({ table, now }: { table: TabletopSession; now: number }) {
   return <Clock alert={late && 'amber'} label={CLOCKS.answerTime} value={formatStepClock(spent)} note={note} />;
 }
 
-/** Points alone do not decide the result. The report combines them with the objective ratings. */
-function Score({ score, objectives }: Pick<ExerciseView, 'score' | 'objectives'>) {
-  if (score.come === 0) return null;
-  const counted = countedPoints(score, objectives.length > 0);
-  return (
-    <Clock
-      label={CLOCKS.score}
-      value={counted === 0 ? '–' : score.points}
-      unit={counted > 0 && CLOCKS.ofPoints(counted)}
-      note={CLOCKS.unscored(score.open)}
-    />
-  );
-}
-
 export function ExerciseClocks({ table }: { table: TabletopSession }) {
   const now = useExerciseClock(table);
-  const { score, objectives, ended, target_ms, forecast_ms } = table.exercise;
+  const { ended, target_ms, forecast_ms } = table.exercise;
   const { tabletop } = table.view;
   const slack = target_ms === null || forecast_ms === null ? null : (target_ms - forecast_ms) / 1000;
   return (
@@ -94,7 +79,6 @@ export function ExerciseClocks({ table }: { table: TabletopSession }) {
         <Clock className="exercise-result grow" {...CLOCKS.over} note={tabletop && describeResult(tabletop)} />
       )}
       {ended === null && <ThisAnswer table={table} now={now} />}
-      {ended?.why !== 'real-emergency' && <Score score={score} objectives={objectives} />}
       {ended === null && table.view.steps.length > 0 && (
         <Clock
           alert={slack !== null && slack < 0 && 'red'}

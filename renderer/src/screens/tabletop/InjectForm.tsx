@@ -34,7 +34,7 @@ function ExpectationRows({
 }) {
   const shown = rows.at(-1)?.action === '' || rows.length >= MAX_EXPECTATIONS ? rows : [...rows, NEW_EXPECTATION];
   return shown.map((row, index) => {
-    const field = (name: keyof ExpectationDraft) => ({
+    const field = (name: 'action' | 'within') => ({
       value: row[name],
       onChange: (value: string) => onChange(shown.with(index, { ...row, [name]: value })),
     });
@@ -42,7 +42,6 @@ function ExpectationRows({
       <div key={index} className="expectation-row">
         <TextField label={INJECT_FORM.action(index + 1)} {...field('action')} />
         <TextField label={INJECT_FORM.within(index + 1)} placeholder={INJECT_FORM.noLimit} {...field('within')} />
-        <TextField label={INJECT_FORM.points(index + 1)} {...field('points')} />
       </div>
     );
   });

@@ -82,7 +82,7 @@ export function InjectPanel({ table, editor, inject }: OfInject & NoteProps) {
       {inject.expectations.length > 0 && (
         <section>
           <h2 className="gap">
-            {PANEL.expected} <span className="t3 med s12">{PANEL.points(inject.possible)}</span>
+            {PANEL.expected} <span className="t3 med s12">{PANEL.hidden}</span>
           </h2>
           <table className="score">
             <tbody>

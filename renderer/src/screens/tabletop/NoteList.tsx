@@ -7,10 +7,10 @@ import type { NoteProps } from './use-note-editor.ts';
 
 interface NoteListProps extends NoteProps {
   title: string;
-  only(note: ExerciseNoteView): boolean;
+  only?: (note: ExerciseNoteView) => boolean;
 }
 
-export function NoteList({ table: { exercise }, editor, title, only }: NoteListProps) {
+export function NoteList({ table: { exercise }, editor, title, only = () => true }: NoteListProps) {
   const notes = exercise.notes.filter(only).reverse();
   return (
     <section>

@@ -1,7 +1,7 @@
 /** The tabletop side panel, with participants, objectives and notes. */
 import { SideList } from '../../components/SideSection.tsx';
 import { RATING_WORDS } from '../../../../electron/contract/tabletop/plan.ts';
-import type { ExerciseNoteView, ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
+import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { Audiences } from '../run/comms/Audiences.tsx';
 import { NoteList } from './NoteList.tsx';
 import { SIDE_PANEL } from './texts.ts';
@@ -27,10 +27,6 @@ function People({ people, ended }: Pick<ExerciseView, 'people' | 'ended'>) {
     </SideList>
   );
 }
-
-/** Answers and observations about an inject are listed with that inject. */
-const isGeneral = ({ kind, inject }: ExerciseNoteView): boolean =>
-  inject === null || (kind !== 'answer' && kind !== 'observation');
 
 export function TabletopSidePanel({ table, editor, onTell }: NoteProps & { onTell(audience: string): void }) {
   const { dead } = table.view;
@@ -65,7 +61,7 @@ export function TabletopSidePanel({ table, editor, onTell }: NoteProps & { onTel
           </li>
         ))}
       </SideList>
-      <NoteList table={table} editor={editor} title={SIDE_PANEL.notes} only={isGeneral} />
+      <NoteList table={table} editor={editor} title={SIDE_PANEL.notes} />
     </aside>
   );
 }

@@ -10,12 +10,13 @@ import {
 import { filledLines, firstMissing } from '../../components/FormDialog.tsx';
 import { INJECT_FORM } from './texts.ts';
 
-export type ExpectationDraft = Record<'action' | 'within' | 'points', string>;
+/** The form keeps the weight that a scenario file gives an action. */
+export type ExpectationDraft = Record<'action' | 'within', string> & Pick<InjectExpectation, 'score'>;
 export type InjectDraft = Record<'title' | 'at' | 'for' | 'text' | 'questions' | 'note' | 'hints' | 'see', string> & {
   expect: readonly ExpectationDraft[];
 };
 
-export const NEW_EXPECTATION: ExpectationDraft = { action: '', within: '', points: '10' };
+export const NEW_EXPECTATION: ExpectationDraft = { action: '', within: '', score: 10 };
 
 export function toInjectDraft(inject: ExerciseInject): InjectDraft {
   const at = parseExerciseTime(inject.at);
@@ -34,7 +35,7 @@ export function toInjectDraft(inject: ExerciseInject): InjectDraft {
         within === undefined || durationSeconds(within) % 60 > 0
           ? (within ?? '')
           : `${durationSeconds(within) / 60} min`,
-      points: score === undefined ? '' : String(score),
+      score,
     })),
   };
 }
@@ -70,12 +71,12 @@ export function applyInjectDraft(inject: ExerciseInject, draft: InjectDraft): Ex
   };
 }
 
-function toExpectation({ action, within, points }: ExpectationDraft): InjectExpectation {
+function toExpectation({ action, within, score }: ExpectationDraft): InjectExpectation {
   const limit = parseTypedExerciseTime(within);
   return {
     action: action.trim(),
     ...(within.trim() !== '' && { within: limit === null ? within.trim() : `${Math.ceil(limit / 60_000)}m` }),
-    ...(points.trim() !== '' && { score: Number(points) }),
+    ...(score !== undefined && { score }),
   };
 }
 
@@ -87,7 +88,6 @@ export function missingInInject(inject: ExerciseInject): string | undefined {
     [inject.title, INJECT_FORM.needTitle],
     [at.safeParse(inject.at).success, INJECT_FORM.timeFormat],
     [rows.every(({ action, within }) => expect.safeParse({ action, within }).success), INJECT_FORM.limitFormat],
-    [rows.every(({ action, score }) => expect.safeParse({ action, score }).success), INJECT_FORM.pointsFormat],
     [[inject.for, inject.questions, inject.hints].every((list = []) => list.length <= 10), INJECT_FORM.tooMany],
   );
 }

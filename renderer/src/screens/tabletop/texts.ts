@@ -43,9 +43,6 @@ export const CLOCKS = {
   limit: (seconds: number) => `limit ${formatDuration(seconds)}`,
   clocks: 'Clocks',
   exerciseTime: 'Exercise time',
-  score: 'Score',
-  ofPoints: (points: number) => `of ${points} points`,
-  unscored: (open: number) => (open > 0 ? `${pluralize(open, 'action', 'actions')} not scored` : 'all actions scored'),
   forecastSimulated: 'Simulated finish',
   target: (target: number | null, slack: number | null) =>
     target === null
@@ -88,13 +85,11 @@ export const INJECT_LIST = {
 } as const;
 
 /** Counts only the scored actions, so that an unscored one does not look like a miss. */
-function describeScores(expectations: readonly ExpectationView[], points: number): string {
+function describeScores(expectations: readonly ExpectationView[]): string {
   const scored = expectations.filter(({ verdict }) => verdict !== null);
-  const possible = scored.reduce((sum, { score }) => sum + score, 0);
   const open = expectations.length - scored.length;
   return [
     `${scored.filter(({ verdict }) => verdict === 'met').length} of ${scored.length} met`,
-    ...(possible > 0 ? [`${points} of ${possible} points`] : []),
     ...(open > 0 ? [`${open} not scored`] : []),
   ].join(', ');
 }
@@ -109,30 +104,25 @@ export function describeInjectEffect({
   dead,
   absent,
   expectations,
-  points,
-  possible,
   withdrawn,
 }: InjectView): string {
   if (withdrawn !== null) return `withdrawn: ${withdrawn.reason}`;
-  if (state === 'fired' && expectations.some(({ verdict }) => verdict !== null))
-    return describeScores(expectations, points);
+  if (state === 'fired' && expectations.some(({ verdict }) => verdict !== null)) return describeScores(expectations);
   const ahead = affects.filter(({ over }) => !over);
   const first = ahead[0];
   const forces =
     first === undefined || outcome === null
       ? ''
       : `makes “${first.title}”${ahead.length > 1 ? ` and ${ahead.length - 1} more` : ''} ${outcome === 'fail' ? 'fail' : 'end with an unknown outcome'}`;
-  return (
-    [
-      asked.length > 0 ? `for ${asked.join(', ')}` : '',
-      after !== null && state === 'to-come' ? `after “${after.title}”` : '',
-      forces,
-      dead.length > 0 ? `${dead.join(', ')} down` : '',
-      absent.length > 0 ? `${absent[0] ?? ''} unavailable` : '',
-    ]
-      .filter((part) => part !== '')
-      .join('; ') || (possible > 0 ? `${possible} points` : '')
-  );
+  return [
+    asked.length > 0 ? `for ${asked.join(', ')}` : '',
+    after !== null && state === 'to-come' ? `after “${after.title}”` : '',
+    forces,
+    dead.length > 0 ? `${dead.join(', ')} down` : '',
+    absent.length > 0 ? `${absent[0] ?? ''} unavailable` : '',
+  ]
+    .filter((part) => part !== '')
+    .join('; ');
 }
 
 /** The main panel. */
@@ -147,7 +137,7 @@ export const PANEL = {
   readAloud: 'Read aloud',
   questions: (asked: readonly string[]) => (asked.length === 0 ? 'Questions' : `Questions for ${asked.join(', ')}`),
   expected: 'Expected actions',
-  points: (possible: number) => `${possible > 0 ? `${possible} points, ` : ''}hidden from participants`,
+  hidden: 'hidden from participants',
   hints: 'Hints for participants',
   note: 'Facilitator notes',
   currentStep: 'Current step',
@@ -228,17 +218,10 @@ export function describeInjectState(inject: InjectView): string {
     : `${fired}; changes the outcome of ${titles(open)}`;
 }
 
-export function dueWords({ score, due_ms, within_s, verdict, seen_ms, late, points }: ExpectationView): string {
-  const limit =
-    due_ms !== null ? `by ${formatExerciseTime(due_ms)}` : within_s !== null && `within ${formatDuration(within_s)}`;
-  const parts =
-    verdict === null
-      ? [score > 0 && `${score} points`, limit]
-      : [
-          score > 0 && `${points} of ${score} points`,
-          `${late ? 'late' : 'scored'} at ${formatExerciseTime(seen_ms ?? 0)}`,
-        ];
-  return parts.filter((part) => part !== false).join(', ');
+export function dueWords({ due_ms, within_s, verdict, seen_ms, late }: ExpectationView): string {
+  if (verdict !== null) return `${late ? 'late' : 'scored'} at ${formatExerciseTime(seen_ms ?? 0)}`;
+  if (due_ms !== null) return `by ${formatExerciseTime(due_ms)}`;
+  return within_s === null ? '' : `within ${formatDuration(within_s)}`;
 }
 
 /** Describes what a step would do in a real recovery. Returns null if the step's form already does. */
@@ -355,7 +338,6 @@ export const INJECT_FORM = {
   action: (number: number) => `Expected action ${number}`,
   within: (number: number) => `Time limit ${number}`,
   noLimit: 'none',
-  points: (number: number) => `Points ${number}`,
   note: 'Facilitator notes (optional)',
   more: 'Hints, public heading and effects',
   hints: 'Hints for participants, one per line',
@@ -373,6 +355,5 @@ export const INJECT_FORM = {
   needTitle: 'Enter a title.',
   timeFormat: 'Enter a time such as 20 min, or leave it empty.',
   limitFormat: 'Enter a time limit such as 10 min, or leave it empty.',
-  pointsFormat: 'Enter the points as an integer up to 1000.',
   tooMany: 'An inject can have at most 10 questions, 10 hints and 10 addressees.',
 } as const;

@@ -46,8 +46,7 @@ it.each([
   [{}, undefined],
   [{ title: ' ' }, INJECT_FORM.needTitle],
   [{ at: 'soon' }, INJECT_FORM.timeFormat],
-  [{ expect: [{ action: 'Act', within: 'soon', points: '' }] }, INJECT_FORM.limitFormat],
-  [{ expect: [{ action: 'Act', within: '', points: 'ten' }] }, INJECT_FORM.pointsFormat],
+  [{ expect: [{ action: 'Act', within: 'soon' }] }, INJECT_FORM.limitFormat],
   [{ questions: 'Why?\n'.repeat(11) }, INJECT_FORM.tooMany],
 ])('the inject form reports the error in %j', (change, missing) => {
   expect(missingInInject(applyInjectDraft(INJECT, { ...toInjectDraft(INJECT), ...change }))).toBe(missing);

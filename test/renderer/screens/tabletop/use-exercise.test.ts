@@ -134,7 +134,7 @@ describe('the list of injects', () => {
       'makes “The key” and 1 more fail',
     ],
     [inject('b', { dead: ['dns'], absent: ['vp'] }), 'dns down; vp unavailable'],
-    [inject('c', { possible: 5 }), '5 points'],
+    [inject('c', { possible: 5 }), ''],
     [inject('d', { for: ['IT', 'legal'] }), 'for IT, legal'],
     [hand, ''],
     [
@@ -144,7 +144,7 @@ describe('the list of injects', () => {
         possible: 20,
         expectations: [expected('met'), expected(null)],
       }),
-      '1 of 1 met, 10 of 10 points, 1 not scored',
+      '1 of 1 met, 1 not scored',
     ],
   ])("summarises an inject's effect in one line", (one, words) => {
     expect(describeInjectEffect(one)).toBe(words);

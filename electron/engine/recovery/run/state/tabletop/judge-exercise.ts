@@ -18,9 +18,9 @@ export function judgeExercise(exercise: JudgedExercise, isAborted: boolean): Exe
   const objectives =
     outcome === 'held' ? 'The exercise had no objectives or scored actions.' : describeObjectives(exercise);
   const isUnplayed = outcome !== 'held' && countPlayedInjects(exercise) === 0;
-  const parts = isUnplayed
-    ? ['No inject was played.', objectives]
-    : [objectives, describeInjects(exercise), describePoints(exercise)];
+  // A sufficient score would contradict a failure that an objective caused.
+  const points = outcome === 'failed' && !isOutOfReach(exercise) ? '' : describePoints(exercise);
+  const parts = isUnplayed ? ['No inject was played.', objectives] : [objectives, describeInjects(exercise), points];
   return { outcome, summary: parts.filter((part) => part !== '').join(' ') };
 }
 
@@ -28,11 +28,13 @@ export function passMark(points: number, { pass_percent }: JudgedExercise['plan'
   return Math.ceil((points * pass_percent) / 100);
 }
 
+const isOutOfReach = ({ score, plan }: JudgedExercise): boolean =>
+  score.points + score.come - score.judged < passMark(score.come, plan);
+
 function outcomeOf(exercise: JudgedExercise): ExerciseOutcome {
   const { objectives, injects, score, plan } = exercise;
   const has = (rating: Rating | null): boolean => objectives.some((one) => one.rating === rating);
-  const isOutOfReach = score.points + score.come - score.judged < passMark(score.come, plan);
-  if (has('U') || isOutOfReach) return 'failed';
+  if (has('U') || isOutOfReach(exercise)) return 'failed';
   const hasObjectives = objectives.length > 0;
   if (countPlayedInjects(exercise) === 0) return hasObjectives || injects.length > 0 ? 'not-judged' : 'held';
   if (!hasObjectives && score.come === 0) return 'held';

@@ -31,12 +31,7 @@ describe('the result of a tabletop', () => {
     ['passed', [], { points: 30, scored: 4 }, 'The expected actions scored 30 of 40 points (30 required to pass).'],
     ['passed', ['P'], { points: 0, scored: 0 }, '1 of 1 objective met. The expected actions were not scored.'],
     ['passed-with-gaps', ['P', 'M'], null, '1 of 2 objectives met, 1 partly met.'],
-    [
-      'failed',
-      ['P', 'U', null],
-      FULL,
-      '1 of 3 objectives met, 1 not met, 1 not rated. The expected actions scored 40 of 40 points (30 required to pass).',
-    ],
+    ['failed', ['P', 'U', null], FULL, '1 of 3 objectives met, 1 not met, 1 not rated.'],
     [
       'failed',
       ['P'],
