@@ -18,6 +18,7 @@ import {
   type IncidentSystem,
 } from './incident-summary.ts';
 import {
+  formatDataLoss,
   capitalize,
   joinWithAnd,
   formatDuration,
@@ -224,7 +225,7 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
       ? NO_DATA
       : {
           label: 'Data loss',
-          value: lost_s === null ? 'Unknown' : measuredDuration(lost_s, rpo_s),
+          value: lost_s === null ? 'Unknown' : formatDataLoss(lost_s, rpo_s),
           met: metRpo(one),
           judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
         },
@@ -264,7 +265,7 @@ function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
   const unfinished = systems.some(({ state }) => state === 'down') ? 'Ongoing' : 'Unknown';
   const withData = systems.filter(hasData);
   const losses = withData.flatMap(({ lost_s }) => lost_s ?? []);
-  const loss = losses.length === 0 ? 'Unknown' : measuredDuration(Math.max(...losses));
+  const loss = losses.length === 0 ? 'Unknown' : formatDataLoss(Math.max(...losses));
   const isPartial = losses.length > 0 && losses.length < withData.length;
   return [
     {

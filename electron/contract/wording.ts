@@ -61,6 +61,14 @@ export function formatMeasured(seconds: number, target: number | null): string {
   return hidesMiss ? `${text} and ${formatDuration(Math.ceil(seconds - target))}` : text;
 }
 
+/** The second day keeps its minutes, because a nightly backup loses about a day. */
+export function formatDataLoss(seconds: number, rpo: number | null = null): string {
+  const isNarrowMiss = rpo !== null && seconds > rpo && seconds < rpo + 60;
+  if (isNarrowMiss || seconds < DAY_S || seconds >= 2 * DAY_S) return formatMeasured(seconds, rpo);
+  const minutes = Math.floor((seconds % 3_600) / 60);
+  return `${Math.floor(seconds / 3_600)} h${minutes === 0 ? '' : ` ${minutes} min`}`;
+}
+
 /** Formats a running clock as `1:24:07`. Negative times have a leading minus sign. */
 export function formatClock(seconds: number): string {
   const total = Math.floor(Math.abs(seconds));

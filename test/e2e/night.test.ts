@@ -67,7 +67,7 @@ async function openStart({ page }: LaunchedConsole): Promise<void> {
 async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await openStart(opened);
-  await page.getByText(/is verified\. You will lose at least 5 h 5\d min/u).waitFor();
+  await page.getByText(/is verified\. You will lose at least 5 h [45]\d min/u).waitFor();
   await page.getByText(PREFLIGHT.unanswered).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
   await page.getByRole('slider').press('End');

@@ -10,7 +10,6 @@ import {
 } from '../../contract/copies.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
-import { roundedDuration } from '../../contract/outage-words.ts';
 import {
   listRestorePoints,
   proposeRestorePoint,
@@ -21,7 +20,7 @@ import {
   findCompletePoint,
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
-import { formatUtcDateTime, iso } from '../../contract/wording.ts';
+import { formatDataLoss, formatUtcDateTime, iso } from '../../contract/wording.ts';
 import { describeFailedTests, testUntilSettled } from '../../contract/timeline/test-points.ts';
 import { listOverrides, testCopy } from './find-default-point.ts';
 import { chooseRestorePoint } from '../run-in-terminal/choose-restore-point.ts';
@@ -169,7 +168,7 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
   if (copy === null) return askBackup(draft, await draft.outlookOf(system), name);
   draft.setParams(system, { [name]: copy.value });
   const lost = secondsLostWith(copy, outage);
-  const loss = lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
+  const loss = lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${formatDataLoss(lost)}.`;
   questions.say(
     draft.about(system, `Restore point for ${slot.title}: ${copy.name}. ${describeRestorePointStatus(copy)}. ${loss}`),
   );

@@ -1,5 +1,4 @@
 /** Describes the restore point timeline and a selection from it. */
-import { roundedDuration } from '../../contract/outage-words.ts';
 import {
   POINT_STATUS_LABELS,
   PointStatus,
@@ -9,7 +8,7 @@ import {
   findCompletePoint,
 } from '../../contract/restore-timeline.ts';
 import { describeSuspicion } from '../../contract/suspicion.ts';
-import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
+import { formatDataLoss, formatUtcDateTime, systemName } from '../../contract/wording.ts';
 import { nameSubjects } from '../../contract/findings.ts';
 
 const MAX_NAMES = 4;
@@ -58,7 +57,7 @@ export function offerCompletePoint(timeline: RestoreTimeline, at: string): strin
 
 export function describeSelection({ at, lost_s, meets_rpo, systems, warnings }: RestoreSelection): string[] {
   const rpo = meets_rpo === null ? '' : meets_rpo ? ', within the RPO' : ', more than the RPO allows';
-  const loss = lost_s === null ? 'The data loss is unknown.' : `Estimated data loss: ${roundedDuration(lost_s)}${rpo}.`;
+  const loss = lost_s === null ? 'The data loss is unknown.' : `Estimated data loss: ${formatDataLoss(lost_s)}${rpo}.`;
   const elsewhere = systems.flatMap(({ system, backups }) =>
     backups.flatMap(({ title, point: { location } }) =>
       location === undefined ? [] : `Backup “${title}” of ${systemName(system)} is restored from ${location}.`,

@@ -10,8 +10,7 @@ import {
   describeRestorePointStatus,
   explainRestorePoint,
 } from '../../contract/copies.ts';
-import { roundedDuration } from '../../contract/outage-words.ts';
-import { formatUtcDateTime } from '../../contract/wording.ts';
+import { formatDataLoss, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Questions } from './questions.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 
@@ -40,7 +39,7 @@ export async function chooseRestorePoint(
     const facts = [
       formatUtcDateTime(copy.made_at),
       describeBackupSize(copy),
-      lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
+      lost === null ? whyLossUnknown(copy, outage).short : `data loss ${formatDataLoss(lost)}`,
       ...(copy.location === undefined ? [] : [`at ${copy.location}`]),
     ];
     questions.say(

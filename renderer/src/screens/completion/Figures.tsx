@@ -9,7 +9,7 @@ import {
 } from '../../../../electron/contract/incident-summary.ts';
 import { describeCoverage, describeBasis, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
+import { formatDataLoss, capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -77,8 +77,9 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   const status =
     judged.length === 0 && hasAll ? noObjectiveLabel(name) : objectiveLabel(name, isMet && (hasAll || null));
   const [longest] = rows.toSorted((a, b) => (b.seconds ?? -1) - (a.seconds ?? -1));
+  const formatSeconds = name === 'RPO' ? formatDataLoss : formatMeasured;
   const format = (row: Measured | undefined): string | undefined =>
-    row?.seconds == null ? undefined : formatMeasured(row.seconds, row.target);
+    row?.seconds == null ? undefined : formatSeconds(row.seconds, row.target);
   return (
     <Figure {...figure} className="times" status={status} value={value ?? format(longest) ?? FIGURES.notMeasured}>
       {rows.map((row) => (

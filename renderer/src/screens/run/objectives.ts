@@ -2,7 +2,7 @@
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { isServiceRecovered } from '../../../../electron/contract/run/outcome.ts';
 import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
-import { capitalize, formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
+import { formatDataLoss, capitalize, formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { formatDayTime, parseMillis } from '../../wording.ts';
 import type { RunClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';
@@ -74,7 +74,7 @@ export function readRpo(view: RunView): ObjectiveReading {
   if (loss?.isExpected === true && !isOver)
     return {
       label: CLOCKS.dataLossExpected,
-      value: formatMeasured(loss.seconds, target),
+      value: formatDataLoss(loss.seconds, target),
       used_s: loss.seconds,
       note: CLOCKS.byRestorePoint,
       met: null,
@@ -86,5 +86,5 @@ export function readRpo(view: RunView): ObjectiveReading {
       ? { ...NO_FIGURE, label, value: CLOCKS.unknown, note: CLOCKS.lateBackup(view.rpo.has_future_copy) }
       : { ...NO_FIGURE, label, value: CLOCKS.notMeasured(isOver), note: '' };
   const note = target === null || met === null ? '' : CLOCKS.verdict('RPO', met, target - lost);
-  return { label, value: formatMeasured(lost, target), used_s: lost, note, met, alert: false };
+  return { label, value: formatDataLoss(lost, target), used_s: lost, note, met, alert: false };
 }

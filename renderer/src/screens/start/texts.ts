@@ -10,13 +10,18 @@ import {
   whyLossUnknown,
   describeRestorePointStatus,
 } from '../../../../electron/contract/copies.ts';
-import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import { formatDuration, formatUtcDateTime, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
+import {
+  formatDataLoss,
+  formatDuration,
+  formatUtcDateTime,
+  joinWithAnd,
+  pluralize,
+} from '../../../../electron/contract/wording.ts';
 import { rich } from '../../rich.ts';
 import { timeZoneName } from '../../use-now.ts';
 import {
@@ -109,7 +114,7 @@ export const HEADLINE = {
   loss: (mode: IncidentMode, loss: DataLoss | null) =>
     loss === null
       ? 'The data loss is unknown.'
-      : rich`You ${mode === 'live' ? 'will' : 'would'} lose ${loss.isLowerBound ? 'at least ' : ''}${bold(roundedDuration(loss.seconds))} of data${compareWithRpo(loss)}.`,
+      : rich`You ${mode === 'live' ? 'will' : 'would'} lose ${loss.isLowerBound ? 'at least ' : ''}${bold(formatDataLoss(loss.seconds))} of data${compareWithRpo(loss)}.`,
 };
 
 /** Headings and labels of the start form. */
@@ -207,7 +212,7 @@ export const COPIES = {
   made: ({ made_at }: OfferedRestorePoint, now: number) => formatDayTime(made_at, now),
   lost: (copy: OfferedRestorePoint, since: number) => {
     const lost = secondsLostWith(copy, since);
-    return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
+    return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${formatDataLoss(lost)} data loss`;
   },
   late: (isFromFuture?: boolean) => {
     const { warning, advice } = describeLateBackup(isFromFuture);

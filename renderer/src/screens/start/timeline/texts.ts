@@ -1,6 +1,6 @@
 /** UI strings for the restore point timeline. */
 import type { SystemOutlook } from '../../../../../electron/contract/incident-start.ts';
-import { roundedDuration } from '../../../../../electron/contract/outage-words.ts';
+import { formatDataLoss } from '../../../../../electron/contract/wording.ts';
 import { POINT_STATUS_LABELS, type PointStatus } from '../../../../../electron/contract/restore-timeline.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { formatHourMinute, systemName } from '../../../wording.ts';
@@ -34,7 +34,7 @@ export const TIMELINE = {
   lastClean: 'Last clean',
   selected: 'Selected',
   outage: 'Incident',
-  lost: (seconds: number) => `${roundedDuration(seconds)} lost`,
+  lost: (seconds: number) => `${formatDataLoss(seconds)} lost`,
   selectComplete: 'Select the latest complete point',
   backToProposed: 'Reset to proposed',
 };
