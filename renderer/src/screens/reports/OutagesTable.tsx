@@ -54,7 +54,7 @@ function Row({ outage, attempts, onExport }: RowProps) {
         </ScreenLink>
         <div className="t3 s12">
           {mode === 'live' ? '' : `${OUTAGES.rehearsed}, `}
-          {OUTAGES.attempts(attempts.length)}
+          {OUTAGES.attempts(attempts)}
         </div>
         <ol className="s12 t2">
           {attempts.map((attempt, index) => (

@@ -77,7 +77,13 @@ export const OUTAGES = {
   more: 'Show older incidents',
   columns: ['Incident', 'Status', 'Started, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
   rehearsed: 'Rehearsal',
-  attempts: (count: number) => (count === 0 ? 'No attempts' : pluralize(count, 'attempt', 'attempts')),
+  attempts: (runs: readonly { system: string }[]): string => {
+    const systems = new Set(runs.map(({ system }) => system)).size;
+    if (systems === 0) return 'No attempts';
+    if (systems === 1) return pluralize(runs.length, 'attempt', 'attempts');
+    const retries = runs.length - systems;
+    return `${systems} systems${retries === 0 ? '' : `, ${pluralize(retries, 'retry', 'retries')}`}`;
+  },
   attempt: (number: number, title: string, state: string) => `${number}. ${title}: ${state}`,
   reportOf: (title: string, time: string) => `Report for ${title}, ${time}`,
   exportOf: (title: string, time: string) => `Export evidence bundle for ${title}, ${time}`,

@@ -1,6 +1,5 @@
 /** The dialog that closes an incident: service status, follow-up work, runbook updates and signature. */
-import { useState } from 'react';
-import type { HealthCheckAnswer } from '../../../../../electron/contract/closing.ts';
+import { proposeStatuses } from '../../../../../electron/contract/incident-outcome.ts';
 import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
 import {
   describeKept,
@@ -13,14 +12,7 @@ import { type IncidentSummary, orderAttempts } from '../../../../../electron/con
 import { describeOutage } from '../../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
-import {
-  CheckField,
-  memberOf,
-  PassphraseField,
-  RadioField,
-  TextField,
-  usePassphrase,
-} from '../../../components/Fields.tsx';
+import { CheckField, memberOf, PassphraseField, TextField, usePassphrase } from '../../../components/Fields.tsx';
 import { firstMissing, FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { DialogBox } from '../../../components/DialogBox.tsx';
 import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
@@ -29,12 +21,11 @@ import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
 import { SummaryPagePreview } from './SummaryPagePreview.tsx';
 import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
+import { StatusFields } from './StatusFields.tsx';
 import { OpenWorkFields } from './OpenWorkFields.tsx';
 import { CLOSING } from './texts.ts';
 import '../../start/start.css';
 import './closing.css';
-
-const MAX_UNFOLDED = 5;
 
 interface CloseProps {
   incident: IncidentView;
@@ -63,38 +54,6 @@ function OfferLabel({ offer, earlier }: { offer: KeepOffer; earlier: readonly Ke
     <>
       {offer.words}
       {cautions.length > 0 && <span className="caution s13">{cautions.join(' ')}</span>}
-    </>
-  );
-}
-
-interface StatusFieldsProps {
-  systems: readonly string[];
-  value: ClosingDraft['works'];
-  onChange(value: ClosingDraft['works']): void;
-}
-
-/** In a long list, the systems that were verified are folded away. */
-function StatusFields({ systems, value, onChange }: StatusFieldsProps) {
-  const [folded] = useState(() => (systems.length > MAX_UNFOLDED ? systems.filter((one) => value[one] === 'yes') : []));
-  const field = (system: string) => (
-    <RadioField
-      key={system}
-      inline
-      legend={CLOSING.works(system)}
-      options={CLOSING.answers}
-      value={value[system] ?? ''}
-      onChange={(said: HealthCheckAnswer) => onChange({ ...value, [system]: said })}
-    />
-  );
-  return (
-    <>
-      {systems.filter((system) => !folded.includes(system)).map(field)}
-      {folded.length > 0 && (
-        <details className="folded">
-          <summary>{CLOSING.verified(folded.length)}</summary>
-          <div className="stack">{folded.map(field)}</div>
-        </details>
-      )}
     </>
   );
 }
@@ -160,7 +119,7 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
       <div className="closing">
         <div className="stack">
           <p className="t2">{CLOSING.detail}</p>
-          <StatusFields systems={systems} {...field('works')} />
+          <StatusFields members={incident.members} proposed={proposeStatuses(summary)} {...field('works')} />
           <div className="seen">
             <TextField label={CLOSING.note} {...field('note')} />
             <TextField {...CLOSING.since} {...field('since')} />

@@ -1,12 +1,12 @@
 /** UI strings for closing an incident. */
 import type { OpenWork } from '../../../../../electron/contract/closing.ts';
-import { systemName } from '../../../wording.ts';
+import { nameSystems, systemName } from '../../../wording.ts';
 
 export const CLOSING = {
   title: 'Close incident',
   detail: 'Check the statuses, which come from the runs. Your answers appear on the first page of the report.',
-  verified: (count: number) => `${count} recovered and verified: change a status`,
-  works: (system: string) => `Status of ${systemName(system)}`,
+  eachSystem: 'Set the status of a single system',
+  works: (systems: readonly { system: string }[]) => `Status of ${nameSystems(systems)}`,
   answers: [
     { value: 'yes', label: 'Recovered' },
     { value: 'partly', label: 'Partly recovered' },
