@@ -75,6 +75,7 @@ export const SHEET_METHODS = {
     params: z.strictObject({
       threshold: z.int(),
       people: z.array(z.string()).max(MAX_SHEETS),
+      locations: z.array(z.string().max(200).nullable()).max(MAX_SHEETS).optional(),
       organisation: Line.nullable(),
       by: z.string().min(1).max(200),
     }),

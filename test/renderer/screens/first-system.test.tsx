@@ -110,7 +110,7 @@ it('unlocks all backups with one passphrase, which the nightly job does not get 
   expect(textOf(<ReasonRows view={view} settings={settings} />)).toContain('TLS: Nothing terminates TLS.');
 });
 
-it('names no file for a generated share, and offers to add its location', async () => {
+it('names no file for a generated share, and shows its location or offers to add it', async () => {
   const { call } = openLaptop();
   await call('sheets.choose-key', {
     key: 'shop',
@@ -119,7 +119,13 @@ it('names no file for a generated share, and offers to add its location', async 
     backups: null,
     is_unused: true,
   });
-  await call('sheets.split', { threshold: 2, people: ['Ada Sample', 'Ben Sample'], organisation: null, by });
+  await call('sheets.split', {
+    threshold: 2,
+    people: ['Ada Sample', 'Ben Sample'],
+    locations: [null, 'Office safe'],
+    organisation: null,
+    by,
+  });
   await call('sheets.pages', {});
   await call('sheets.enroll', {});
   const { keys } = await call('escrow.view', {});
@@ -130,4 +136,5 @@ it('names no file for a generated share, and offers to add its location', async 
     </Custodians>,
   );
   expect(text).toContain(`Ada Sample ${CUSTODIANS.addLocation}`);
+  expect(text).toContain('Office safe');
 });

@@ -154,11 +154,7 @@ function noteTargetKeys({ dataDir }: DataFolder, runbook: Runbook, collected: Co
   const { fill, pathOf } = fillRunbook(runbook, dataDir);
   const { system } = runbook.front;
   const snapshot = runbook.system?.definition.snapshot;
-  if (snapshot?.identity !== undefined) {
-    collected.files.add(pathOf(fill(snapshot.identity)));
-    const text = `The read-only key for production is not in the kit. Another laptop can rebuild ${system}, but must install its own key to refresh the snapshot.`;
-    collected.gaps.push({ kind: 'secret', system, text, command: null, is_note: true });
-  }
+  if (snapshot?.identity !== undefined) collected.files.add(pathOf(fill(snapshot.identity)));
   if (snapshot !== undefined && 'file' in snapshot && snapshot.file !== undefined)
     collected.files.add(join(dirname(pathOf(fill(snapshot.file))), '.env'));
   for (const file of (runbook.system?.files.keys ?? []).map((key) => pathOf(fill(key))).filter(isFile)) {

@@ -30,6 +30,8 @@ export interface SplitPlan {
   /** A threshold of 1 with one custodian is a sealed copy. */
   threshold: number;
   people: readonly string[];
+  /** Where each sheet is stored. The sheets do not say, so that one does not lead to the others. */
+  locations?: readonly (string | null)[] | undefined;
   organisation: string | null;
   by: string;
 }
@@ -143,14 +145,19 @@ export class EscrowDraft {
   async enroll(): Promise<EnrolmentResult> {
     const host = this.#host;
     const { key, title, as, secret, backups } = this.chosen;
-    const { people, by } = this.plan;
+    const { people, locations, by } = this.plan;
     const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
       checkBackupSet({ ...options, samples: at }, before?.sets),
     );
     const alongside: EnrolmentDetails['alongside'] = (place) => [
       ...people.map((custodian, at) =>
-        toEscrowEvent('escrow.custody', { ...place, x: at + 1, custody: { ...NO_CUSTODY, custodian }, by }),
+        toEscrowEvent('escrow.custody', {
+          ...place,
+          x: at + 1,
+          custody: { ...NO_CUSTODY, custodian, place: locations?.[at] ?? null },
+          by,
+        }),
       ),
       ...sets.map((set) => toEscrowEvent('escrow.set', { key, set, by })),
     ];

@@ -4,6 +4,7 @@ import type { ScreenProps } from '../../app/route.ts';
 import { listShortcuts, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../electron/contract/escrow-register.ts';
+import { SNAPSHOT_ESCROW } from '../../../../electron/contract/snapshot.ts';
 import { toSentence } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -81,13 +82,15 @@ function Register({ escrow, view, chosen }: { escrow: EscrowQuery; view: EscrowV
       {key !== null && version !== null && (
         <div className="stack loose">
           <Alarms view={key} />
-          <CoverageMatrix
-            view={key}
-            chosen={version.version}
-            onChoose={setVersionNo}
-            onEnroll={() => setOpen({ kind: 'enrol', as: 'rotate' })}
-            onSet={(action, set) => setOpen({ kind: 'set', action, set })}
-          />
+          {hasMatrix(key) && (
+            <CoverageMatrix
+              view={key}
+              chosen={version.version}
+              onChoose={setVersionNo}
+              onEnroll={() => setOpen({ kind: 'enrol', as: 'rotate' })}
+              onSet={(action, set) => setOpen({ kind: 'set', action, set })}
+            />
+          )}
           <KeyService version={version} />
           <Custodians version={version} onAction={(action, share) => setOpen({ kind: 'share', action, share })}>
             {version.state === 'current' && findPlainSheets(key) !== null && <VerifySheetButton keyId={key.key} />}
@@ -113,6 +116,13 @@ function Register({ escrow, view, chosen }: { escrow: EscrowQuery; view: EscrowV
     </Page>
   );
 }
+
+/** The kit's key encrypts no backups. Its matrix is only needed to select a version, or for a backup set that was added. */
+const hasMatrix = ({ key, versions, sets, alarms }: EscrowKeyView): boolean =>
+  key !== SNAPSHOT_ESCROW ||
+  versions.length > 1 ||
+  sets.length > 0 ||
+  alarms.some(({ kind }) => kind === 'silent-rotation');
 
 function Empty() {
   return (

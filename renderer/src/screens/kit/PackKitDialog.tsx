@@ -16,7 +16,7 @@ import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { Gaps } from './DriveContents.tsx';
 import { Fingerprint } from './Fingerprint.tsx';
 import { KitProgress } from './KitProgress.tsx';
-import { KIT, PACK, PACKED } from './texts.ts';
+import { FINGERPRINT, KIT, PACK, PACKED } from './texts.ts';
 
 /** Takes the focus when the previous field unmounts. Otherwise a second Enter would activate the first button. */
 function FocusedStatus({ children }: { children: ReactNode }) {
@@ -43,7 +43,7 @@ function Result({ packed: { kit, systems, program, has_images, gaps }, fingerpri
       <Gaps gaps={gaps} />
       {has_images && <p className="s13 t2">{IMAGES_NOT_ENCRYPTED}</p>}
       <details className="folded">
-        <summary>{PACKED.fingerprint}</summary>
+        <summary>{FINGERPRINT}</summary>
         <div className="stack">
           <Fingerprint words={fingerprint} />
           <p className="s13 t2">{PACKED.compare}</p>

@@ -23,7 +23,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 
 const amount = ({ files, bytes }: KitSummary): string => `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
 
-export const FINGERPRINT = 'Key fingerprint';
+export const FINGERPRINT = 'Kit fingerprint';
 
 export const KIT = {
   title: 'Recovery kit',
@@ -183,6 +183,5 @@ export const PACKED = {
   },
   program: (program: PackedKit['program']) =>
     `Blackstart: ${program === null ? 'not included, because this copy runs from a source checkout' : `${program.script} installs it`}`,
-  fingerprint: 'Signer’s fingerprint',
   compare: 'The printed plan has these words too. Another laptop compares them before it trusts the kit.',
 };

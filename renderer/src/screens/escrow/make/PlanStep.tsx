@@ -17,6 +17,7 @@ export interface Plan {
   threshold: number;
   total: number;
   people: readonly string[];
+  locations?: readonly string[];
 }
 
 interface PlanProps {
@@ -55,6 +56,7 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
   const store = useCredentialFile(by);
   const [organisation, setOrganisation] = useState('');
   const names = Array.from({ length: total }, (_, at) => plan.people[at] ?? '');
+  const locations = names.map((_, at) => plan.locations?.[at] ?? '');
   const people = names.map((name) => name.trim());
   const setTotal = (count: number): void =>
     onChange({ ...plan, total: count, threshold: Math.min(Math.max(2, threshold), count) });
@@ -63,7 +65,13 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
       if (!(await store.open())) return;
       await client.call('sheets.choose-key', KIT_KEY);
     }
-    const request = { threshold, people, organisation: emptyToNull(organisation), by: by.trim() };
+    const request = {
+      threshold,
+      people,
+      locations: locations.map(emptyToNull),
+      organisation: emptyToNull(organisation),
+      by: by.trim(),
+    };
     onDone(await client.call('sheets.split', request));
   });
   const missing = firstMissing(
@@ -105,17 +113,21 @@ export function PlanStep({ way, plan, chosen, onChange, onDone }: PlanProps) {
           </Notice>
         ))}
         {problem !== null && <Notice tone="red">{problem}</Notice>}
-        <div className="two-fields">
-          {names.map((name, at) => (
+        {names.map((name, at) => (
+          <div key={at} className="two-fields">
             <NameField
-              key={at}
               label={PEOPLE.sheet(at + 1)}
               value={name}
               autoFocus={at === 0}
               onChange={(typed) => onChange({ ...plan, people: names.with(at, typed) })}
             />
-          ))}
-        </div>
+            <TextField
+              label={PEOPLE.location(at + 1)}
+              value={locations[at] ?? ''}
+              onChange={(typed) => onChange({ ...plan, locations: locations.with(at, typed.slice(0, 200)) })}
+            />
+          </div>
+        ))}
         <div className="two-fields">
           <TextField {...PEOPLE.organisation} value={organisation} onChange={setOrganisation} />
           <NameField value={by} onChange={setBy} />

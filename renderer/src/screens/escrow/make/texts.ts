@@ -82,6 +82,7 @@ export const PEOPLE = {
   noSpare: 'All sheets are required. If one is lost, the key is lost.',
   needProgram: 'Install ssss, or select one sealed copy',
   sheet: (number: number) => `Custodian of sheet ${number}`,
+  location: (number: number) => `Location of sheet ${number} (optional)`,
   organisation: { label: 'Organisation (optional)', hint: 'Printed at the top of each sheet.' },
   needNames: 'Enter a custodian for each sheet',
   needYou: 'Enter your name',
