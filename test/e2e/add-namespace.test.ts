@@ -107,7 +107,9 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await page.getByLabel(ACCESS.ca.label).fill(lab.authority);
   await look('scanned');
   await button(DATA.find).click();
-  await button(DATA.unlock).click(SLOW);
+  await button(DATA.unlock).waitFor(SLOW);
+  expect(await location.inputValue()).toBe(PGBACKREST.url);
+  await button(DATA.unlock).click();
   await page.getByLabel(DATA.passphrase).fill(PGBACKREST.passphrase);
   await enterToHide(page, page.getByRole('dialog'));
   await expect.poll(() => page.getByLabel(SETTINGS.text).inputValue(), SLOW).toBe('Storm lantern');

@@ -104,6 +104,7 @@ it('verifies a pasted sheet from the kit page, for that share only', SLOW, async
 it('takes sheets in any order in a ceremony, without bags or witnesses', SLOW, async () => {
   await goTo(page, MAKE.keys);
   await click(ESCROW_HEAD.verify(false));
+  expect(await page.locator('table.mx').count()).toBe(0);
   const dialog = page.getByRole('dialog');
   await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();
   const why = dialog.getByLabel(START_CEREMONY.whyOnline);

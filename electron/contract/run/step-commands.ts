@@ -12,9 +12,3 @@ export function actionsShown({ rows = [] }: Pick<StepView, 'rows'>): NonNullable
 export function programsShown(step: Shown): string[][] {
   return [...step.commands, ...actionsShown(step).flatMap(({ commands }) => commands)];
 }
-
-/** For a step with actions, returns the commands of the first unfinished action. */
-export function currentCommands(step: Shown): string[][] {
-  const actions = actionsShown(step);
-  return (actions.find(({ done }) => !done) ?? actions.at(-1) ?? step).commands;
-}

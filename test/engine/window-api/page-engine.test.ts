@@ -64,6 +64,13 @@ describe('the demo', () => {
     expect((await call('people.list', {})).people).toEqual([]);
   });
 
+  it('needs no further start if its rehearsal is continuous', async () => {
+    const { run } = await call('run.start', { id: 'first-drill', mode: 'rehearsal', params: {}, continuous: true });
+    const firstStep = async () => (await call('run.view', { run })).steps[0];
+    await expect.poll(async () => (await firstStep())?.state).not.toBe('pending');
+    expect(await firstStep()).not.toHaveProperty('starts_line');
+  });
+
   it('replaces sample data that would miss the RPO, unless a run is using it', async () => {
     const request = { id: 'first-drill', mode: 'rehearsal', params: {} } as const;
     const sums = join(dataDir, 'first-drill', 'shop', 'SHA256SUMS');

@@ -129,8 +129,8 @@ export function judgeCoverage(
     ).length;
     return count === 0 ? [] : [pluralize(count, kind, `${kind}s`)];
   });
-  const covered =
-    counts.length === 0 ? 'Production has no data that needs a backup.' : `Backups cover ${joinWithAnd(counts)}.`;
+  const none = left.length === 0 ? 'Production has no data that needs a backup.' : 'No data is backed up.';
+  const covered = counts.length === 0 ? none : `Backups cover ${joinWithAnd(counts)}.`;
   const finding = targets.length === 0 ? notNeeded : passed;
   return finding(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
 }

@@ -16,19 +16,20 @@ export function useBackupSearch(view: AddView, proposal: ServerProposal, onStart
   const location = useBackupLocation();
   const { at } = location.source;
   const [searched, setSearched] = useState<{ at: string; before: AddView } | null>(null);
+  const [completed, setCompleted] = useState('');
   // Null uses the backups that were tested before.
   const find = useAction(async (source: BackupSource | null) => {
     await client.call('add.backups', { source });
-    setSearched({ at, before: view });
+    setSearched({ at: source?.at ?? at, before: view });
     onStarted();
   });
-  // The location stays until its search has succeeded, so that a wrong setting can be corrected.
+  // A failed search remains the next action, so that a wrong setting can be corrected.
   if (searched !== null && searched.before !== view && view.work === null) {
     setSearched(null);
-    if (view.error === null && searched.at === at) location.field('at').onChange('');
+    if (view.error === null) setCompleted(searched.at);
   }
   const isOffered = lacksBackups(proposal);
-  const isNext = proposal.needs_backups || (isOffered && at.trim() !== '');
+  const isNext = proposal.needs_backups || (isOffered && at.trim() !== '' && at !== completed);
   return { location, find, isOffered, isNext };
 }
 

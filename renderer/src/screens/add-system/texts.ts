@@ -274,7 +274,7 @@ export const ADDED = {
   report: 'View rehearsal',
   files: (count: number) => `View ${pluralize(count, 'file', 'files')}`,
   sign: (by: string) => `Sign as ${by}`,
-  whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
+  whySign: 'Sign the generated files, so that a later change is detected. A live recovery warns about unsigned files.',
   signed: 'Signed',
   unsaved: 'The nightly run needs a credential that was not saved, or has another value.',
   store: (name: string) => `Store ${name}…`,

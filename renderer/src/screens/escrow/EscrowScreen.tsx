@@ -117,11 +117,11 @@ function Register({ escrow, view, chosen }: { escrow: EscrowQuery; view: EscrowV
   );
 }
 
-/** The kit's key encrypts no backups. Its matrix is only needed to select a version, or for a backup set that was added. */
+/** The kit's key is tested on one sample, and a matrix with a single cell only repeats the headline. */
 const hasMatrix = ({ key, versions, sets, alarms }: EscrowKeyView): boolean =>
   key !== SNAPSHOT_ESCROW ||
   versions.length > 1 ||
-  sets.length > 0 ||
+  sets.length > 1 ||
   alarms.some(({ kind }) => kind === 'silent-rotation');
 
 function Empty() {

@@ -38,7 +38,7 @@ export const TO_DO = {
 export const CHECKLIST = {
   title: 'Setup',
   signing: {
-    missing: (systems: readonly SystemRow[]) => `Read and sign the runbooks of ${nameSystems(systems)}.`,
+    missing: (systems: readonly SystemRow[]) => `Sign the runbooks of ${nameSystems(systems)}.`,
     action: 'Review runbooks',
   },
   nightly: {

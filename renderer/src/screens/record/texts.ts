@@ -31,7 +31,7 @@ export const VERIFICATION = {
   problem: (seq: number | null, message: string) => `${seq === null ? '' : `Entry ${seq}: `}${message}`,
   signer: (name: string, role: string, at: string, isKnown: boolean) =>
     `${name}, ${role}, ${at}${isKnown ? '' : ': unknown key'}`,
-  fingerprint: (words: string) => `Device key fingerprint (also the kit fingerprint of this laptop’s kits): ${words}`,
+  fingerprint: (words: string) => `Device key fingerprint: ${words}`,
   digest: (sha256: string) => `SHA-256 ${sha256}`,
 };
 

@@ -7,6 +7,10 @@ import { nextAction } from '../../../../renderer/src/screens/run/next-action.ts'
 import { readRpo, readRto } from '../../../../renderer/src/screens/run/objectives.ts';
 import { PassedChecks } from '../../../../renderer/src/screens/run/PassedChecks.tsx';
 import { runClocks } from '../../../../renderer/src/screens/run/run-clocks.ts';
+import { WatchedStep } from '../../../../renderer/src/screens/run/lines/WatchedStep.tsx';
+import { LINE_PANEL } from '../../../../renderer/src/screens/run/lines/texts.ts';
+import { StepCommands } from '../../../../renderer/src/screens/run/StepCommands.tsx';
+import { markupOf } from '../../../support/static-screen.tsx';
 import { runView, stepView } from '../../../support/run-view.ts';
 import { RESTORED } from '../../../support/system-row.ts';
 
@@ -70,6 +74,18 @@ it('passed checks show no raw command output', () => {
   const markup = renderToStaticMarkup(<PassedChecks view={runView({ steps: [start] })} limit={4} />);
   expect(markup).toContain('>Start the shop<');
   expect(markup).not.toContain('44233');
+});
+
+it('expands a generated command before it runs, but not while it runs', () => {
+  const rows = [{ name: 'Load', values: {}, done: false, commands: [['ssh', 'new', 'sh -s']] }];
+  const step = stepView({ id: 'load', number: 1, state: 'running', commands: [], rows });
+  expect(markupOf(<StepCommands step={{ ...step, state: 'waiting' }} />)).toContain('<details open');
+  expect(markupOf(<StepCommands step={step} />)).not.toContain('<details open');
+  expect(markupOf(<WatchedStep view={runView()} step={step} onDialog={() => {}} />)).not.toContain('ssh');
+});
+
+it('announces the next prompt without a deadline', () => {
+  expect(LINE_PANEL.nextPrompt(24 * 60, 'Switch users')).toBe('Next prompt in about 24 min: Switch users');
 });
 
 describe('Enter at a failed step', () => {

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
+import { formatDataLoss } from '../../../../electron/contract/wording.ts';
+import { StatusFields } from '../../../../renderer/src/screens/completion/close/StatusFields.tsx';
+import { OUTAGES } from '../../../../renderer/src/screens/reports/texts.ts';
+import { markupOf } from '../../../support/static-screen.tsx';
+
+const members = ['blog', 'gitea', 'proxy'].map((system) => ({ system, site: 'office' }));
+
+it.each<[ClosingAnswers['works'], string[]]>([
+  [{}, ['Blog, Gitea and Proxy']],
+  [{ blog: 'yes', gitea: 'no', proxy: 'yes' }, ['Blog and Proxy', 'Gitea']],
+])('closing asks once for the systems of a server with the same result: %j', (proposed, subjects) => {
+  const markup = markupOf(<StatusFields members={members} proposed={proposed} value={proposed} onChange={() => {}} />);
+  const [unfolded = ''] = markup.split('<details');
+  expect(unfolded.match(/(?<=Status of )[^<]+/gu)).toEqual(subjects);
+});
+
+it('does not count the systems of an incident as attempts', () => {
+  const blog = { system: 'blog' };
+  expect([members, [...members, blog], [blog, blog]].map(OUTAGES.attempts)).toEqual([
+    '3 systems',
+    '3 systems, 1 retry',
+    '2 attempts',
+  ]);
+});
+
+it.each([
+  [956, '15 min 56 s'],
+  [91_250, '25 h 20 min'],
+  [86_412, '1 d and 12 s'],
+])('shows a data loss of %i s as %s', (seconds, text) => {
+  expect(formatDataLoss(seconds, 86_400)).toBe(text);
+});
