@@ -90,6 +90,6 @@ export function judgeAuthorities(snapshot: Snapshot, targets: TlsRequest['target
     const where = `The local CA of ${workload} is in the ${holder.kind} ${holder.name}`;
     return isRestored(snapshot, targets, holder)
       ? passed(`${where}.`)
-      : failed(`${where}, which has no backup. Add a backup for it.`);
+      : failed(`${where}, which has no backup. Add a backup for it.`, { uncovered: [holder.id] });
   });
 }

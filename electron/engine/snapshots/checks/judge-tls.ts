@@ -167,10 +167,10 @@ async function judgeCertificate(
     );
   const holder = snapshot.data.find(({ id }) => id === inData);
   if (holder !== undefined && !isRestored(snapshot, targets, holder))
-    return failed(
-      `${what} is in the ${holder.kind} ${holder.name}, which has no backup. Add a backup for it.`,
-      evidence,
-    );
+    return failed(`${what} is in the ${holder.kind} ${holder.name}, which has no backup. Add a backup for it.`, {
+      ...evidence,
+      uncovered: [holder.id],
+    });
   const sent =
     all.length > 1 ? all : [leaf, ...stored.flatMap((one) => one.all).filter((one) => one.ca && leaf.checkIssued(one))];
   if (sent.length > 1) requireKnownKeys(sent);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { NO_LINKS } from '../../../../electron/contract/links.ts';
 import { warnOfCertificates } from '../../../../electron/engine/snapshots/checks/certificate-holders.ts';
+import { judgeCoverage } from '../../../../electron/engine/snapshots/checks/judge-coverage.ts';
 import { sampleShop } from '../../rebuild/sample-shop.ts';
 
 it('warns of the volume with a local CA and the folder with a private key, and of nothing else', async () => {
@@ -21,4 +22,10 @@ it('warns of the volume with a local CA and the folder with a private key, and o
     expect.stringContaining('the local CA of proxy'),
     expect.stringContaining('a TLS certificate'),
   ]);
+});
+
+it('does not claim that excluded data needs no backup', async () => {
+  const { deployment } = await sampleShop();
+  const excluded = deployment.data.map(({ id }) => id);
+  expect(judgeCoverage(deployment, [], excluded).text).toMatch(/^No data is backed up\. Excluded: /u);
 });

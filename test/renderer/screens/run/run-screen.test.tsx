@@ -77,7 +77,7 @@ it('passed checks show no raw command output', () => {
 });
 
 it('expands a generated command before it runs, but not while it runs', () => {
-  const rows = [{ name: 'Load', values: {}, done: false, commands: [['ssh', 'new', 'sh -s']] }];
+  const rows = [{ name: 'Load', values: {}, env: {}, done: false, commands: [['ssh', 'new', 'sh -s']] }];
   const step = stepView({ id: 'load', number: 1, state: 'running', commands: [], rows });
   expect(markupOf(<StepCommands step={{ ...step, state: 'waiting' }} />)).toContain('<details open');
   expect(markupOf(<StepCommands step={step} />)).not.toContain('<details open');
