@@ -119,6 +119,8 @@ export const SystemOutlook = z.object({
   /** The estimated time of its recovery, if the incident starts now. */
   forecast_at: z.string().nullable(),
   is_within_rto: z.boolean().nullable(),
+  /** The forecast comes from a full rehearsal of this rebuild. */
+  is_rehearsed: z.boolean(),
 });
 export type SystemOutlook = z.infer<typeof SystemOutlook>;
 
@@ -154,6 +156,7 @@ export const IncidentOutlook = z.object({
   transfer: TransferForecast.optional(),
   /** When the last system is expected back, and whether each meets its RTO. Null if unknown. */
   finish_at: z.string().nullable(),
+  estimate_s: z.int().nullable(),
   is_within_rto: z.boolean().nullable(),
 });
 export type IncidentOutlook = z.infer<typeof IncidentOutlook>;

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
 import { ComparisonSummary } from './production-comparison.ts';
 import {
+  isDemanding,
   mergeParallel,
   secondsToSend,
   describeSpeed,
@@ -76,13 +77,15 @@ export function hasFailedComparison(coverage: RunCoverage | undefined): boolean 
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
 /** On this laptop, the upload is only known to overlap with the longest of the restores. */
-function secondsWithoutTransfer(time: RecoveryTime): number {
-  const { seconds, sent = [] } = time;
-  const sendingMs = hasUsedLink(time)
+export function sendingMs(coverage: RunCoverage): number {
+  const { sent = [] } = coverage;
+  return hasUsedLink(coverage)
     ? mergeParallel(sent).reduce((sum, { ms }) => sum + ms, 0)
     : Math.max(0, ...sent.map(({ ms }) => ms));
-  return Math.max(0, seconds - Math.floor(sendingMs / 1000));
 }
+
+const secondsWithoutTransfer = (time: RecoveryTime): number =>
+  Math.max(0, time.seconds - Math.floor(sendingMs(time) / 1000));
 
 /** Returns the recovery time including the upload, as far as the link speed is known. */
 export function expectedSeconds(time: RecoveryTime): number {
@@ -119,7 +122,7 @@ export function secondsOverRto(run: MeasuredRun): number {
 export function describeLinkCondition(time: RecoveryTime | null): string {
   const { speed, required_bits_per_s: required } = forecastOf(time) ?? {};
   if (speed != null) return ` with the upload at ${describeSpeed(speed)}`;
-  const isAssumed = time !== null && required != null && isWithinRto(time) === true;
+  const isAssumed = time !== null && isDemanding(required) && isWithinRto(time) === true;
   return isAssumed ? ` with a link of at least ${formatLinkSpeed(required)}` : '';
 }
 

@@ -54,6 +54,9 @@ export const describeSpeed = ({ bits_per_s, source }: LinkSpeed): string =>
 export const isLinkTooSlow = ({ speed, required_bits_per_s: required }: TransferForecast): boolean =>
   speed !== null && required !== null && speed.bits_per_s < required;
 
+/** Any link has 1 Mbit/s, so a lower requirement is not worth stating. */
+export const isDemanding = (required: number | null | undefined): required is number => (required ?? 0) >= 1e6;
+
 export const SLOW_LINK_REMEDY =
   'Use a faster link, or let the target fetch files from S3 or restic (--fetch-on-target).';
 
@@ -62,6 +65,6 @@ export function describeTransfer(forecast: TransferForecast): string {
   const { bytes, speed, seconds, required_bits_per_s: required } = forecast;
   const amount = `${formatBytes(bytes)}${forecast.is_lower_bound ? ' or more' : ''}`;
   const time = speed === null ? '' : `, about ${formatDuration(seconds ?? 0)} at ${describeSpeed(speed)}`;
-  const need = required === null ? '' : ` Meeting the RTO requires at least ${formatLinkSpeed(required)}.`;
+  const need = isDemanding(required) ? ` Meeting the RTO requires at least ${formatLinkSpeed(required)}.` : '';
   return `${amount}${time}.${need}${isLinkTooSlow(forecast) ? ` ${SLOW_LINK_REMEDY}` : ''}`;
 }

@@ -4,7 +4,7 @@ import { blocksStart, type IncidentCheck } from '../../contract/incident-check.t
 import type { IncidentOutlook, SystemOutlook } from '../../contract/incident-start.ts';
 import type { RunPreparation } from '../../contract/run-methods.ts';
 import { describeChange } from '../../contract/snapshot-changes.ts';
-import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
+import { systemName } from '../../contract/wording.ts';
 import {
   describeUnchecked,
   WHY_NOT_READY,
@@ -19,6 +19,7 @@ import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { describeTransfer } from '../../contract/transfer-forecast.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
+import { describeEstimate } from '../../contract/recovery-estimate.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
@@ -149,9 +150,8 @@ export async function askToBegin(draft: ConfirmedDraft, outlook: IncidentOutlook
   for (const { site, state } of probes) if (state === 'answers') await askWhileSiteAnswers(draft, site);
 }
 
-type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto' | 'transfer'>;
-
-export function describeOrder({ systems, finish_at, is_within_rto, transfer }: Order): string[] {
+export function describeOrder(outlook: IncidentOutlook): string[] {
+  const { systems, transfer } = outlook;
   const names = (list: readonly string[]): string => list.map(systemName).join(', ');
   const rows = systems.map(({ system, is_rebuild, target, after, assumed_up }, index) => {
     const facts = [
@@ -161,11 +161,11 @@ export function describeOrder({ systems, finish_at, is_within_rto, transfer }: O
     ];
     return `  ${String(index + 1).padStart(3)}  ${systemName(system)}: ${facts.join('; ')}`;
   });
-  const rto = is_within_rto === null ? '' : is_within_rto ? ', within every RTO' : ', later than an RTO allows';
+  const { duration, rest } = describeEstimate(outlook);
   return [
     'Recovery order:',
     ...rows,
     ...(transfer === undefined ? [] : [`Transfer: ${describeTransfer(transfer)}`]),
-    ...(finish_at === null ? [] : [`Estimated finish: ${formatUtcDateTime(finish_at)}${rto}.`]),
+    `${duration}${rest}`,
   ];
 }

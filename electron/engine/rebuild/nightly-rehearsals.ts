@@ -11,6 +11,8 @@ const NightlyRehearsal = z.object({
   outcome: z.enum(['pass', 'fail']),
   coverage: RunCoverage,
   seconds: z.int(),
+  /** By step ID. Earlier releases did not record it. */
+  step_ms: z.record(z.string(), z.int()).exactOptional(),
 });
 export type NightlyRehearsal = z.infer<typeof NightlyRehearsal> & { at: string };
 

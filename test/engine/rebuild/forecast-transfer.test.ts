@@ -6,6 +6,7 @@ import type { SentData } from '../../../electron/contract/transfer-forecast.ts';
 import { afterSandboxRestores } from '../../../electron/engine/checks/readiness/sandbox-restores.ts';
 import { shareLink } from '../../../electron/engine/features/start-incident/share-link.ts';
 import { measureSpeed } from '../../../electron/engine/rebuild/forecast-transfer.ts';
+import { describeEstimate } from '../../../electron/contract/recovery-estimate.ts';
 
 it.each(
   Object.entries({
@@ -66,6 +67,20 @@ it('divides the link among the systems of an incident', () => {
   const { total, delays } = shareLink([upload('login', 10), upload('shop', 100, 'login'), upload('wiki', 20)]);
   expect(Object.fromEntries(delays)).toEqual({ login: 20, shop: 130, wiki: 50 });
   expect(total).toMatchObject({ seconds: 130, required_bits_per_s: 17e6 });
+  expect(shareLink([{ ...upload('shop', 100), rehearsed_s: 70 }]).delays.get('shop')).toBe(30);
+});
+
+it('states the basis of an estimate', () => {
+  const speed = { bits_per_s: 1e8, source: 'entered' } as const;
+  const transfer = { bytes: 1, is_lower_bound: false, speed, seconds: 1, required_bits_per_s: 1000 };
+  const shop = { system: 'shop', is_rebuild: true, is_rehearsed: true, rto_s: 14_400 };
+  const outlook = { systems: [shop], estimate_s: 2100, is_within_rto: true, transfer };
+  expect(describeEstimate(outlook)).toEqual({
+    duration: 'About 35 minutes',
+    rest: ' (RTO 4 h), from the last rehearsal and the speed of the link.',
+  });
+  const unknown = { systems: [{ ...shop, is_rehearsed: false }], transfer: { ...transfer, speed: null } };
+  expect(describeEstimate({ ...outlook, ...unknown }).rest).toMatch(/budgets.*no full rehearsal of Shop.*is unknown/u);
 });
 
 it('explains the reserve before a snapshot that would not fit', () => {

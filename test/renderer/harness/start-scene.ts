@@ -78,6 +78,7 @@ function outlookOf(names: readonly string[], operators: Person[]): IncidentOutlo
     problem: null,
     rto_s: 14_400,
     forecast_at: null,
+    is_rehearsed: true,
     is_within_rto: true,
     snapshot: { id: 'snapshot', taken_at: backupTime(2), changes: [], needs_review: false },
     run: {
@@ -105,6 +106,7 @@ function outlookOf(names: readonly string[], operators: Person[]): IncidentOutlo
     tampering: null,
     outage: null,
     transfer: { bytes: 19.7e9, is_lower_bound: false, speed: null, seconds: null, required_bits_per_s: 12e6 },
+    estimate_s: 3600,
     finish_at: iso(Date.now() + HOUR_MS),
     is_within_rto: true,
     choices: systems.map(({ system, site }) => ({

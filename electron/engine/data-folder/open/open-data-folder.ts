@@ -173,7 +173,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     journal,
     clock,
     find: (runbook) => library.find(runbook).runbook,
-    expected: (runbook, mode) => runs.expectedRecoveryMs(runbook, mode),
+    expected: (runbook, mode) => runs.estimates.expectedRecoveryMs(runbook, { mode }),
     runs: (ids) => runs.incidentViews(ids),
     recorded: (events) => runs.takeRecorded(events),
   });

@@ -37,6 +37,7 @@ import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { awaitsSandbox } from '../../checks/readiness/sandbox-restores.ts';
 import { loadsInRehearsal } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
+import { measureSteps } from '../../recovery/run/rules/rehearsed-times.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 
@@ -136,7 +137,13 @@ function recordRehearsal(folder: DataFolder, system: string, { result, run }: Un
   const { outcome, summary } = result;
   if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
     const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);
-    recordNightlyRehearsal(folder.journal, { system, outcome, coverage: measureCoverage(run), seconds });
+    recordNightlyRehearsal(folder.journal, {
+      system,
+      outcome,
+      coverage: measureCoverage(run),
+      seconds,
+      step_ms: measureSteps(run),
+    });
   } else recordMissedRehearsal(folder.journal, { system, snapshot, reason: summary.slice(0, 1_000) });
   return { outcome, summary };
 }

@@ -6,6 +6,7 @@ import { isProvidedBy } from '../../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
 
 /**
  * Returns the dependencies that the system reaches without a DNS change: on its own site, or by an IP address that the
@@ -55,4 +56,16 @@ export function listSharedData(
   const neighbours = systems.filter((one) => one.site === site && one.system !== system);
   const used = new Set(neighbours.flatMap((one) => catalog.latest(one.system)?.data ?? []).map(({ path }) => path));
   return snapshot.data.flatMap(({ path }) => (path !== null && used.has(path) ? [path] : []));
+}
+
+/** Rebuilds that have one of these in common take turns. */
+export function listServices(
+  dataDir: string,
+  plan: IncidentPlan,
+  planned: PlannedSystem,
+  snapshot: Snapshot,
+): string[] {
+  const { sharedServices = [] } = runtimeFacts(snapshot);
+  const host = planned.target === null ? planned.site : siteOfHost(planned.target);
+  return [...sharedServices, ...listSharedData(dataDir, plan, planned, snapshot)].map((name) => `${name} on ${host}`);
 }

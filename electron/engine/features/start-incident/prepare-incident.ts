@@ -6,7 +6,7 @@ import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
-import { scheduleNodes } from '../../recovery/incident/critical-path.ts';
+import { type PathNode, scheduleNodes } from '../../recovery/incident/critical-path.ts';
 import { findWhatHappened } from '../../recovery/incident/join-incident.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSnapshot } from './find-snapshot.ts';
@@ -15,6 +15,9 @@ import { listChoices, siteKeyOf } from './select-systems.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { shareLink, type Upload } from './share-link.ts';
 import type { CopySlot } from '../../../contract/copies.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { listServices } from './order-rebuilds.ts';
 
 /** @param listings A cache. Pass the same one to several calls to query each store only once. */
 export function prepareIncident(
@@ -31,15 +34,20 @@ async function preview(
   listings: RestorePointListings,
 ): Promise<IncidentOutlook> {
   const plan = await planIncident(folder, request, listings);
-  const ends = forecastEnds(folder, request, plan);
+  const now = folder.options.clock.now();
+  const ends = scheduleNodes(listNodes(folder, request, plan), now);
+  const rehearsed = new Map(
+    plan.systems.map((one) => [one.system, attempt(() => folder.runs.estimates.rehearsedTimes(one.runbook))]),
+  );
   // The dependencies that a rehearsal adds take no input. They are listed in `after`.
   const named = plan.systems.filter(({ isDependency }) => isDependency !== true);
   const prepared = await Promise.all(
     named.map(async (one) => ({ one, ...(await prepareSystem(folder, request, one, listings)) })),
   );
   const uploads = (request.mode === 'live' ? prepared : []).map(({ one, run }) => {
-    const end = ends.get(one.system)?.to ?? folder.options.clock.now();
-    return uploadOf(folder, request, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
+    const end = ends.get(one.system)?.to ?? now;
+    const upload = uploadOf(folder, request, { ...one, slots: run?.copies ?? [] }, end - Date.parse(plan.outage_at));
+    return { ...upload, rehearsed_s: (rehearsed.get(one.system)?.sending_ms ?? 0) / 1000 };
   });
   const link = shareLink(uploads);
   const systems = prepared.map(({ one, ...preparation }): SystemOutlook => {
@@ -60,6 +68,7 @@ async function preview(
       params,
       ...preparation,
       rto_s,
+      is_rehearsed: rehearsed.get(system) != null,
       forecast_at: iso(end),
       is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
     };
@@ -80,7 +89,7 @@ async function preview(
     operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
     needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
     ...(link.total && { transfer: link.total }),
-    ...totalOf(systems),
+    ...totalOf(systems, now),
   };
 }
 
@@ -100,16 +109,16 @@ async function prepareSystem(
   }
 }
 
-function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {
-  const nodes = systems.map(({ system, locator, after }) => ({
-    runbook: system,
-    system,
-    after,
-    begun: null,
-    end: null,
-    expected: nullIfRefused(() => runs.expectedRecoveryMs(locator, mode)),
-  }));
-  return scheduleNodes(nodes, options.clock.now());
+function listNodes({ runs, dataDir }: DataFolder, { mode }: IncidentRequest, plan: IncidentPlan): PathNode[] {
+  const catalog = new SnapshotCatalog(dataDir);
+  return plan.systems.map((planned) => {
+    const { system, runbook, locator, after, server } = planned;
+    const estimate = nullIfRefused(() => runs.estimates.estimate(locator, { mode, withoutUpload: true }));
+    const snapshot = isRebuild(runbook) ? catalog.latest(system) : null;
+    const services = snapshot === null ? [] : listServices(dataDir, plan, planned, snapshot);
+    const times = { begun: null, end: null, expected: estimate?.restored ?? null, startedAfter: estimate?.started };
+    return { runbook: system, system, after, server, services, ...times };
+  });
 }
 
 /** @param downtimeMs The expected downtime without any upload. */
@@ -120,9 +129,7 @@ function uploadOf(
   downtimeMs: number,
 ): Upload {
   const rto_s = optionalSeconds(runbook.front.targets?.rto);
-  const sizes = runs.sizesOf(runbook, slots);
-  const sent = request.fetch_on_target === true ? sizes.sent - sizes.fetchable : sizes.sent;
-  const transfer = runs.transferOf(runbook, { ...sizes, sent });
+  const transfer = runs.estimates.uploadOf(runbook, request, slots);
   return { system, after, transfer, spare_s: rto_s === null ? null : rto_s - downtimeMs / 1000 };
 }
 
@@ -148,12 +155,17 @@ function describeJoined({ runs }: DataFolder, { joined, systems }: IncidentPlan)
   };
 }
 
-function totalOf(systems: readonly SystemOutlook[]): Pick<IncidentOutlook, 'finish_at' | 'is_within_rto'> {
+function totalOf(
+  systems: readonly SystemOutlook[],
+  now: number,
+): Pick<IncidentOutlook, 'finish_at' | 'estimate_s' | 'is_within_rto'> {
   const ends = systems.flatMap(({ forecast_at }) => (forecast_at === null ? [] : Date.parse(forecast_at)));
   const verdicts = systems.filter(({ rto_s }) => rto_s !== null).map(({ is_within_rto }) => is_within_rto);
   const isUnknown = verdicts.length === 0 || verdicts.includes(null);
+  const finish = ends.length > 0 && ends.length === systems.length ? Math.max(...ends) : null;
   return {
-    finish_at: ends.length > 0 && ends.length === systems.length ? iso(Math.max(...ends)) : null,
+    finish_at: iso(finish),
+    estimate_s: finish === null ? null : Math.round((finish - now) / 1000),
     is_within_rto: verdicts.includes(false) ? false : isUnknown ? null : true,
   };
 }

@@ -22,7 +22,6 @@ import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import type { Answers } from '../../recovery/run/manager/answers.ts';
 import { readWhatHappened } from '../../recovery/run/manager/create-run.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
-import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -30,9 +29,8 @@ import { namespaceOfRun } from './cluster-plans.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { hasSandboxSite, listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
-import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { withMovedHosts } from './moved-hosts.ts';
-import { listReachedBeforeCutover, listSharedData } from './order-rebuilds.ts';
+import { listReachedBeforeCutover, listServices, listSharedData } from './order-rebuilds.ts';
 import { imageSourceOf, requireImageSource } from './image-source.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
 import { describeFailedTests } from '../../../contract/timeline/test-points.ts';
@@ -258,7 +256,7 @@ function listNewMembers(
     const before = ((member ?? replaced)?.after ?? []).flatMap(renamed);
     const wanted = [...new Set([...before, ...after.flatMap(runbooksOf)])];
     if (member !== undefined && wanted.length === before.length) return [];
-    const expected_ms = attempt(() => runs.expectedRecoveryMs(locator, mode));
+    const expected_ms = attempt(() => runs.estimates.expectedRecoveryMs(locator, { mode }));
     return [{ runbook, expected_ms, after: wanted, replaces: replaced?.runbook.id }];
   });
 }
@@ -276,10 +274,8 @@ function toSystemPlan(
     (mode === 'live' || isJointRehearsal) && isRebuild(runbook)
       ? nullIfRefused(() => selectSnapshot(new SnapshotCatalog(dataDir), system, params['snapshot'] ?? '', null))
       : null;
-  const { sharedServices = [] } = snapshot === null ? {} : runtimeFacts(snapshot);
-  const host = target === null ? site : siteOfHost(target);
   const sharedData = snapshot === null ? [] : listSharedData(dataDir, plan, planned, snapshot);
-  const services = [...sharedServices, ...sharedData].map((name) => `${name} on ${host}`);
+  const services = snapshot === null ? [] : listServices(dataDir, plan, planned, snapshot);
   const early = snapshot === null || mode !== 'live' ? [] : listReachedBeforeCutover(dataDir, plan, planned, snapshot);
   return {
     runbook: front.id,

@@ -9,6 +9,8 @@ export interface Upload {
   transfer: Transfer | undefined;
   /** What its RTO leaves for transfers. Null without an RTO. */
   spare_s: number | null;
+  /** The sending time that its estimate already includes. */
+  rehearsed_s?: number;
 }
 
 const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
@@ -24,9 +26,9 @@ export function shareLink(uploads: readonly Upload[]): { total?: TransferForecas
   const delays = new Map<string, number>();
   const required: (number | null)[] = [];
   for (const one of uploads) {
-    const sent = bytesUntilDone(one, uploads);
+    const { sent, rehearsed_s } = sumUntilDone(one, uploads);
     const speed = one.transfer?.speed ?? slowest;
-    delays.set(one.system, speed === null ? 0 : secondsToSend(sent, speed));
+    delays.set(one.system, speed === null ? 0 : Math.max(0, secondsToSend(sent, speed) - rehearsed_s));
     if (one.spare_s !== null) required.push(speedToSend(sent, one.spare_s));
   }
   const possible = required.filter((speed) => speed !== null);
@@ -41,11 +43,12 @@ export function shareLink(uploads: readonly Upload[]): { total?: TransferForecas
 }
 
 /** A system waits for its dependencies. Meanwhile, each unrelated system takes an equal share of the link. */
-function bytesUntilDone(own: Upload, all: readonly Upload[]): number {
+function sumUntilDone(own: Upload, all: readonly Upload[]): { sent: number; rehearsed_s: number } {
   const graph = new Map(all.map(({ system, after }) => [system, after]));
   const needed = dependsOnAll(graph, own.system);
   const chain = all.filter((one) => one === own || needed.has(one.system));
   const bytes = sum(chain.map(bytesOf));
   const unrelated = all.filter((one) => !chain.includes(one) && !dependsOnAll(graph, one.system).has(own.system));
-  return bytes + sum(unrelated.map((one) => Math.min(bytes, bytesOf(one))));
+  const sent = bytes + sum(unrelated.map((one) => Math.min(bytes, bytesOf(one))));
+  return { sent, rehearsed_s: sum(chain.map((one) => one.rehearsed_s ?? 0)) };
 }

@@ -15,6 +15,12 @@ export interface PathNode {
   end: { at: number; measured: boolean } | null;
   /** Expected duration of a recovery that has not started, or null if there is no estimate. */
   expected: number | null;
+  /** The server system of its host. It only waits until that has started its services. */
+  server?: string | undefined;
+  /** The time from its beginning until its services have started. */
+  startedAfter?: number | undefined;
+  /** Nodes that have one of these in common take turns. */
+  services?: readonly string[] | undefined;
 }
 
 export interface NodeTimes {
@@ -40,10 +46,18 @@ export function scheduleNodes(nodes: readonly PathNode[], now: number): Map<stri
     placed.set(one.runbook, made);
     return made;
   };
+  const freeAt = (other: PathNode, { server }: PathNode): number | null => {
+    const { from, to } = place(other);
+    return other.system === server && other.startedAfter !== undefined ? from + other.startedAfter : to;
+  };
   const toCome = (one: PathNode): NodeTimes => {
-    const before = one.after.flatMap((id) => byId.get(id) ?? []).map(place);
-    const isKnown = before.every(({ to }) => to !== null);
-    const from = Math.max(now, ...before.map(({ to }) => to ?? now));
+    const needed = one.after.flatMap((id) => byId.get(id) ?? []).map((other) => freeAt(other, one));
+    const turns = nodes
+      .filter((other) => placed.has(other.runbook) || other.begun !== null)
+      .filter(({ services = [] }) => services.some((service) => one.services?.includes(service)))
+      .map((other) => freeAt(other, one));
+    const isKnown = !needed.includes(null);
+    const from = Math.max(now, ...[...needed, ...turns].map((at) => at ?? now));
     return { from, to: isKnown && one.expected !== null ? from + one.expected : null, measured: false };
   };
   for (const one of nodes) place(one);

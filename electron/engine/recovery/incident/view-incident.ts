@@ -40,7 +40,11 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
       runs.filter(({ runbook }) => runbook.id === member.runbook.id || member.formerly.includes(runbook.id)),
     ),
   );
-  const stretches = carried.map((one) => createPathNode(one, record.closed !== null));
+  const stretches = carried.map((one): PathNode => {
+    const node = createPathNode(one, record.closed !== null);
+    const { server, services } = record.plans.get(node.runbook) ?? {};
+    return { ...node, server, services, startedAfter: findStartedAfter(one.run, node) };
+  });
   const placed = scheduleNodes(stretches, now);
   const outage = Date.parse(record.outage_at);
   const reported = orderAttempts(runs).at(-1);
@@ -94,6 +98,12 @@ function createPathNode({ member, run, back }: MemberProgress, isClosed: boolean
       expected: null,
     };
   return { ...base, begun: isClosed ? begun : null, end: null, expected: isClosed ? null : member.expected_ms };
+}
+
+function findStartedAfter(run: RunView | null, { begun }: PathNode): number | undefined {
+  const start = run?.steps.find(({ id }) => id === 'start');
+  const at = start?.forecast?.end ?? start?.finished_at;
+  return at == null || begun === null ? undefined : Date.parse(at) - begun;
 }
 
 function stateOf({ run, back }: MemberProgress, lacking: readonly string[]): MemberState {

@@ -38,10 +38,12 @@ export const KitContents = z.object({
   secrets: z.array(z.object({ system: Id, name: z.string(), runbooks: z.array(z.string()), file: SecretFile })),
   storage: z.array(z.object({ system: Id, at: z.string(), file: SecretFile })),
   backups: z.array(CopiedBackup).default([]),
-  /** Measured on the laptop that packed the kit. `step_ms` is keyed by the digest of a step. */
+  /** Measured on the laptop that packed the kit. `step_ms` is keyed by the digest of a step, `rebuild_ms` by its ID. */
   timings: z
     .object({
-      recoveries: z.array(z.object({ system: z.string(), time: RecoveryTime })),
+      recoveries: z.array(
+        z.object({ system: z.string(), time: RecoveryTime, rebuild_ms: z.record(z.string(), z.int()).optional() }),
+      ),
       step_ms: z.record(z.string(), z.number().nonnegative()),
     })
     .catch({ recoveries: [], step_ms: {} }),

@@ -149,7 +149,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
       <p className="s12 t3 gap">{SYSTEMS.objectives}</p>
       <footer className="start-actions">
         <ErrorMessage error={begin.error ?? plan.error} />
-        <Estimate plan={plan} home={home} />
+        <Estimate plan={plan} />
         <ReviewRunbook systems={outlook.systems} />
         <PrimaryButton
           id={`start ${mode}`}

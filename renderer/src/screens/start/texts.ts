@@ -36,8 +36,9 @@ import {
 import type { StatusLabel } from '../../components/texts.ts';
 import type { DataLoss, PointClaim } from './headline.ts';
 import { isFilledAtStart } from './param-values.ts';
-import { formatRecoveryTime, type RecoveryTime, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
+import { formatRecoveryTime, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
+import { describeEstimate } from '../../../../electron/contract/recovery-estimate.ts';
 
 type NamedRunbook = Pick<RunbookRow, 'title' | 'system' | 'example'>;
 
@@ -132,27 +133,15 @@ export const START = {
   cancel: 'Cancel',
 };
 
-function compareWithRto(isWithin: boolean | null, count: number): string {
-  if (isWithin === null) return '';
-  const article = count === 1 ? 'the' : isWithin ? 'every' : 'an';
-  return `, ${isWithin ? 'within' : 'later than'} ${article} RTO`;
-}
-
 export const ESTIMATE = {
-  finish: ({ finish_at, is_within_rto, systems }: IncidentOutlook, isTimed: boolean, now: number) =>
-    finish_at === null
-      ? 'No estimated finish'
-      : rich`Estimated finish ${bold(`${formatDayTime(finish_at, now)} UTC`)}${compareWithRto(isTimed ? is_within_rto : null, systems.length)}`,
+  finish(outlook: IncidentOutlook, isTimed: boolean) {
+    const { duration, rest } = describeEstimate(isTimed ? outlook : { ...outlook, is_within_rto: null });
+    return rich`${bold(duration)}${rest}`;
+  },
   transfer: (forecast: TransferForecast) => `Transfer: ${describeTransfer(forecast)}`,
   unchecked: 'No estimate until the targets are checked',
   unanswered: 'No estimate: a target is not accessible',
   failed: 'No estimate: a pre-flight check failed',
-  order: 'Each system starts when its dependencies have recovered.',
-  /** This is the figure on the start page. The estimate adds the budgets of the steps that it does not cover. */
-  measured: (time: RecoveryTime | null) =>
-    time === null
-      ? 'Never rehearsed, so only the steps’ time budgets are known.'
-      : `Last measured: ${formatRecoveryTime(time)}.`,
   snapshots: (snapshots: readonly NonNullable<IncidentOutlook['systems'][number]['snapshot']>[]) => {
     const days = [
       ...new Set(

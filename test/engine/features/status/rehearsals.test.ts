@@ -17,10 +17,11 @@ import { REBUILT } from '../../../support/system-row.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
 import { RESERVE } from '../../../../electron/contract/disk-space.ts';
 import { estimateSizes } from '../../../../electron/engine/rebuild/restored-sizes.ts';
-import { findRehearsedMs } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { estimateRecovery } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
+import { expectDurations, findRehearsedTimes } from '../../../../electron/engine/recovery/run/rules/rehearsed-times.ts';
 
 useCheapScryptStandIn();
 
@@ -79,12 +80,30 @@ describe('a rehearsal', () => {
     expect(resultOf(before.system?.addressed_procedure, before)).toBe('passed');
   });
 
-  it('gives the estimate of a recovery, unless its procedure has changed', () => {
+  it('gives the estimate of a recovery, also through a kit, unless its procedure has changed', () => {
     const own = original.system?.procedure;
     const other = nightOf('other', 5, '2026-03-03');
-    const nights = [nightOf(own, 90, '2026-03-01'), nightOf(own, 140, '2026-03-02'), other];
-    expect(findRehearsedMs(original, [], nights)).toBe(140_000);
-    expect(findRehearsedMs(original, [], [other])).toBeNull();
+    const latest = { ...nightOf(own, 900, '2026-03-02'), step_ms: { 'restore-db': 180_000, start: 120_000 } };
+    const kit = [{ system: 'shop', time: latest.coverage, rebuild_ms: { start: 420_000 } }];
+    const minutesOf = (known: Partial<Parameters<typeof findRehearsedTimes>[1]>, uploadMs = 0): number => {
+      const history = { runs: [], stepsOf: () => ({}), nightly: [], kit: [], ...known };
+      const ofOtherSystem = Object.fromEntries(original.steps.map(({ sha256 }) => [sha256, 36e6]));
+      const measured = expectDurations(original, ofOtherSystem, findRehearsedTimes(original, history), uploadMs);
+      const root = { runbook: original, folder: '', params: {}, open: [] };
+      return Math.round((estimateRecovery({ format: 1, root, calls: {}, measured }, 'live')?.restored ?? 0) / 60_000);
+    };
+    expect(minutesOf({ nightly: [nightOf(own, 90, '2026-03-01'), latest, other], kit })).toBe(5);
+    expect(minutesOf({ nightly: [latest] }, 600_000)).toBe(15);
+    expect(minutesOf({ nightly: [nightOf(own, 120)] })).toBe(2);
+    expect(minutesOf({ kit })).toBe(7);
+    expect(minutesOf({ nightly: [other] })).toBe(minutesOf({}));
+    expect(minutesOf({})).toBeLessThan(60);
+  });
+
+  it('still counts after a rebuild has moved its health check to the new address', () => {
+    const procedureOf = (http: string) => rebuildWith({ works: { http, contains: 'Teapot' } }).system?.procedure;
+    expect(procedureOf('http://192.0.2.1:8080/a')).toBe(procedureOf('http://192.0.2.2:8080/a'));
+    expect(procedureOf('http://192.0.2.1:8080/a')).not.toBe(procedureOf('http://192.0.2.1:8080/b'));
   });
 
   it('no longer counts with other dependencies, unless an earlier release recorded none', () => {

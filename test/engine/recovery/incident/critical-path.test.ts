@@ -104,3 +104,18 @@ describe('the critical path', () => {
     );
   });
 });
+
+it('starts the systems of a server once its services run, in turns if they share one', () => {
+  const pending = { begun: null, end: null, expected: 100 };
+  const server = { ...pending, runbook: 'office', system: 'office', after: [], startedAfter: 30 };
+  const tenant = (system: string, ...services: string[]) => ({
+    ...pending,
+    runbook: system,
+    system,
+    after: ['office'],
+    server: 'office',
+    services,
+  });
+  const placed = scheduleNodes([server, tenant('blog'), tenant('crm', 'db'), tenant('wiki', 'db')], 0);
+  expect([...placed.values()].map(({ to }) => to)).toEqual([100, 130, 130, 230]);
+});

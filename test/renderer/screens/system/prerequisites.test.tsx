@@ -3,7 +3,6 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it } from 'vitest';
 import { formatRecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 import { Systems } from '../../../../renderer/src/screens/home/Systems.tsx';
-import { ESTIMATE } from '../../../../renderer/src/screens/start/texts.ts';
 import { REBUILT, RESTORED, sampleRow } from '../../../support/system-row.ts';
 
 const textOf = (node: ReactNode): string =>
@@ -19,11 +18,10 @@ it('the start page marks a recovery time that is incomplete or exceeds the RTO',
   expect(shown({ ...REBUILT, seconds: 10_800 })).toContain('OK 3 h, exceeds 2 h');
 });
 
-it('the start page and the start form give the same recovery time', () => {
+it('the start page says what a recovery time covers', () => {
   expect(formatRecoveryTime(REBUILT)).toBe('14 min, full rehearsal on this laptop');
   const row = sampleRow('shop', { recovery_time: RESTORED }, 'ok', 'failed', 'not-needed', 'warning', 'not-checked');
   expect(textOf(<Systems label="" systems={[row]} />)).toContain(
     'OK Failed – Not needed Warning Not checked At least 27 s',
   );
-  expect(ESTIMATE.measured(RESTORED)).toBe('Last measured: 27 s, data restore only; 4 steps not tested.');
 });

@@ -9,7 +9,6 @@ import type { RunCommand, RunView } from '../../../../contract/run.ts';
 import type { RunPace } from '../../../../contract/run/events.ts';
 import type { RunState } from '../state/state.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
-import type { Mode } from '../../../../contract/vocabulary.ts';
 import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
 import { createSystemKeychain } from '../../../base/secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
@@ -21,7 +20,6 @@ import {
   type StartPreparation,
   type StartRequest,
   authenticateOperator,
-  createRunSnapshot,
   type StartContext,
 } from './start.ts';
 import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
@@ -32,7 +30,6 @@ import type { ExerciseState } from '../state/tabletop/state.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestPath } from '../rules/longest-path.ts';
-import { estimateRecoveryMs, findRehearsedMs } from '../rules/estimate-recovery.ts';
 import { removeLeftoverSecretFiles } from '../../../audit-log/credentials/secret-file.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import { startTimeOf } from '../../../base/tool/process-table.ts';
@@ -51,7 +48,6 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { isAtWork } from './edited-runbook.ts';
 import type { OutageCorrectionRequest } from '../../../../contract/outage-correction.ts';
 import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-time.ts';
-import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -66,13 +62,9 @@ import { sizesOfRun } from './run-sizes.ts';
 import type { CopySlot } from '../../../../contract/copies.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
-import type { Transfer } from '../../../../contract/transfer-forecast.ts';
-import { forecastTransfer } from '../../../rebuild/forecast-transfer.ts';
-import { kitRoot } from '../../../base/files/kit-place.ts';
-import { readKitContents } from '../../../runbooks/kit/kit-contents.ts';
-import { readNightlyRehearsals } from '../../../rebuild/nightly-rehearsals.ts';
 import { recordSandboxRestore } from './record-sandbox-restore.ts';
 import { previewStart } from './preview-start.ts';
+import { RunEstimates } from './run-estimates.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -81,6 +73,7 @@ export type RunUpdate =
   | { kind: 'fault'; run: string; message: string };
 
 export class RunManager {
+  readonly estimates: RunEstimates;
   readonly #deps: RunManagerDeps;
   readonly #liveRuns = new Map<string, LiveRun>();
   readonly #listeners = new Set<(update: RunUpdate) => void>();
@@ -98,6 +91,7 @@ export class RunManager {
   constructor(given: RunManagerDeps) {
     this.#deps = given;
     this.#index = new RunIndex(given.journal);
+    this.estimates = new RunEstimates(given, this.#index, this, () => this.#sources());
     this.#edits = new RunbookEditTracker(this.#sources(), given.clock);
     removeLeftoverSecretFiles(given.dataDir); // Left by a killed process.
     given.journal.subscribeToOthers((events) => {
@@ -129,9 +123,9 @@ export class RunManager {
       this.#deps,
       {
         sources: this.#sources(),
-        measured: this.measuredDurations(),
+        measured: this.estimates.expectDurations(found.runbook, request),
         engine: this.#engine(),
-        transferOf: (runbook, sizes) => this.transferOf(runbook, sizes),
+        transferOf: (runbook, sizes) => this.estimates.transferOf(runbook, sizes),
         admit: (...given) => this.#admit(...given),
       },
       { request, found, pace, answers },
@@ -146,11 +140,6 @@ export class RunManager {
   /** Defaults to the latest tested backups and the latest snapshot. */
   sizesOf(runbook: Runbook, slots?: readonly CopySlot[], snapshot?: Snapshot): RecoverySizes {
     return sizesOfRun(this.#deps, runbook, slots, snapshot);
-  }
-
-  transferOf(runbook: Runbook, sizes: RecoverySizes): Transfer | undefined {
-    if (sizes.sent === 0) return undefined;
-    return forecastTransfer(runbook, sizes, [...this.summaries(), ...readNightlyRehearsals(this.#deps.journal)]);
   }
 
   /** Without a keeper, every rehearsal removes its throwaway host. */
@@ -180,7 +169,7 @@ export class RunManager {
     by: string | null,
   ): AdmittedRun | null {
     if (request.incident === undefined && request.mode !== 'live') return null;
-    const expected_ms = () => attempt(() => this.expectedRecoveryMs(runbook.path, request.mode));
+    const expected_ms = () => attempt(() => this.estimates.expectedRecoveryMs(runbook.path, request));
     const states = this.incidentStates();
     const admitted = enterOutage(this.#deps, { ...request, run, runbook, by, expected_ms }, states);
     return admitted === null ? null : { ...admitted, what: findWhatHappened(admitted.incident.id, states) };
@@ -189,23 +178,6 @@ export class RunManager {
   /** Returns the states of the runs that belong to an incident, which callers must not modify. */
   incidentStates(): RunState[] {
     return this.#index.incidentIds().map((run) => this.#index.runState(run));
-  }
-
-  /** A step that has not run here has the duration that the imported kit states. */
-  measuredDurations(): Record<string, number> {
-    return { ...readKitContents(kitRoot(this.#deps.dataDir))?.timings.step_ms, ...this.#index.measuredDurations() };
-  }
-
-  /**
-   * Returns the expected milliseconds from run start to service restoration, or null if the runbook has no estimate.
-   */
-  expectedRecoveryMs(idOrPath: string, mode: Mode): number | null {
-    const { runbook } = this.#deps.findRunbook(idOrPath);
-    if (unreviewedSteps(runbook).length > 0) return null;
-    const rehearsed = findRehearsedMs(runbook, this.latestSummaries(), readNightlyRehearsals(this.#deps.journal));
-    if (rehearsed !== null && mode !== 'tabletop') return rehearsed;
-    const snapshot = createRunSnapshot(this.#sources(), runbook, { mode, runDir: '' }, this.measuredDurations());
-    return estimateRecoveryMs(snapshot, mode);
   }
 
   /**
@@ -218,7 +190,7 @@ export class RunManager {
     const run = createRunId(clock.now());
     const prepared = prepareTakeOver({ ...this.#sources(), readiness: this.#deps.readiness }, source, request, {
       runDir: runDirPath(dataDir, run),
-      measured: this.measuredDurations(),
+      measured: this.estimates.measuredDurations(),
       known: this.summaries().flatMap(({ id, taken_over }) =>
         taken_over === undefined ? [] : this.#index.runState(id),
       ),
