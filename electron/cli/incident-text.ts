@@ -6,14 +6,14 @@ import { judgeIncident } from '../contract/incident-outcome.ts';
 import type { Assessment } from '../contract/incident-summary.ts';
 import { describeFigures, describeOutage } from '../contract/outage-words.ts';
 import type { ReportReader } from '../engine/data-folder/open/read-reports.ts';
-import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
-import { printNormalList } from './normal-text.ts';
+import type { ListSource } from '../engine/features/return-to-normal/list-preparation.ts';
+import { printRemainingWork } from './normal-text.ts';
 import { printOutcome } from './run-text.ts';
 import type { Session } from './session.ts';
 
 export function printIncident(
   output: Pick<Session, 'terminal' | 'command'>,
-  { reports, journal }: { reports: Pick<ReportReader, 'summaryOfIncident'>; journal: SiteJournal },
+  { reports, journal, dataDir }: ListSource & { reports: Pick<ReportReader, 'summaryOfIncident'> },
   incident: IncidentView,
 ): void {
   const { terminal } = output;
@@ -38,7 +38,7 @@ export function printIncident(
     printOutcome(terminal, outcome);
     terminal.line(...describeFigures({ figures: describeOutage(summary).figures, systems: [] }));
   }
-  printNormalList(output, journal, id);
+  printRemainingWork(output, { journal, dataDir }, incident);
 }
 
 const STATE_STYLES: Readonly<

@@ -1,16 +1,23 @@
 /** Prints the list "Return to normal", with the command for each open item. */
 import { escapeInvisible } from '../contract/escape-invisible.ts';
 import { describeProgress } from '../contract/home.ts';
-import type { NormalItem, NormalState, ReturnToNormal } from '../contract/return-to-normal.ts';
 import { formatStolenSecrets } from './secrets-text.ts';
 import { listStolenSecrets } from '../engine/audit-log/action-items/listed-secrets.ts';
-import { findNormalList } from '../engine/features/return-to-normal/find-item.ts';
+import {
+  describePreparation,
+  type NormalItem,
+  type NormalState,
+  type ReturnToNormal,
+} from '../contract/return-to-normal.ts';
+import { viewNormalList } from '../engine/features/return-to-normal/find-item.ts';
 import { describeDnsChanges } from '../engine/rebuild/describe-handover.ts';
 import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
 import type { Session } from './session.ts';
 import type { Colour } from './terminal.ts';
 import { findingsFor } from '../contract/findings.ts';
 import { printFindings } from './print-findings.ts';
+import type { IncidentView } from '../contract/incident-view.ts';
+import type { ListSource } from '../engine/features/return-to-normal/list-preparation.ts';
 
 type Output = Pick<Session, 'terminal' | 'command'>;
 
@@ -21,7 +28,7 @@ const SIGNS: Readonly<Record<NormalState | 'manual', readonly [Colour, string]>>
   manual: ['dim', '◇'],
 };
 
-function argsOf({ id, kind }: NormalItem): string[] {
+function argsOf({ id, kind, server = '' }: NormalItem): string[] {
   switch (kind) {
     case 'job':
       return ['release', id];
@@ -31,18 +38,27 @@ function argsOf({ id, kind }: NormalItem): string[] {
       return ['refresh'];
     case 'backup':
       return ['verify'];
+    case 'reboot':
+      return ['reboot', server];
     default:
       return ['confirm', id, '--reason', 'REASON'];
   }
 }
 
-/** Adds the command of each open item. It names the incident, because another one may be the latest when it is run. */
+/** It names the incident, because another one may be the latest when it is run. */
+function commandOf(item: NormalItem, incident: string): string[] {
+  if (item.kind === 'nightly') return ['timer', 'set'];
+  if (item.kind === 'kit') return ['kit', 'pack', 'FOLDER'];
+  return ['normal', ...argsOf(item), '--incident', incident];
+}
+
+/** Adds the command of each open item. */
 export function withCommands({ command }: Output, list: ReturnToNormal) {
-  const items = list.items.map((item) => ({
+  const add = (item: NormalItem) => ({
     ...item,
-    command: item.state === 'done' ? null : command(['normal', ...argsOf(item), '--incident', list.incident]),
-  }));
-  return { ...list, items };
+    command: item.state === 'done' ? null : command(commandOf(item, list.incident)),
+  });
+  return { ...list, items: list.items.map(add), preparation: (list.preparation ?? []).map(add) };
 }
 
 function listDetails(journal: SiteJournal, incident: string, item: NormalItem): string[] {
@@ -52,18 +68,32 @@ function listDetails(journal: SiteJournal, incident: string, item: NormalItem): 
   return formatStolenSecrets(listStolenSecrets({ journal }, incident));
 }
 
-/** Prints nothing if the incident has no list. */
-export function printNormalList(output: Output, journal: SiteJournal, incident: string): void {
+export function printNormalList(output: Output, journal: SiteJournal, list: ReturnToNormal): void {
   const { terminal } = output;
-  const list = findNormalList(journal, incident);
-  if (list === null) return;
-  terminal.line('', terminal.paint('bold', describeProgress(list)));
-  for (const item of withCommands(output, list).items) {
-    const sign = terminal.paint(...SIGNS[item.is_manual ? 'manual' : item.state]);
-    const lines = [item.detail, ...listDetails(journal, incident, item)];
-    if (item.command !== null) lines.push(item.command);
-    terminal.line(`${sign} ${escapeInvisible(item.title)}`, ...lines.map((line) => `    ${escapeInvisible(line)}`));
-  }
-  const findings = list.items.flatMap((item) => item.findings ?? []);
+  const { items, preparation } = withCommands(output, list);
+  const print = (heading: string, part: typeof items): void => {
+    if (part.length > 0) terminal.line('', terminal.paint('bold', heading));
+    for (const item of part) {
+      const sign = terminal.paint(...SIGNS[item.is_manual ? 'manual' : item.state]);
+      const lines = [item.detail, ...listDetails(journal, list.incident, item)];
+      if (item.command !== null) lines.push(item.command);
+      terminal.line(`${sign} ${escapeInvisible(item.title)}`, ...lines.map((line) => `    ${escapeInvisible(line)}`));
+    }
+  };
+  print(describeProgress(list), items);
+  const findings = items.flatMap((item) => item.findings ?? []);
   printFindings(output, findingsFor('return-to-normal', findings));
+  print(describePreparation(preparation), preparation);
+}
+
+/** Until the cutover, it prints only the DNS records to change instead of the list. */
+export function printRemainingWork(output: Output, source: ListSource, { id, closed, members }: IncidentView): void {
+  const list = viewNormalList(source, id);
+  if (list === null) return;
+  const states = new Set(members.map(({ state }) => state));
+  if (closed !== null || (states.has('recovered') && !states.has('open')))
+    return printNormalList(output, source.journal, list);
+  const dns = list.items.flatMap((item) => (item.state === 'done' ? [] : (item.dns ?? [])));
+  if (states.has('open') && dns.length > 0)
+    output.terminal.line('', ...describeDnsChanges({ dns }).map((line) => escapeInvisible(line)));
 }

@@ -19,7 +19,7 @@ import { offerToClose } from './run-in-terminal/closing.ts';
 import { printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
-import { printNormalList } from './normal-text.ts';
+import { printRemainingWork } from './normal-text.ts';
 import { formatHandover } from './handover-text.ts';
 import { printRunComparison } from './comparison-text.ts';
 
@@ -138,5 +138,6 @@ function printOutcome(
   if (jsonLines === true || terminal.json) return;
   const handover = formatHandover(folder, view);
   if (handover.length > 0) terminal.line('', ...handover);
-  if (view.incident !== undefined) printNormalList({ terminal, command }, folder.journal, view.incident.id);
+  if (view.incident !== undefined)
+    printRemainingWork({ terminal, command }, folder, folder.incidents.show(view.incident.id));
 }

@@ -8,9 +8,9 @@ export const NormalState = z.enum(['open', 'failed', 'done']);
 export type NormalState = z.infer<typeof NormalState>;
 
 export const NormalItem = z.object({
-  /** The kind, or SYSTEM/NAME for a job. */
+  /** The kind, SYSTEM/NAME for a job, or reboot:SERVER. */
   id: z.string(),
-  kind: z.enum(['differences', 'dns', 'job', 'rotation', 'images', 'refresh', 'backup']),
+  kind: z.enum(['differences', 'dns', 'job', 'rotation', 'images', 'refresh', 'backup', 'reboot', 'nightly', 'kit']),
   systems: z.array(z.string()),
   title: z.string(),
   /** The evidence, or what is still missing. */
@@ -22,6 +22,8 @@ export const NormalItem = z.object({
   job: PausedJob.extend({ site: z.string(), caution: z.string(), hold: z.string().optional() }).optional(),
   /** What the rebuilt systems carry, including what has been accepted since the hand-over. */
   findings: z.array(Finding).optional(),
+  /** The address of the server to reboot. */
+  server: z.string().optional(),
   dns: SiteHandover.shape.dns.optional(),
   /** The action items that it stands for and that are open, as RUNBOOK/ID. */
   action_items: z.array(z.string()).optional(),
@@ -35,8 +37,16 @@ export const ReturnToNormal = z.object({
   done: z.int(),
   total: z.int(),
   items: z.array(NormalItem),
+  /** The last part of the list. It is separate, so that a script that works through `items` never reboots a server. */
+  preparation: z.array(NormalItem).optional(),
 });
 export type ReturnToNormal = z.infer<typeof ReturnToNormal>;
+
+export const describePreparation = (items: readonly NormalItem[]): string =>
+  `Prepare for the next incident: ${items.filter(({ state }) => state === 'done').length} of ${items.length} done`;
+
+export const describeReboot = (server: string): string =>
+  `This reboots ${server} now. Its systems are down until it has started again.`;
 
 const Request = z.strictObject({ incident: z.string(), by: z.string().trim().min(1).max(200) });
 const Nothing = z.object({});
@@ -56,5 +66,6 @@ export const NORMAL_METHODS = {
   'normal.confirm': { params: Request.extend({ item: z.string(), reason: z.string() }), result: Nothing },
   'normal.move-images': { params: Request.extend({ registry: z.string().max(300) }), result: Nothing },
   'normal.refresh': { params: Request, result: Nothing },
+  'normal.reboot': { params: Request.extend({ server: z.string() }), result: Nothing },
   'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },
 } as const;

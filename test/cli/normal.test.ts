@@ -12,12 +12,13 @@ import { RunDocument } from '../../electron/contract/run.ts';
 import type { Journal } from '../../electron/engine/audit-log/journal/journal.ts';
 import { recordDecision } from '../../electron/engine/findings/acceptances.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { recordNewSite, recordSiteEvent } from '../../electron/engine/recovery/incident/new-sites.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ROWS } from '../support/sample-comparison.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { testReboot } from '../../electron/engine/features/return-to-normal/test-reboot.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
 useCheapScryptStandIn();
@@ -29,7 +30,7 @@ const site = { rebuild: '', incident: '', system: 'notes', address: 'this laptop
 const SECRET = 'a-password-from-the-env-file';
 let summary = '';
 
-async function record(write: (journal: Journal) => void): Promise<void> {
+async function record(write: (journal: Journal, folder: DataFolder) => unknown): Promise<void> {
   const folder = openDataFolder({
     dataDir: cli.data,
     runbookDirs: [],
@@ -38,7 +39,7 @@ async function record(write: (journal: Journal) => void): Promise<void> {
     launcher: 'blackstart',
     env: process.env,
   });
-  write(folder.journal);
+  await write(folder.journal, folder);
   await folder.close();
 }
 
@@ -155,5 +156,45 @@ it('leaves the status when all is done, and starts again after another rebuild',
   const work = { dns: [], paused: [], comparison: null };
   await record((journal) => recordNewSite(journal, { ...site, rebuild: 'another' }, work));
   expect(await states()).toEqual({ refresh: 'open', backup: 'open' });
+  expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+});
+
+const asServer = { address: 'new', is_server: true };
+const NO_WORK = { dns: [], paused: [], comparison: null };
+
+it('ends with a reboot test that needs consent, nightly tests and a new kit', async () => {
+  // No run has this ID, so no command could reach a machine.
+  await record((journal) => recordNewSite(journal, { ...site, ...asServer, rebuild: 'unknown' }, NO_WORK));
+  const { stdout } = await cli.run('normal');
+  expect(stdout).toMatch(/0 of 3 done.*normal reboot new.*has no nightly run.*timer set.*kit pack/su);
+  expect(await states()).toEqual({ refresh: 'open', backup: 'open' });
+  expect(await cli.run('normal', 'reboot', 'new')).toMatchObject({ status: EXIT.waiting });
+  const confirmed = await cli.run('normal', 'confirm', 'reboot:new', '--reason', 'At the console');
+  expect(confirmed.stdout).toMatch(/1 of 3 done.*not verified: At the console/su);
+});
+
+it('passes the reboot test only after a new boot, with all that ran before any attempt', async () => {
+  await record((journal) => recordNewSite(journal, { ...site, ...asServer }, NO_WORK));
+  const state = (boot: number, ...running: string[]): string => [`${'a'.repeat(36)} ${boot}`, ...running].join('\n');
+  const reboot = async (before: string, after: string): Promise<string> => {
+    const answers = [before];
+    const request = {
+      incident: site.incident,
+      server: 'new',
+      by: 'Kim',
+      signal: new AbortController().signal,
+      waitMs: 0,
+    };
+    await record((_, folder) => {
+      // The server is this machine, so each command is replaced by its answer.
+      const runTool: DataFolder['runTool'] = (tool) =>
+        folder.runTool({ ...tool, stages: [['cat']], stdin: { bytes: Buffer.from(answers.shift() ?? after) } });
+      return testReboot({ ...folder, runTool }, request);
+    });
+    return (await cli.run('normal')).stdout;
+  };
+  expect(await reboot(state(1, 'container web'), state(1, 'container web'))).toContain('has not rebooted');
+  expect(await reboot(state(1), state(2))).toContain('Down since the reboot: container web.');
+  expect(await reboot(state(2), state(3, 'container web'))).toContain('✓ Test a reboot of new');
   expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
 });

@@ -1,9 +1,15 @@
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { nameSystems } from '../../contract/outage-open-items.ts';
-import type { ReturnToNormal } from '../../contract/return-to-normal.ts';
+import { describeReboot, type ReturnToNormal } from '../../contract/return-to-normal.ts';
 import { confirmItem } from '../../engine/features/return-to-normal/confirm-item.ts';
-import { findItem, findJob, findNormalList } from '../../engine/features/return-to-normal/find-item.ts';
+import {
+  findItem,
+  findJob,
+  findNormalList,
+  listItems,
+  viewNormalList,
+} from '../../engine/features/return-to-normal/find-item.ts';
 import { refreshNewSite, verifyNewBackups } from '../../engine/features/return-to-normal/protect-site.ts';
 import { releaseJob } from '../../engine/features/return-to-normal/release-job.ts';
 import type { SiteJournal } from '../../engine/recovery/incident/new-sites.ts';
@@ -11,7 +17,7 @@ import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { printNormalList, withCommands } from '../normal-text.ts';
-import { BY_OPTION } from '../option-values.ts';
+import { BY_OPTION, parseValue } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { agrees, needsConsent, YES_OPTION } from '../consent.ts';
@@ -19,6 +25,9 @@ import { MOVE_CAUTION } from '../../contract/image-server.ts';
 import { moveServedImages } from '../../engine/features/return-to-normal/move-served-images.ts';
 import { listOwnSystemFiles, listWholeServers } from '../../engine/data-folder/open/own-system-files.ts';
 import { describeServerKeys } from '../../contract/server-key.ts';
+import { type ListSource, rebootItem } from '../../engine/features/return-to-normal/list-preparation.ts';
+import { testReboot } from '../../engine/features/return-to-normal/test-reboot.ts';
+import { Duration, durationSeconds } from '../../contract/scalars.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
 const NO_LIST = 'No recovery has left anything to do.';
@@ -37,6 +46,7 @@ export function normalCommand(): CliCommand {
     .addCommand(moveImagesCommand())
     .addCommand(refreshCommand())
     .addCommand(verifyCommand())
+    .addCommand(rebootCommand())
     .addCommand(confirmCommand());
 }
 
@@ -45,7 +55,7 @@ function listCommand(): CliCommand {
     .description('list what remains to be done, with the command for each item')
     .option(...INCIDENT_OPTION)
     .example('blackstart normal list')
-    .handle((session, { incident }: Options) => report(session, session.reader().journal, incident));
+    .handle((session, { incident }: Options) => report(session, session.reader(), incident));
 }
 
 function releaseCommand(): CliCommand {
@@ -70,7 +80,7 @@ async function release(session: Session, ids: string[], options: Options & { all
   const folder = session.writer();
   const { incident, items } = requireList(folder.journal, options);
   const wanted = all ? items.filter(({ kind }) => kind === 'job').map(({ id }) => id) : ids;
-  const jobs = wanted.map((id) => findJob(folder.journal, incident, id));
+  const jobs = wanted.map((id) => findJob(folder, incident, id));
   const paused = jobs.filter(({ rebuild }) => rebuild !== undefined);
   const agreed: string[] = [];
   for (const { id, job } of paused) {
@@ -90,7 +100,7 @@ async function release(session: Session, ids: string[], options: Options & { all
       }
     }
   });
-  return report(session, folder.journal, incident, agreed);
+  return report(session, folder, incident, agreed);
 }
 
 function moveImagesCommand(): CliCommand {
@@ -105,13 +115,13 @@ function moveImagesCommand(): CliCommand {
       const folder = session.writer();
       const { incident } = requireList(folder.journal, options);
       const print = (line: string): void => session.terminal.progress(line);
-      if (findItem(folder.journal, incident, 'images').sites.length > 0) {
+      if (findItem(folder, incident, 'images').sites.length > 0) {
         print(MOVE_CAUTION);
         if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
       }
       const request = { incident, registry: options.registry, by: actorName(options.by), print };
       await untilInterrupted((signal) => moveServedImages(folder, { ...request, signal }));
-      return report(session, folder.journal, incident, ['images']);
+      return report(session, folder, incident, ['images']);
     });
 }
 
@@ -123,9 +133,9 @@ function refreshCommand(): CliCommand {
     .option(...BY_OPTION)
     .example('blackstart normal refresh')
     .handle(async (session, options: Options) => {
-      const { journal, library } = session.reader();
+      const { journal, dataDir, library } = session.reader();
       const { incident } = requireList(journal, options);
-      const { needs_key: keys = [] } = findItem(journal, incident, 'refresh').item;
+      const { needs_key: keys = [] } = findItem({ journal, dataDir }, incident, 'refresh').item;
       if (keys.length > 0) {
         session.terminal.progress(`This installs read-only access for ${nameSystems(keys)} on the new site.`);
         const servers = listWholeServers(listOwnSystemFiles(library)).filter((system) => keys.includes(system));
@@ -137,7 +147,7 @@ function refreshCommand(): CliCommand {
       const onCheck = (system: string): void => session.terminal.progress(`Checking the snapshot of ${system}…`);
       const by = actorName(options.by);
       await untilInterrupted((signal) => refreshNewSite(folder, { incident, by, signal, onSystem, onCheck }));
-      return report(session, folder.journal, incident, ['refresh']);
+      return report(session, folder, incident, ['refresh']);
     });
 }
 
@@ -152,7 +162,33 @@ function verifyCommand(): CliCommand {
       const { incident } = requireList(folder.journal, options);
       const onSystem = (system: string): void => session.terminal.progress(`Testing the backups of ${system}…`);
       await untilInterrupted((signal) => verifyNewBackups(folder, { incident, signal, onSystem }));
-      return report(session, folder.journal, incident, ['backup']);
+      return report(session, folder, incident, ['backup']);
+    });
+}
+
+function rebootCommand(): CliCommand {
+  return new CliCommand('reboot')
+    .description('reboot the new server, and check that its services start by themselves')
+    .argument('<server>', 'its address, as shown in the list')
+    .option('--wait <duration>', 'how long to wait for the server and its services (default: 10m)')
+    .option(...YES_OPTION)
+    .option(...INCIDENT_OPTION)
+    .option(...BY_OPTION)
+    .example('blackstart normal reboot root@new.example.com')
+    .handle(async (session, server: string, options: Options & { wait?: string }) => {
+      const waitMs =
+        options.wait === undefined ? undefined : durationSeconds(parseValue(Duration, '--wait', options.wait)) * 1000;
+      const folder = session.writer();
+      const { incident } = requireList(folder.journal, options);
+      const { item } = findItem(folder, incident, rebootItem(server));
+      if (item.state !== 'done') {
+        session.terminal.progress(describeReboot(server));
+        if (!(await agrees(session, options, 'Reboot it?'))) throw needsConsent();
+        session.terminal.progress('Rebooting, and waiting for its services…');
+      }
+      const request = { incident, server, waitMs, by: actorName(options.by) };
+      await untilInterrupted((signal) => testReboot(folder, { ...request, signal }));
+      return report(session, folder, incident, [item.id]);
     });
 }
 
@@ -168,7 +204,7 @@ function confirmCommand(): CliCommand {
       const folder = session.writer();
       const { incident } = requireList(folder.journal, options);
       confirmItem(folder, { incident, item, by: actorName(options.by), reason: options.reason });
-      return report(session, folder.journal, incident);
+      return report(session, folder, incident);
     });
 }
 
@@ -184,13 +220,13 @@ function requireList(journal: SiteJournal, { incident }: Options): ReturnToNorma
 /** @param attempted The items that must be done for exit status 0. */
 function report(
   session: Session,
-  journal: SiteJournal,
+  source: ListSource,
   incident: string | undefined,
   attempted: readonly string[] = [],
 ): ExitStatus {
-  const list = findNormalList(journal, incident);
+  const list = viewNormalList(source, incident);
   session.terminal.document({ normal: list && withCommands(session, list) });
   if (list === null) session.terminal.line(NO_LIST);
-  else printNormalList(session, journal, list.incident);
-  return list?.items.some(({ id, state }) => attempted.includes(id) && state !== 'done') ? EXIT.bad : EXIT.good;
+  else printNormalList(session, source.journal, list);
+  return listItems(list).some(({ id, state }) => attempted.includes(id) && state !== 'done') ? EXIT.bad : EXIT.good;
 }

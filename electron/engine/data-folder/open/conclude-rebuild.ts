@@ -163,10 +163,16 @@ export function createRebuildRecords(
       const { incident, system, rebuild } = view;
       if (incident === undefined || readNewSites(folder.journal).some((site) => site.rebuild === run)) return;
       const address = rebuild?.server ?? 'this laptop';
-      const { backups = {} } = runbookOf(folder.runs.stateOf(run).plan, '').system?.definition ?? {};
+      const {
+        backups = {},
+        places = {},
+        snapshot,
+      } = runbookOf(folder.runs.stateOf(run).plan, '').system?.definition ?? {};
       const has_backups = Object.keys(backups).length > 0;
       const is_served = folder.runs.stateOf(run).order.some(({ captures }) => Boolean(captures['image_server']));
-      const site = { rebuild: run, incident: incident.id, system, address, has_backups, is_served };
+      const host = places[snapshot?.on ?? ''];
+      const is_server = rebuild?.server != null && typeof host === 'object' && 'ssh' in host;
+      const site = { rebuild: run, incident: incident.id, system, address, has_backups, is_served, is_server };
       const now = iso(folder.options.clock.now());
       const findings = (view.findings ?? []).filter(isOpen).map((finding) => toCarried(finding, system, now));
       recordNewSite(folder.journal, site, { dns, paused, findings, comparison: summariseComparison(view) });

@@ -10,7 +10,7 @@ const MAX_REASON_LENGTH = 300;
 
 /** @throws EngineError `not-found`, or `usage` if the reason is empty or too long */
 export function confirmItem(
-  { journal, actionItems }: DataFolder,
+  { journal, dataDir, actionItems }: DataFolder,
   request: { incident: string; item: string; by: string; reason: string },
 ): void {
   const { by } = request;
@@ -19,7 +19,7 @@ export function confirmItem(
       hint: 'Say what was done, or why it is not needed.',
     });
   const reason = toNoteLine(request.reason);
-  const { item, sites } = findItem(journal, request.incident, request.item);
+  const { item, sites } = findItem({ journal, dataDir }, request.incident, request.item);
   if (item.action_items !== undefined) {
     for (const id of item.action_items)
       actionItems.change({ id, by, reason, set: { status: 'done' }, without_retest: reason });

@@ -71,7 +71,7 @@ export async function moveServedImages(folder: DataFolder, request: MoveRequest)
     throw new EngineError('usage', 'The address of the registry is invalid.', {
       hint: 'Use HOST[:PORT][/PREFIX], or http://… for plain HTTP.',
     });
-  for (const site of findItem(journal, incident, 'images').sites) {
+  for (const site of findItem(folder, incident, 'images').sites) {
     const { rebuild } = site;
     recordSiteEvent(journal, { type: 'normal.moving-images', data: { rebuild, registry } }, by);
     const result = await moveSite(folder, site, request);

@@ -33,7 +33,7 @@ export async function refreshNewSite(
   // A key may have been installed manually.
   recordProtection(folder);
   // A system file that the run has not updated still names the old site, which may be compromised.
-  const sites = findItem(folder.journal, incident, 'refresh').sites.filter(({ moved }) => moved !== null);
+  const sites = findItem(folder, incident, 'refresh').sites.filter(({ moved }) => moved !== null);
   const systems = sites.filter(lacksKey).map(({ system }) => system);
   const installed =
     systems.length === 0 ? [] : await installReadOnlyAccess(folder, { systems, allowsServerKeys: true, by, signal });
@@ -56,7 +56,7 @@ export async function refreshNewSite(
 }
 
 export async function verifyNewBackups(folder: DataFolder, { incident, signal, onSystem }: SiteRequest): Promise<void> {
-  const { sites } = findItem(folder.journal, incident, 'backup');
+  const { sites } = findItem(folder, incident, 'backup');
   await withSharedReads(folder.dataDir, async (reads) => {
     for (const { definition, runbooks } of listFiles(folder, sites)) {
       onSystem?.(definition.system);

@@ -32,7 +32,7 @@ export async function releaseJob(
   { incident, item, by, signal }: { incident: string; item: string; by: string; signal: AbortSignal },
 ): Promise<void> {
   const { journal, options } = folder;
-  const { job, rebuild } = findJob(journal, incident, item);
+  const { job, rebuild } = findJob(folder, incident, item);
   if (rebuild === undefined) return;
   if (job.backup !== undefined && job.backup.is_wal !== true) requireOthersRecovered(folder, incident, rebuild, job);
   if (job.hold !== undefined)
@@ -82,7 +82,7 @@ function requireOthersRecovered({ incidents }: DataFolder, incident: string, reb
 }
 
 /** The address and the login come from the run, because the system file may still name the old site. */
-function createRequest({ runs, dataDir, options }: DataFolder, rebuild: string, command: string): ToolRequest {
+export function createRequest({ runs, dataDir, options }: DataFolder, rebuild: string, command: string): ToolRequest {
   const run = runs.stateOf(rebuild);
   const runbook = runbookOf(run.plan, '');
   const settings = runbook.system?.definition.snapshot;

@@ -45,17 +45,17 @@ function describeUnloaded(
 ): FindingDraft {
   if (evidence['not_started'] === true) {
     const text =
-      'No server has been started on the latest copy of the data directory. The nightly run verifies each new copy in a rehearsal.';
+      'No server has been started on the latest copy of the data directory. If scheduled, the nightly run verifies each new copy in a rehearsal.';
     return untested(text, actionFor(system, 'rehearse'), 'at-risk');
   }
   if (bootsOwnSoftware === true) {
     const text =
-      'The latest dump was read in full, but not loaded. The nightly run verifies each new dump in a rehearsal.';
+      'The latest dump was read in full, but not loaded. If scheduled, the nightly run verifies each new dump in a rehearsal.';
     return untested(text, actionFor(system, 'rehearse'), 'at-risk');
   }
   const remedy =
     hasSandbox === true
-      ? 'The nightly run verifies each new dump in a rehearsal, which uploads all data to the sandbox.'
+      ? 'If scheduled, the nightly run verifies each new dump in a rehearsal, which uploads all data to the sandbox.'
       : 'A rehearsal on a sandbox server verifies it.';
   const action = actionFor(system, hasSandbox === true ? 'rehearse' : 'choose-sandbox');
   return untested(`The latest dump is too large to load on this laptop. ${remedy}`, action, 'at-risk');

@@ -7,7 +7,7 @@ import {
 } from '../../data-folder/open/run-readiness-checks.ts';
 import { listChecksToRun } from './prerequisite-checks.ts';
 
-/** Only snapshot checks without a current result run, so a refresh that finds no change stays fast. */
+/** Only snapshot and tool checks without a current result run, so a refresh that finds no change stays fast. */
 export async function recheckSnapshot(
   folder: CheckSources,
   runbooks: readonly Runbook[],
@@ -16,8 +16,8 @@ export async function recheckSnapshot(
   const due = listChecksToRun(runbooks, (runbook) => {
     const report = folder.readiness.view(runbook);
     return { ...report, checks: report.checks.filter(({ checked_at, expired }) => checked_at === null || expired) };
-  }).filter(({ kind }) => kind === 'snapshot');
-  if (due.length > 0) onStart();
+  }).filter(({ kind }) => kind === 'snapshot' || kind === 'tool');
+  if (due.some(({ kind }) => kind === 'snapshot')) onStart();
   for (const [runbook, checks] of Map.groupBy(due, (check) => check.runbook))
     await runReadinessChecks(folder, runbook, { ...request, only: checks.map(({ id }) => id) });
 }

@@ -38,6 +38,8 @@ const SiteEvent = z.discriminatedUnion('type', [
     has_backups: z.boolean(),
     /** The cluster pulls its images from the laptop. */
     is_served: z.boolean().exactOptional(),
+    /** The site is a host other than this laptop. */
+    is_server: z.boolean().exactOptional(),
     work: z.object({ sha256: z.string(), size: z.int() }),
   }),
   /** The system file names the new site. `needs_key` means that it has lost its read-only key. */

@@ -13,8 +13,8 @@ import { readIncidents } from './read-incidents.ts';
 import { countFindings, type Finding, findingsFor, mergeFindings } from '../../../contract/findings.ts';
 import { FINDINGS_ITEM, findingsOfSite, needsOldBackups } from './carried-findings.ts';
 
-const open = (text: string): ItemResult => ({ state: 'open', text, is_manual: false });
-const done = (text: string): ItemResult => ({ state: 'done', text, is_manual: false });
+export const open = (text: string): ItemResult => ({ state: 'open', text, is_manual: false });
+export const done = (text: string): ItemResult => ({ state: 'done', text, is_manual: false });
 
 export const formatMinute = (instant: string): string => `${formatUtcDateTime(instant).slice(0, 16)} UTC`;
 
@@ -50,13 +50,16 @@ export function readNormalLists(journal: SiteJournal): ReturnToNormal[] {
 export const isUnfinished = (list: NormalProgress): boolean => list.done < list.total;
 
 /** One item stands for all systems. While it is open, it names only those that lack something. */
-function combine(
-  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key' | 'findings'>,
+export function combine(
+  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key' | 'findings' | 'server'> & { id?: string },
   sites: readonly NewSite[],
   judge: (site: NewSite) => ItemResult,
 ): NormalItem[] {
   if (sites.length === 0) return [];
-  const all = sites.map((site) => ({ ...(site.results.get(head.kind) ?? judge(site)), system: site.system }));
+  const all = sites.map((site) => ({
+    ...(site.results.get(head.id ?? head.kind) ?? judge(site)),
+    system: site.system,
+  }));
   const lacking = all.filter(({ state }) => state !== 'done');
   const shown = lacking.length > 0 ? lacking : all;
   const sentences = [...Map.groupBy(shown, ({ text }) => text)].map(([text, same]) =>

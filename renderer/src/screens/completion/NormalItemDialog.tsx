@@ -1,7 +1,11 @@
 /** Shows an item of the list "Return to normal", and carries it out or marks it as done. */
 import { useState, use } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
-import type { NormalItem, ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
+import {
+  describeReboot,
+  type NormalItem,
+  type ReturnToNormal,
+} from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
@@ -85,7 +89,7 @@ const isWide = ({ kind }: NormalItem): boolean => ['differences', 'dns', 'rotati
 
 function OpenItemDialog(props: ItemProps) {
   const { list, runs, item, onClose } = props;
-  const { id, kind, title } = item;
+  const { id, kind, title, server = '' } = item;
   const [isManual, setManual] = useState(false);
   const [reason, setReason] = useState('');
   const [registry, setRegistry] = useState('');
@@ -95,9 +99,11 @@ function OpenItemDialog(props: ItemProps) {
     job: useCall('normal.release', { ...request, item: id }, onClose),
     images: useCall('normal.move-images', { ...request, registry: registry.trim() }, onClose),
     refresh: useCall('normal.refresh', request, onClose),
+    reboot: useCall('normal.reboot', { ...request, server }, onClose),
     confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),
   };
-  const action = !isManual && (kind === 'job' || kind === 'images' || kind === 'refresh') ? kind : 'confirm';
+  const action =
+    !isManual && (kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot') ? kind : 'confirm';
   const submit = calls[action];
   const manually = (
     <Button look="quiet" disabled={submit.busy} onPress={() => setManual(true)}>
@@ -121,6 +127,7 @@ function OpenItemDialog(props: ItemProps) {
       onClose={onClose}
     >
       <Details {...props} />
+      {action === 'reboot' && <Notice tone="amber">{describeReboot(server)}</Notice>}
       {action === 'images' && <Notice tone="amber">{MOVE_CAUTION}</Notice>}
       {action === 'images' && (
         <TextField mono autoFocus required {...NORMAL.registry} value={registry} onChange={setRegistry} />

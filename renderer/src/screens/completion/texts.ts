@@ -78,6 +78,9 @@ const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
   images: 'Move…',
   refresh: 'Refresh…',
   backup: 'Test now',
+  reboot: 'Reboot…',
+  nightly: 'Schedule…',
+  kit: 'Pack…',
 };
 
 export const ITEM_LABELS: Readonly<Record<NormalState | 'manual', StatusLabel>> = {
@@ -103,6 +106,8 @@ export const NORMAL = {
   needDecision: 'Decide the open findings first.',
   needRegistry: 'Enter the registry.',
   refresh: { label: 'Refresh', busy: 'Refreshing…' },
+  reboot: { label: 'Reboot now', busy: 'Waiting for the server…' },
+  preparation: 'Prepare for the next incident',
   confirm: { label: 'Mark as done', busy: 'Saving…' },
   manually: 'Mark as done instead…',
   close: 'Close',
