@@ -305,7 +305,7 @@ const InheritedSystem = z.object({
   nightly: z.boolean().optional(),
   /** A digest of the steps, targets, backups and health check. Absent if there is no health check. */
   procedure: z.string().optional(),
-  /** The same with the address of its cluster, as earlier releases recorded it. */
+  /** The same with the address of its site, as earlier releases recorded it. */
   addressed_procedure: z.string().optional(),
   rehearsal: z.object({ pins: z.array(PinnedTarget), scratch: z.record(Name, ScratchSpec) }),
 });

@@ -1,8 +1,10 @@
 /** Identifies what a rehearsal tests, so that its result stops counting when that changes. */
 import { hash } from 'node:crypto';
+import { isIP } from 'node:net';
 import { isOnCluster, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { listOutsideDatabases } from './platforms/kubernetes/outside-databases.ts';
+import { fillValues, hostOf, withHost } from './health-check-address.ts';
 
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);
 const WITHOUT_EFFECT = { title: undefined, budget: undefined };
@@ -47,8 +49,25 @@ function withoutClusterAddresses(system: SystemFile): SystemFile {
   return { ...system, places };
 }
 
+/** A rebuild replaces the server's IP address in the health check. */
+function withoutServerAddress(system: SystemFile, defaults: Readonly<Record<string, string>>): SystemFile {
+  const { works, snapshot } = system;
+  if (snapshot === undefined || works === undefined || 'sql' in works) return system;
+  const strip = (word: string): string => {
+    const url = fillValues(word, defaults);
+    return /^https?:/u.test(url) && isIP(hostOf(url)) !== 0 ? withHost(url, '') : word;
+  };
+  return {
+    ...system,
+    works: 'http' in works ? { ...works, http: strip(works.http) } : { ...works, run: works.run.map(strip) },
+  };
+}
+
 export function digestProcedure(...[system, steps, defaults]: Parameters<typeof digest>) {
-  const procedure = digest(withoutClusterAddresses(system), steps, defaults);
-  if (!isOnCluster(system.snapshot)) return { procedure };
-  return { procedure, addressed_procedure: digest(system, steps, defaults) };
+  const movable = isOnCluster(system.snapshot)
+    ? withoutClusterAddresses(system)
+    : withoutServerAddress(system, defaults);
+  const procedure = digest(movable, steps, defaults);
+  const addressed_procedure = digest(system, steps, defaults);
+  return procedure === addressed_procedure ? { procedure } : { procedure, addressed_procedure };
 }

@@ -159,6 +159,7 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
         ...['check-target', 'review', 'fence'].map((id) => ({ id, state: 'succeeded' })),
         { id: 'check-old-site', state: 'overridden', reason: expect.stringContaining('It is kept for forensics') },
       ]);
+    expect(runOf('shop').coverage?.untested_steps).toBe(0);
 
     const check = await checkIncident(folder, request);
     expect(check).toMatchObject({ conflicts: [{ about: 'names' }], old_sites: [{ site, state: 'answers' }] });

@@ -64,7 +64,11 @@ export function measureCoverage(run: RunState): RunCoverage {
   const counted = run.order.filter((step) => (isDemo ? !step.offPath : isPartOfRecovery(run, step)));
   const healthCheck = counted.findLast((step) => healthCheckOf(run, step) !== undefined);
   const isRebuild = rebuilds({ steps: counted.map(({ plan }) => plan) });
-  const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
+  // An old site that still answers says nothing about the rebuild.
+  const ofNewSite = counted.filter(
+    ({ plan, state }) => plan.block.at?.verb !== 'check-old-site' || state !== 'overridden',
+  );
+  const untested = ofNewSite.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
   const comparison = comparisonOf(run);
   const hasStarted = healthCheck === undefined ? comparison !== undefined : isHealthy;
