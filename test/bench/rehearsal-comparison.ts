@@ -2,7 +2,7 @@
 import { renameSync } from 'node:fs';
 import { baselinesFolder } from '../../electron/engine/baselines/catalog.ts';
 import { benchSize, makeBenchFolder, printGoal, say } from '../support/bench-figures.ts';
-import { addLargeShop, firstSnapshot } from '../support/bench-snapshot.ts';
+import { addLargeShop, firstSnapshot, timeRebuild } from '../support/bench-snapshot.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 
@@ -25,11 +25,13 @@ try {
   };
   // The first rehearsal only warms the caches.
   await rehearsePlain();
-  const compared = await rehearse('"uncompared":[]');
   const plain = await rehearsePlain();
+  const compared = await rehearse('"uncompared":[]');
   const percent = 100 * (compared.seconds / plain.seconds - 1);
   say(`rehearsal ${compared.seconds.toFixed(1)} s   without the comparison ${plain.seconds.toFixed(1)} s`);
   printGoal(`the comparison adds at most ${GOAL_PERCENT} % (${percent.toFixed(0)} %)`, percent <= GOAL_PERCENT);
+  const { url } = await lab.startHost({ engine: 'docker' });
+  await timeRebuild(shop, 'shop', url);
 } finally {
   await lab.close();
 }

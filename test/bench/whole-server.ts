@@ -2,15 +2,13 @@
  * Benchmarks an office server with mail, wikis and a share on real hosts: adding it against `borg extract`, its snapshot
  * against `ssh tar`, and its merge against a shell script. Requires root and Borg.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
-import { RunDocument } from '../../electron/contract/run.ts';
+import type { RunDocument } from '../../electron/contract/run.ts';
 import { benchSize, makeBenchFolder, printGoal, say, secondsOf } from '../support/bench-figures.ts';
 import { runShell } from '../support/bench-proof.ts';
-import { commandsIn, compareTimes, firstSnapshot } from '../support/bench-snapshot.ts';
+import { commandsIn, compareTimes, firstSnapshot, timeRebuild } from '../support/bench-snapshot.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
-import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 
 const PACKAGES = `apache2 php-fpm php-mysql php-intl php-xml php-mbstring php-gd mariadb-server mediawiki dokuwiki roundcube
 roundcube-mysql postfix dovecot-imapd dovecot-lmtpd samba samba-vfs-modules smbclient nftables cron borgmatic restic acl attr
@@ -28,8 +26,7 @@ const MERGE = `ssh -F "$1" "$2" 'cat >/root.tar; cd /; tar -xf root.tar --exclud
   tar -xf root.tar --skip-old-files; ldconfig; systemctl daemon-reload' <root.tar`;
 const REFRESH = ['system', 'refresh', '--skip-checks'];
 
-function secondsOfMerge(printed: string): number {
-  const { steps } = z.object({ run: RunDocument }).parse(JSON.parse(printed)).run;
+function secondsOfMerge({ steps }: RunDocument): number {
   const own = steps.filter(({ id }) => ['load-images', 'install'].includes(id));
   return (
     own.reduce((sum, step) => sum + Date.parse(step.finished_at ?? '') - Date.parse(step.started_at ?? ''), 0) / 1000
@@ -78,20 +75,8 @@ try {
   const script = await secondsOf(() => runShell(folder, MERGE, [lab.sshConfig, scripted.url]));
   await scripted.destroy();
   const { url } = await lab.startHost({ systemd: 'bare' });
-  await blackstart(ENROLL, 'Kim');
-  writeFileSync(join(folder, 'answers.yaml'), RECOVERY_ANSWERS);
-  const start = [
-    '--incident-start',
-    'now',
-    '--operator',
-    'Kim',
-    '--answers',
-    'answers.yaml',
-    '--proceed-not-ready',
-    'A benchmark',
-  ];
-  const rebuilt = await blackstart(['recover', 'office', '--to', url, ...start, '--json'], '');
-  compareTimes('software and settings', secondsOfMerge(rebuilt.printed), 'shell script', script, 1.3);
+  const rebuilt = await timeRebuild(commands, 'office', url);
+  compareTimes('software and settings', secondsOfMerge(rebuilt), 'shell script', script, 1.3);
 } finally {
   await lab.close();
 }

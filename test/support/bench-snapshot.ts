@@ -1,14 +1,18 @@
 /** Sets up the snapshot benchmarks: a Compose project with large images, added as a system. */
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { imagesFolder, systemsFolder } from '../../electron/engine/snapshots/store/paths.ts';
 import { type Measurement, measureCommand } from './bench-proof.ts';
 import type { HostLab } from './hosts/host-lab.ts';
 import type { Host } from './hosts/host.ts';
 import { largeImages } from './hosts/large-images.ts';
-import { OPERATOR_ENV, UNLOCK } from './hosts/operator.ts';
+import { ENROLL, OPERATOR_ENV, RECOVERY_ANSWERS, UNLOCK } from './hosts/operator.ts';
 import { installShop, SHOP } from './hosts/projects/shop.ts';
 import { printGoal, say } from './bench-figures.ts';
+import { RunDocument } from '../../electron/contract/run.ts';
+import { openJournalReader } from '../../electron/engine/audit-log/journal/read-journal.ts';
+import { readIncidents } from '../../electron/engine/recovery/incident/read-incidents.ts';
 
 export interface LargeShop {
   host: Host;
@@ -54,4 +58,26 @@ export async function addLargeShop(lab: HostLab, folder: string, megabytes: numb
 export function firstSnapshot({ dataDir, blackstart }: Commands): Promise<Measurement> {
   for (const folder of [imagesFolder(dataDir), systemsFolder(dataDir)]) rmSync(folder, { recursive: true });
   return blackstart(['system', 'refresh', '--skip-checks'], 'stored a new snapshot');
+}
+
+/** Rebuilds the only system, and prints its estimate beside the real time. */
+export async function timeRebuild(
+  { dataDir, blackstart }: Commands,
+  system: string,
+  url: string,
+): Promise<RunDocument> {
+  await blackstart(ENROLL, 'Kim');
+  const answers = join(dataDir, '..', 'answers.yaml');
+  writeFileSync(answers, RECOVERY_ANSWERS);
+  const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', answers];
+  const anyway = ['--proceed-not-ready', 'A benchmark'];
+  const { printed } = await blackstart(['recover', system, '--to', url, ...start, ...anyway, '--json'], '');
+  const { run } = z.object({ run: RunDocument }).parse(JSON.parse(printed));
+  const journal = openJournalReader(dataDir);
+  const estimate = (readIncidents(journal).at(-1)?.members[0]?.expected_ms ?? 0) / 1000;
+  journal.close();
+  const real = run.rto.achieved_s ?? 0;
+  say(`estimate ${estimate.toFixed(1)} s   recovery ${real.toFixed(1)} s`);
+  printGoal('estimate within 30 %', Math.abs(estimate / real - 1) <= 0.3);
+  return run;
 }
