@@ -50,7 +50,7 @@ const BY_TOPIC = {
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],
-  normal: ['opened', 'moved', 'releasing', 'moving-images', 'result'],
+  normal: ['opened', 'moved', 'releasing', 'moving-images', 'rebooting', 'result'],
   images: ['serving', 'starting', 'waiting', 'stopping'],
   difference: ['accepted', 'reopened'],
   escrow: [
