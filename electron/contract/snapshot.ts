@@ -386,6 +386,10 @@ export const KubernetesNamespace = z.object({
   operator_claims: many(z.object({ id: Text, claim: Text })).optional(),
   /** Controllers that would overwrite a rebuild. `id` is in `objects`, or null if the object is in another namespace. */
   gitops: many(z.object({ tool: z.enum(['flux', 'argocd']), name: Text, id: Text.nullable() })),
+  /** The ids of the finished Jobs and the earlier Helm revisions that are stored. A change in them is no drift. */
+  history: many(Text, SNAPSHOT_LIMITS.objects).optional(),
+  /** The ids of the Secrets and ConfigMaps that are stored with the values of their running pods instead of their own. */
+  running_values: many(Text).optional(),
 });
 export type KubernetesNamespace = z.infer<typeof KubernetesNamespace>;
 

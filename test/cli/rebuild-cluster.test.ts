@@ -295,7 +295,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       inShop('exec', 'db-0', '--', 'psql', '-U', 'shop', '-Atc', 'SHOW archive_mode');
     expect(await archiveMode()).toBe('off\n');
     expect(await inShop('get', 'pods,jobs,hpa', '--output=name')).toMatch(
-      /^pod\/db-0\npod\/notices\S+\npod\/web\S+\n$/u,
+      /^pod\/db-0\npod\/notices\S+\npod\/web\S+\njob\.batch\/seed\n$/u,
     );
     expect(await inShop('get', 'secrets', '--output=json')).not.toContain('last-applied');
     for (const secret of [SHOP.databasePassword, SHOP.appKey, LOGIN.password])

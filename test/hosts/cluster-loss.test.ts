@@ -13,6 +13,7 @@ import { SHOP } from '../support/hosts/projects/shop.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { addHistory, expectDeploymentsToWork } from '../support/hosts/kubernetes/next-deployment.ts';
 
 useCheapScryptStandIn();
 
@@ -28,7 +29,7 @@ async function listRunningDigests(cluster: Cluster): Promise<string[]> {
 it('a lost cluster is rebuilt to a chosen minute from pgBackRest in S3', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
-  const { cluster, database, shop, laptop, output } = await startShopProduction(lab);
+  const { cluster, database, shop, laptop, output } = await startShopProduction(lab, addHistory);
   onTestFinished(laptop.remove);
   expect(await laptop.status(), output).toMatchObject({ verdict: 'not-rehearsed' });
   const digests = await listRunningDigests(cluster);
@@ -72,4 +73,5 @@ it('a lost cluster is rebuilt to a chosen minute from pgBackRest in S3', { timeo
   expect(lab.mail.messages.filter((message) => !message.includes('from prod-node'))).toEqual([]);
   expect([await database.bucket.digests(), laptop.backupDigests()]).toEqual(backups);
   expect(SECRETS.flatMap((secret) => filesWith(laptop.data, secret))).toEqual([]);
+  await expectDeploymentsToWork(shop, target, lab.folder);
 });

@@ -54,9 +54,12 @@ const LATER_FIELDS = ['create_options', 'time_zone', 'cluster_wide'];
 const lackedFields = ({ runtime }: ProductionState): string[] =>
   LATER_FIELDS.filter((field) => !JSON.stringify(runtime).includes(`"${field}":`));
 
+const historyOf = ({ runtime }: ProductionState): string | undefined =>
+  runtime.kind === 'kubernetes' ? runtime.history?.join() : undefined;
+
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
-  if (hasOtherLinks(reading, snapshot)) return true;
+  if (hasOtherLinks(reading, snapshot) || historyOf(reading) !== historyOf(snapshot)) return true;
   // The small state of a server changes daily.
   if (reading.images.some((image, index) => hasLayers(image) && image.id !== snapshot.images[index]?.id)) return true;
   // Only a new snapshot records that these really are programs.
@@ -310,10 +313,10 @@ function findUnnamed(
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
   if (before.cluster_wide_digest !== after.cluster_wide_digest)
     return [{ ...unnamed, prerequisite: 'config', name: 'A cluster-wide object' }];
-  const lacked = [before, after].flatMap(lackedFields);
+  const ignored = ['history', ...[before, after].flatMap(lackedFields)];
   const stateOf = ({ runtime, host, images, workloads }: typeof before): string =>
     JSON.stringify([
-      JSON.stringify(runtime, (field, value: unknown) => (lacked.includes(field) ? undefined : value)),
+      JSON.stringify(runtime, (field, value: unknown) => (ignored.includes(field) ? undefined : value)),
       host,
       images.filter((image) => !hasLayers(image)).map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.

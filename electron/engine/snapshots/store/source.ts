@@ -49,6 +49,8 @@ export const PrivateValues = z.object({
     }),
   ),
   server: ServerSetup.optional(),
+  /** The objects in a namespace's `runtime.history`. Missing in the snapshots of earlier releases. */
+  history: z.array(z.unknown()).optional(),
 });
 export type PrivateValues = z.infer<typeof PrivateValues>;
 

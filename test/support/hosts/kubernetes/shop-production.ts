@@ -23,12 +23,16 @@ export interface ShopProduction {
   output: string;
 }
 
-export async function startShopProduction(lab: HostLab): Promise<ShopProduction> {
+export async function startShopProduction(
+  lab: HostLab,
+  prepare?: (shop: HelmShop) => Promise<void>,
+): Promise<ShopProduction> {
   const [cluster, database] = await Promise.all([
     startCluster(lab, { context: 'prod', storageClass: 'fast-ssd', ingressClass: 'public' }),
     startOutsideDatabase(lab),
   ]);
   const shop = await installHelmShop(lab, cluster, database);
+  await prepare?.(shop);
   await cluster.kubectl(['apply', '--filename=-'], { input: manifestOfRole(NAMESPACE) });
   await cluster.addContext('prod-reader', { namespace: NAMESPACE, name: READER });
   const laptop = laptopFor(lab, 'shop', { ...cluster.env, ...BUCKET_KEYS, BACKUP_PASSPHRASE: PGBACKREST.passphrase });

@@ -2,7 +2,7 @@
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import type { PlatformMeasuring } from '../../measuring.ts';
 import { ProductionCluster } from '../read/kubectl.ts';
-import { accessToCluster } from '../read/kubernetes-source.ts';
+import { accessToCluster, mayExec } from '../read/kubernetes-source.ts';
 import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { capitalize } from '../../../../contract/wording.ts';
@@ -36,11 +36,9 @@ export function listChanges(context: Pick<ContextOf<'compare'>, 'snapshot' | 'ar
 export const KUBERNETES_MEASURING: PlatformMeasuring<KubernetesSettings> = {
   production: (folder, request) => async (signal, work) => {
     const { withNamespaceReaders } = await import('./readers.ts');
-    const { kubernetes: namespace, identity, exec } = request.settings;
+    const { kubernetes: namespace } = request.settings;
     const kubectl = await ProductionCluster.open(accessToCluster(folder, request), signal);
-    // An earlier release promised not to enter a pod, although the context may be an administrator's.
-    const mayExec = exec ?? identity !== undefined;
-    return withNamespaceReaders({ kubectl, namespace, mayExec }, work);
+    return withNamespaceReaders({ kubectl, namespace, mayExec: mayExec(request.settings) }, work);
   },
 
   rebuilt:

@@ -29,6 +29,8 @@ const COMPONENT = new RegExp(
 );
 /** k3s installs its ingress controller from this mirror. */
 const BUNDLED_IMAGE = /(?:^|\/)rancher\/(?:mirrored-library-traefik|klipper-helm):/u;
+/** A new cluster has its own components, but not their data or the user's settings for them. */
+const USER_STATE = ['PersistentVolumeClaim', 'HelmChartConfig'];
 
 export const isSystemNamespace = (name: string): boolean =>
   SYSTEM_NAMESPACE.test(name) || RESERVED_NAMESPACE.test(name);
@@ -59,7 +61,7 @@ export function withoutClusterParts(namespace: string, objects: readonly LiveObj
     const release = labels['owner'] === 'helm' ? labels['name'] : releaseOf(object);
     return isComponent(object) || releases.includes(release ?? '');
   };
-  const others = objects.filter((object) => !isOfComponent(object));
+  const others = objects.filter((object) => USER_STATE.includes(object.kind) || !isOfComponent(object));
   // Each of Kubernetes' controllers has a service account here.
   const accounts = others.map((object) => podSpecOf(object)['serviceAccountName']);
   return others.filter((object) => !isKind(object, 'ServiceAccount') || accounts.includes(object.metadata.name));

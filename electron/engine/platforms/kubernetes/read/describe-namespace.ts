@@ -35,6 +35,9 @@ import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.
 import { withControllerRole } from './controller-roles.ts';
 import { describeClusterWide } from './describe-cluster-wide.ts';
 import { withOutsideAddresses } from '../../links/outside-addresses.ts';
+import { readHistory } from './read-history.ts';
+import { type ReadInPod, readRunningValues } from './running-values.ts';
+import { runningExclusion, settleStaleValues } from './stale-values.ts';
 
 export type ResolveImages = (
   wanted: readonly WantedImage[],
@@ -49,11 +52,12 @@ export async function describeNamespace(
   listing: NamespaceListing,
   settings: KubernetesSettings,
   resolveImages: ResolveImages,
+  readInPod?: ReadInPod,
 ): Promise<Reading> {
   const { kubernetes: namespace, exclude = {} } = settings;
   const { context, server, version, refused } = listing;
   const isExcluded = (id: string): boolean => Object.hasOwn(exclude, id);
-  const live = new LiveObjects(byId(withoutClusterParts(namespace, listing.items)));
+  const { live, stale } = await readAsRunning(withoutClusterParts(namespace, listing.items), isExcluded, readInPod);
   const needed = live.all.filter((one) => isNeeded(one, live) && !isExcluded(idOf(one)));
   const operated = findOperatorDatabases(needed, live);
   const isOperated = (object: LiveObject): boolean => operated.some((one) => one.object === live.rootOf(object));
@@ -77,6 +81,7 @@ export async function describeNamespace(
   ).filter(({ claim }) => !isExcluded(`persistentvolumeclaim/${claim}`));
 
   const helm = readReleases(live.all, namespace, isExcluded, wide?.summary.objects);
+  const history = readHistory(live, helm.releases).filter((one) => !isExcluded(idOf(one)));
   const platforms = platformsOf(listing, live);
   const [platform = listing.platform] = platforms;
   const idle = [
@@ -98,11 +103,13 @@ export async function describeNamespace(
   // An operator's certificates only secure the connections to its database.
   const tls = listCertificates(objects.filter((one) => !isOperated(one)));
   const clusterWide = byId(selectClusterWide(listing.outside, namespace, objects));
-  const stored = [...clusterWide.filter((one) => !isExcluded(idOf(one))), ...objects].map((object) => {
-    const release = helm.releases.find(({ summary }) => isOfRelease(object, summary.name, namespace));
-    const more = { release: release?.summary.name ?? null, is_cluster_wide: clusterWide.includes(object) };
-    return storeObject(stripObject(object, live), more);
-  });
+  const stored = [...clusterWide.filter((one) => !isExcluded(idOf(one))), ...objects, ...byId(stale.spares)].map(
+    (object) => {
+      const release = helm.releases.find(({ summary }) => isOfRelease(object, summary.name, namespace));
+      const more = { release: release?.summary.name ?? null, is_cluster_wide: clusterWide.includes(object) };
+      return storeObject(stripObject(object, live), more);
+    },
+  );
   const reading: Reading = {
     deployment: {
       runtime: {
@@ -121,6 +128,8 @@ export async function describeNamespace(
         operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
         ...(stores.length === 0 ? {} : { operator_claims: stores }),
         gitops: findGitOps(objects, namespace),
+        ...(history.length === 0 ? {} : { history: history.map(idOf) }),
+        ...(stale.replacements.size === 0 ? {} : { running_values: [...stale.replacements.keys()].sort() }),
       },
       host: {
         address: formatClusterAddress(context, namespace),
@@ -147,7 +156,7 @@ export async function describeNamespace(
           ...findMissingReferences(one, live, refused),
           ...findOutsideMounts(one, isExcluded),
         ]),
-        ...[helm, running, images, databases, tls].flatMap(({ gaps }) => gaps),
+        ...[helm, running, images, databases, tls, stale].flatMap(({ gaps }) => gaps),
       ]),
     },
     files: [
@@ -163,12 +172,22 @@ export async function describeNamespace(
       ),
       workloads: Object.fromEntries(workloads.map((workload) => [workload.id, startOf(workload)])),
       database_accounts: Object.fromEntries(databases.servers.map((one) => [one.server.id, one.accounts])),
+      history,
     },
     started: readStartTimes(workloads, live),
   };
   const surroundings = surroundingsOf({ ...scope, objects, excluded: Object.keys(exclude) });
   const complete = withOutsideAddresses(withNamedDatabaseFiles(withDataDirectories(reading)), surroundings);
   return { ...complete, deployment: withDeclaredDatabases(complete.deployment, settings.databases) };
+}
+
+/** Gives the Secrets and ConfigMaps the values that the pods run with. */
+async function readAsRunning(items: readonly LiveObject[], isExcluded: (id: string) => boolean, readInPod?: ReadInPod) {
+  const listed = new LiveObjects(byId(items));
+  const isCompared = (one: LiveObject): boolean =>
+    isNeeded(one, listed) && ![idOf(one), runningExclusion(idOf(one))].some(isExcluded);
+  const stale = settleStaleValues(await readRunningValues(listed, isCompared, readInPod));
+  return { stale, live: new LiveObjects(listed.all.map((one) => stale.replacements.get(idOf(one)) ?? one)) };
 }
 
 /** The oldest pod counts. While a rollout is stuck, that one still serves the data with the earlier image. */

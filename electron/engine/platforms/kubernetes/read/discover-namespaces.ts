@@ -5,7 +5,7 @@ import { nonEmptyLines } from '../../../base/files/characters.ts';
 import type { Candidate } from '../../../snapshots/sources/candidate.ts';
 import { isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
 import type { ServerInventory } from '../../server/read-inventory.ts';
-import type { ServerItem } from '../../server/server-item.ts';
+import { ITEM_ID, type ServerItem } from '../../server/server-item.ts';
 import { definesPods } from '../pod-spec.ts';
 import { isSystemNamespace } from './cluster-parts.ts';
 import { groupOfResource } from './cluster-resources.ts';
@@ -31,6 +31,8 @@ export const INVENTORY_RESOURCES = [
   'pods',
   'persistentvolumeclaims',
 ];
+/** With these objects in kube-system, users configure the charts that k3s and RKE2 install. */
+export const CHART_CONFIGS = 'helmchartconfigs.helm.cattle.io';
 const OTHER_RESOURCES = ['secrets', 'configmaps', 'services', 'jobs.batch', 'ingresses.networking.k8s.io'];
 
 /** An operator that is down, or an answer that is too large, must not prevent adding the other namespaces. */
@@ -82,7 +84,13 @@ async function listCluster(kubectl: ProductionCluster, earlier: readonly ServerI
       ...(isRetried ? await listObjects(kubectl, `--namespace=${listed.name}`, [listed.name]) : [listed]),
     );
   }
-  const inventory = { items: namespaces.flatMap((one) => itemsOfNamespace(one, earlier)), problems: [] };
+  const configs = await tryListing(kubectl, ['--namespace=kube-system'], [CHART_CONFIGS]);
+  for (const one of namespaces) if (one.name === 'kube-system') one.objects = [...one.objects, ...configs.items];
+  const found = namespaces.flatMap((one) => itemsOfNamespace(one, earlier));
+  // The role of an earlier release may not list them, which does not mean that they are gone.
+  const prefix = ITEM_ID.object('kube-system', 'helmchartconfig.');
+  const unread = earlier.filter(({ id }) => configs.refused.length > 0 && id.startsWith(prefix));
+  const inventory = { items: [...new Set([...found, ...unread])], problems: [] };
   return { namespaces, inventory: refused.length > 0 ? null : inventory };
 }
 

@@ -31,7 +31,7 @@ export const isHelmStorage = (object: LiveObject): boolean =>
 
 const labelOf = ({ metadata }: LiveObject, name: string): string => metadata.labels?.[name] ?? '';
 
-function decode(object: LiveObject): HelmRecord | undefined {
+export function decodeRecord(object: LiveObject): HelmRecord | undefined {
   const stored = Buffer.from(new Map(dataOf(object)).get('release')?.toString() ?? '', 'base64');
   const json = attempt(() => gunzipSync(stored, { maxOutputLength: LARGEST_RECORD })) ?? stored;
   const record = parseJson(json.toString());
@@ -42,7 +42,7 @@ function decode(object: LiveObject): HelmRecord | undefined {
 export function listShippedDefinitions(objects: readonly LiveObject[]): string[] {
   return objects
     .filter((one) => isHelmStorage(one) && labelOf(one, 'status') === 'deployed')
-    .flatMap((one) => listAt(decode(one), 'chart', 'files'))
+    .flatMap((one) => listAt(decodeRecord(one), 'chart', 'files'))
     .filter((file) => textAt(file, 'name')?.startsWith('crds/') === true)
     .map((file) => Buffer.from(textAt(file, 'data') ?? '', 'base64').toString())
     .flatMap((text) => [...text.matchAll(/^ {2,4}"?name"?: ["']?([a-z0-9-]+\.[a-z0-9.-]+)/gmu)])
@@ -103,7 +103,7 @@ export function readReleases(
     const [latest] = revisions;
     const status = latest === undefined ? '' : labelOf(latest, 'status');
     if (latest === undefined || status === 'uninstalled') continue;
-    const record = decode(revisions.find((one) => labelOf(one, 'status') === 'deployed') ?? latest);
+    const record = decodeRecord(revisions.find((one) => labelOf(one, 'status') === 'deployed') ?? latest);
     if (record?.name !== name || name === '') {
       const text = `The record of the Helm release ${name} is corrupt or too large. Check it with "helm status", and upgrade the release.`;
       gaps.push(gap('config', 'fail', text));

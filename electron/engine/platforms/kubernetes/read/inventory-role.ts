@@ -2,17 +2,19 @@
 import { stringify } from 'yaml';
 import { grantRole } from '../grant-role.ts';
 import { groupOfResource, pluralOf } from './cluster-resources.ts';
-import { INVENTORY_RESOURCES, SHARED_NAMESPACES } from './discover-namespaces.ts';
+import { CHART_CONFIGS, INVENTORY_RESOURCES, SHARED_NAMESPACES } from './discover-namespaces.ts';
 import type { ReadOnlyRole } from './read-only-role.ts';
 import { READER } from './select-objects.ts';
 
 export function withInventoryRole(role: ReadOnlyRole): ReadOnlyRole {
   const name = `${READER}-inventory-${role.namespace}`;
-  const rules = [...Map.groupBy(INVENTORY_RESOURCES, groupOfResource)].map(([group, resources]) => ({
-    apiGroups: [group],
-    resources: resources.map(pluralOf),
-    verbs: ['list'],
-  }));
+  const rules = [...Map.groupBy([...INVENTORY_RESOURCES, CHART_CONFIGS], groupOfResource)].map(
+    ([group, resources]) => ({
+      apiGroups: [group],
+      resources: resources.map(pluralOf),
+      verbs: ['list'],
+    }),
+  );
   const account = { kind: 'ServiceAccount', name: READER, namespace: role.namespace };
   const objects = SHARED_NAMESPACES.flatMap((namespace) => {
     const metadata = { name, namespace, labels: { 'app.kubernetes.io/name': READER } };

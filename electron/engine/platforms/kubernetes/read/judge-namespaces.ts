@@ -55,8 +55,9 @@ export function candidateOf(namespace: ListedNamespace): Candidate | null {
 /** Each is an item of its own, so that ignoring one does not hide the next. */
 function itemOfObject(namespace: string, object: LiveObject): ServerItem {
   const id = idOf(object);
-  const noun = isKind(object, 'PersistentVolumeClaim') ? 'claim' : 'workload';
-  const detail = `This ${noun} is not a known part of Kubernetes.`;
+  const detail = definesPods(object)
+    ? 'This workload is not a known part of Kubernetes.'
+    : `A new cluster does not have ${isKind(object, 'PersistentVolumeClaim') ? "this claim's data" : 'these settings'}.`;
   return { id: ITEM_ID.object(namespace, id), title: `${id} in ${namespace}`, detail, is_os: false, part_of: null };
 }
 

@@ -1,7 +1,7 @@
 /** The source for a namespace. Objects come from the API server, and images from their registries. */
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import type { SnapshotSource } from '../../../snapshots/store/source.ts';
-import { describeNamespace } from './describe-namespace.ts';
+import { describeNamespace, type ResolveImages } from './describe-namespace.ts';
 import { type ClusterAccess, ProductionCluster } from './kubectl.ts';
 import { listNamespace } from './list-namespace.ts';
 import { fetchRegistryImages, resolveImages } from './registry-images.ts';
@@ -10,6 +10,12 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { SourceFolder } from '../../../snapshots/sources/host-access.ts';
 import { fillerOf, type SourceRequest } from '../../../snapshots/sources/source-request.ts';
 import { listServices } from './other-namespaces.ts';
+import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
+import { podReader } from './running-values.ts';
+import { requireRunningKeys } from './stale-values.ts';
+
+/** An earlier release promised not to enter a pod, although the context may be an administrator's. */
+export const mayExec = ({ exec, identity }: KubernetesSettings): boolean => exec ?? identity !== undefined;
 
 export function kubernetesSource(
   access: ClusterAccess,
@@ -24,10 +30,15 @@ export function kubernetesSource(
     const services = await listServices(kubectl);
     // The name of the context must not depend on which kubeconfig was used.
     const context = access.place.kubernetes === 'current' ? listing.context : access.place.kubernetes;
-    return describeNamespace({ ...listing, context, services }, settings, (wanted, ofNamespace) => {
+    const resolve: ResolveImages = (wanted, ofNamespace) => {
       registries = { ...ofNamespace, dataDir, system, env: access.env };
       return resolveImages(registries, wanted, signal);
-    });
+    };
+    const readInPod = mayExec(settings) ? podReader(kubectl, settings.kubernetes) : undefined;
+    const reading = await describeNamespace({ ...listing, context, services }, settings, resolve, readInPod);
+    if (system !== undefined)
+      requireRunningKeys(reading.deployment, new SnapshotCatalog(dataDir).latest(system)?.runtime);
+    return reading;
   };
   return {
     read,

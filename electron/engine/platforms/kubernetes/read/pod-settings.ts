@@ -22,6 +22,8 @@ export interface Container {
   files: Map<string, string>;
   /** The ids of the Secrets and ConfigMaps without which it does not start. */
   required: string[];
+  /** The entries that it only gets when it starts, keyed by the name of the variable or the path of the subPath mount. */
+  fixed: Map<string, { id: string; key: string }>;
 }
 
 const MAX_VALUE_LENGTH = 128 * 1024;
@@ -59,6 +61,7 @@ export function readContainer(workload: LiveObject, spec: unknown, live: LiveObj
     volumeMounts: [],
     files: new Map(),
     required: [],
+    fixed: new Map(),
   };
   const entriesOf: EntriesOf = (reference) => {
     if (reference === undefined) return new Map();
@@ -74,7 +77,7 @@ export function readContainer(workload: LiveObject, spec: unknown, live: LiveObj
 type EntriesOf = (reference: ReturnType<typeof referenceIn>) => ReadonlyMap<string, string>;
 
 function addMount(
-  { mounts, volumeMounts, files }: Container,
+  { mounts, volumeMounts, files, fixed }: Container,
   mount: unknown,
   workload: LiveObject,
   live: LiveObjects,
@@ -103,20 +106,31 @@ function addMount(
       const path = items.length === 0 ? key : textAt(item, 'path');
       if (path !== undefined && (subPath ?? path) === path)
         files.set(subPath === undefined ? posix.join(target, path) : target, text);
+      if (path !== undefined && subPath === path) fixed.set(posix.join('/', target), { id: reference.id, key });
     }
   }
 }
 
-function addVariables({ environment, literals, files }: Container, spec: unknown, entriesOf: EntriesOf): void {
-  for (const source of listAt(spec, 'envFrom'))
-    for (const [key, value] of entriesOf(referenceIn(source, ['secretRef', 'configMapRef'])))
-      environment.set(`${textAt(source, 'prefix') ?? ''}${key}`, value);
+function addVariables({ environment, literals, files, fixed }: Container, spec: unknown, entriesOf: EntriesOf): void {
+  for (const source of listAt(spec, 'envFrom')) {
+    const reference = referenceIn(source, ['secretRef', 'configMapRef']);
+    if (reference === undefined) continue;
+    for (const [key, value] of entriesOf(reference)) {
+      const name = `${textAt(source, 'prefix') ?? ''}${key}`;
+      environment.set(name, value);
+      fixed.set(name, { id: reference.id, key });
+    }
+  }
   for (const variable of listAt(spec, 'env')) {
     const name = textAt(variable, 'name') ?? '';
     const literal = textAt(variable, 'value');
     if (literal !== undefined) literals.set(name, literal);
     const reference = referenceIn(valueAt(variable, 'valueFrom'), ['secretKeyRef', 'configMapKeyRef']);
-    const value = entriesOf(reference).get(textAt(reference?.spec, 'key') ?? '') ?? expand(literal, environment);
+    const key = textAt(reference?.spec, 'key') ?? '';
+    const entry = entriesOf(reference).get(key);
+    if (reference === undefined) fixed.delete(name);
+    else if (entry !== undefined || !fixed.has(name)) fixed.set(name, { id: reference.id, key });
+    const value = entry ?? expand(literal, environment);
     if (value !== undefined) environment.set(name, value);
   }
   for (const [name, path] of new Map(environment)) {

@@ -4,6 +4,7 @@ import { KEPT_MARK } from '../../../runbooks/system-file/platforms/kubernetes/cl
 import { isHelmStorage } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import { controllerOf, isCustom, isKind, type LiveObjects } from './live-objects.ts';
+import { stopFieldOf } from '../finished-jobs.ts';
 
 /** The name of the read-only role's objects, and their `app.kubernetes.io/name`. They belong to the old cluster. */
 export const READER = 'blackstart-read';
@@ -18,9 +19,10 @@ export const isOfReader = ({ metadata }: LiveObject): boolean => metadata.labels
 export const isSchedule = (object: LiveObject): boolean =>
   isCustom(object) && valueAt(object, 'spec', 'schedule') !== undefined;
 
-function isFinished(object: LiveObject): boolean {
+export function isFinished(object: LiveObject): boolean {
   const conditions = listAt(object, 'status', 'conditions').filter((one) => textAt(one, 'status') === 'True');
   return (
+    stopFieldOf(object) !== null ||
     ['Succeeded', 'Failed'].includes(textAt(object, 'status', 'phase') ?? '') ||
     conditions.some((one) => ['Complete', 'Failed'].includes(textAt(one, 'type') ?? ''))
   );

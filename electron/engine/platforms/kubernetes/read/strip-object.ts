@@ -100,3 +100,14 @@ export function stripObject(original: LiveObject, live: LiveObjects): Kubernetes
   resetReplicas(copy, live);
   return copy;
 }
+
+/** The API server adds these labels. If a rebuild applied them, the next server-side apply would try to remove them. */
+export function stripFinishedJob(original: LiveObject, live: LiveObjects): KubernetesObject {
+  const copy = stripObject(original, live);
+  if (valueAt(copy, 'spec', 'manualSelector') === true) return copy;
+  const template = podTemplateOf(copy);
+  remove(valueAt(template, 'metadata', 'labels'), 'job-name', 'batch.kubernetes.io/job-name');
+  stripMetadata(valueAt(template, 'metadata'));
+  if (entriesAt(template, 'metadata').length === 0) remove(template, 'metadata');
+  return copy;
+}

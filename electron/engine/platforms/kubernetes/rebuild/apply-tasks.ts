@@ -27,6 +27,7 @@ import { asUnenforced, listToEnforce, waitForWebhooks } from './webhooks.ts';
 import { addHostAliases } from './host-aliases.ts';
 import { planSandboxRoutes } from './sandbox-routes.ts';
 import type { PlannedObject } from './phases.ts';
+import { listMissingHistory } from './history.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 
@@ -104,7 +105,8 @@ export const applyConfig: ClusterTask = async (context) => {
   );
   const objects = [...contentsOf(others), ...(await releaseSecrets(context))];
   await keepReplacedObjects(context, objects);
-  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects]);
+  const history = await listMissingHistory(context);
+  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects, ...history]);
   return {};
 };
 

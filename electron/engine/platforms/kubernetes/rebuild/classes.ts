@@ -34,6 +34,20 @@ export function withoutDefaultClass(claim: Fields, offered: readonly Fields[]): 
   return copy;
 }
 
+/**
+ * Returns the classes that need a counterpart. A claim template is immutable, so one without a class must stay that way
+ * for the next deployment, unless the cluster has no default or the operator chooses a class.
+ */
+export function listStorageClasses(
+  objects: readonly Fields[],
+  offered: readonly Fields[] | null,
+  given: string,
+): string[] {
+  const usesDefault = offered?.some(isDefaultClass) === true && parsePairs(given, () => true)?.[NO_CLASS] === undefined;
+  const names = objects.flatMap(claimSpecsOf).map((spec) => textAt(spec, 'storageClassName'));
+  return names.filter((name) => name !== undefined || !usesDefault).map((name) => name || NO_CLASS);
+}
+
 const INSTALL = { storage: 'Install a storage provisioner', ingress: 'Install an ingress controller' };
 
 /**

@@ -21,6 +21,9 @@ import { describeUnenforced } from './webhooks.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import type { PlannedObject } from './phases.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { runningExclusion, spareName } from '../read/stale-values.ts';
+import { describeFinishedJobs } from './history.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -85,6 +88,16 @@ function listDnsRecords(sites: readonly Site[]): SiteHandover['dns'] {
     });
 }
 
+function describeStaleValues(snapshot: Snapshot): string[] {
+  const { objects, running_values: stored = [] } = namespaceOf(snapshot);
+  return objects.flatMap(({ id }) => {
+    if (stored.includes(id))
+      return `Copy ${id} into your manifests before you deploy: it has the values that production ran with. The others are in secret/${spareName(id)}`;
+    const isDoubtful = snapshot.gaps.some(({ exclusion }) => exclusion === runningExclusion(id));
+    return isDoubtful ? `Check that ${id} fits the restored data: it was changed after production's pods started` : [];
+  });
+}
+
 function listActionItems(context: ClusterContext, planned: readonly PlannedObject[]): string[] {
   const { values } = context;
   const { releases, gitops } = namespaceOf(context.snapshot());
@@ -98,6 +111,7 @@ function listActionItems(context: ClusterContext, planned: readonly PlannedObjec
   const isUntested =
     findValue(values, 'health_scheme') === 'https' && findValue(values, 'health_url')?.startsWith('http:') === true;
   return [
+    ...describeStaleValues(context.snapshot()),
     ...(isUntested ? ['Test TLS on the new site: the health check bypassed the ingress controller'] : []),
     ...(renamedRegistries(context).length === 0
       ? []
@@ -109,7 +123,9 @@ function listActionItems(context: ClusterContext, planned: readonly PlannedObjec
       : []),
     ...(replaced.length === 0
       ? []
-      : [`Update your values and manifests before the next ${next}: ${listSome(replaced)}`]),
+      : [
+          `Update your values and manifests before the next ${next}, if they have the old names: ${listSome(replaced)}`,
+        ]),
     ...(releases.length === 0
       ? []
       : ['Review what is paused before the next helm upgrade, which runs the hooks and can release it']),
@@ -132,6 +148,7 @@ export async function handOverCluster(context: ClusterContext): Promise<SiteHand
   const action_items = [
     ...listForwardings(sites),
     ...listActionItems(context, planned),
+    ...(await describeFinishedJobs(context)),
     ...(await describeUnenforced(context, planned)),
   ];
   return { dns: listDnsRecords(sites), paused, kept, action_items };

@@ -1,10 +1,13 @@
 /** Recreates the Secrets in which Helm keeps its releases. Helm itself does not run, so none of its hooks do. */
 import { gzipSync } from 'node:zlib';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import { readNamespace, type StoredRelease } from '../../../snapshots/store/kubernetes-files.ts';
+import { type HelmRecord, readNamespace } from '../../../snapshots/store/kubernetes-files.ts';
 import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
 import { type Fields, mapTexts } from './objects.ts';
 import { classMapOf, localiser } from './planned-objects.ts';
+import { nameInCluster } from './images.ts';
+import { parseRegistry } from './registry.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** Charts have no standard for these values, but most use one of these names. */
 const CLASS_VALUES = { storage: /^storageClass(?:Name)?$/u, ingress: /^(?:ingressClass(?:Name)?|className)$/u };
@@ -16,26 +19,53 @@ function withNewClasses(value: unknown, context: ClusterContext, key = ''): unkn
   return what !== undefined && typeof value === 'string' ? (classMapOf(context, what).get(value) ?? value) : value;
 }
 
-function secretOf(context: ClusterContext, { record }: StoredRelease): Fields {
+/** Edits the text, because parsing and printing it could change how Kubernetes reads other values. */
+function replaceField(manifest: string, field: string, replace: (old: string) => string | undefined): string {
+  const pattern = new RegExp(
+    String.raw`((?:^[ -]+|[{,] *)"?${field}"?: +)(["']?)([\w./:@-]+)\2(?= *(?:[,}#]|$))`,
+    'gmu',
+  );
+  return manifest.replace(pattern, (whole, start: string, _quote: string, old: string) => {
+    const now = replace(old) ?? old;
+    return now === old ? whole : `${start}${JSON.stringify(now)}`;
+  });
+}
+
+/** A rollback applies the stored manifest, so that needs the names of the new site. */
+function adaptDocument(context: ClusterContext, document: string): string {
+  const { namespace } = namespaceOf(context.snapshot());
+  let text = replaceField(document, 'namespace', (old) => (old === namespace ? context.args.namespace : old));
+  // A Job's template is immutable, and a finished Job keeps its own.
+  if (/^kind: ["']?Job\b/mu.test(text)) return text;
+  for (const what of ['storage', 'ingress'] as const)
+    text = replaceField(text, `${what}ClassName`, (old) => classMapOf(context, what).get(old));
+  // This laptop only serves the images for a while.
+  if (parseRegistry(readValue(context.values, 'registry')) === null) return text;
+  return replaceField(text, 'image', (old) => {
+    const image = context.snapshot().images.find(({ names }) => names.includes(old));
+    return image && nameInCluster(context, old, image.id);
+  });
+}
+
+export function secretOfRecord(context: ClusterContext, record: HelmRecord, status: string): Fields {
   const { name, version } = record;
-  const old = namespaceOf(context.snapshot()).namespace;
   const { namespace } = new Cluster(context);
   const localise = localiser(context);
-  const rename = (line: string, field: string, found: string): string =>
-    found === old ? `${field}${JSON.stringify(namespace)}` : line;
-  const adapt = (manifest: string): string =>
-    localise(old === namespace ? manifest : manifest.replace(/^( +namespace: )["']?([\w-]+)["']?$/gmu, rename));
+  const adapt = (manifest: string): string => {
+    const documents = manifest.split(/^(?=---)/mu);
+    return localise(documents.map((document) => adaptDocument(context, document)).join(''));
+  };
   const release = {
     ...record,
     namespace,
-    info: { ...(isRecord(record['info']) ? record['info'] : {}), status: 'deployed' },
+    info: { ...(isRecord(record['info']) ? record['info'] : {}), status },
     config: withNewClasses(mapTexts(record.config, localise), context),
     manifest: adapt(record.manifest),
     hooks: record.hooks.map((hook) => ({ ...hook, manifest: adapt(hook.manifest) })),
     // A server-side upgrade would conflict with every field that the rebuild has set.
     apply_method: 'csa',
   };
-  const labels = { name, owner: 'helm', status: 'deployed', version: String(version) };
+  const labels = { name, owner: 'helm', status, version: String(version) };
   return {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -47,7 +77,7 @@ function secretOf(context: ClusterContext, { record }: StoredRelease): Fields {
 
 export async function releaseSecrets(context: ClusterContext): Promise<Fields[]> {
   return readNamespace(namespaceOf(context.snapshot()), await context.open()).releases.map((one) =>
-    secretOf(context, one),
+    secretOfRecord(context, one.record, 'deployed'),
   );
 }
 

@@ -1,5 +1,5 @@
 /** Checks a cluster as the target of a rebuild. */
-import { NO_CLASS, type RebuildFinding } from '../../../../contract/rebuild.ts';
+import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
@@ -10,7 +10,7 @@ import { parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, orPassed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, SnapshotFiles, TargetReport } from '../../../rebuild/platform.ts';
 import { checkAdmission } from './check-admission.ts';
-import { chooseClasses, claimSpecsOf, ingressClassOf } from './classes.ts';
+import { chooseClasses, ingressClassOf, listStorageClasses } from './classes.ts';
 import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { checkVelero } from '../velero/locations.ts';
 import { findClaimImage, hasClaims, NO_TOOL_IMAGE } from './images.ts';
@@ -178,8 +178,7 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
           .map(({ content }): Fields => content);
   const needed = {
     storage:
-      objects?.flatMap(claimSpecsOf).map((spec) => textAt(spec, 'storageClassName') || NO_CLASS) ??
-      runtime.needs.storage_classes,
+      objects === null ? runtime.needs.storage_classes : listStorageClasses(objects, storage, args.storage_classes),
     ingress:
       objects?.filter(({ kind }) => kind === 'Ingress').map(ingressClassOf) ??
       (isLive ? runtime.needs.ingress_classes : []),

@@ -19,6 +19,7 @@ import { findPullNames } from './test-pulls.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { isStuck, podsOf } from './wait-for-pods.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { stopFieldOf } from '../finished-jobs.ts';
 
 const WORKLOADS = 'deployments,statefulsets,daemonsets,cronjobs';
 const ROUTES = ['ingresses', 'ingressroutes.traefik.io', 'httproutes.gateway.networking.k8s.io'];
@@ -142,6 +143,7 @@ async function waitForRollouts(context: MoveContext, cluster: Cluster, workloads
 async function findDependents(context: MoveContext, cluster: Cluster): Promise<string | null> {
   const isOver = (one: Fields): boolean =>
     hasEnded(one) ||
+    stopFieldOf(one) !== null ||
     textAt(one, 'metadata', 'deletionTimestamp') !== undefined ||
     (one['kind'] === 'Job' &&
       recordsAt(one, 'status', 'conditions').some(({ type }) => type === 'Complete' || type === 'Failed'));

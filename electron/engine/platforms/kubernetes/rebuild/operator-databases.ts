@@ -51,7 +51,10 @@ export function cloudNativePgVersions(
   if (plugin !== undefined) spec['plugins'] = plugins.filter((one) => one !== plugin);
   for (const storage of ['storage', 'walStorage'].flatMap((field) => recordsAt(spec, field)))
     storage['storageClass'] = storageClasses.get(textAt(storage, 'storageClass') ?? '') ?? storage['storageClass'];
-  spec['bootstrap'] = { initdb: application };
+  const [options] = recordsAt(spec, 'bootstrap', 'initdb');
+  // These would connect to another server, or fill the database, which then would not count as empty.
+  removeFields(options, 'import', 'postInitApplicationSQL', 'postInitApplicationSQLRefs');
+  spec['bootstrap'] = { initdb: { ...options, ...application } };
   const serverName = textAt(store, 'serverName') ?? textAt(plugin, 'parameters', 'serverName') ?? nameOf(stored);
   const ofPlugin = plugin && {
     plugin: {

@@ -55,11 +55,13 @@ const WORKLOADS = [
 /** A quota may lack room for the temporary pods, and a webhook refuses everything while its server is down. */
 const LAST =
   /^(?:Ingress|HorizontalPodAutoscaler|PodDisruptionBudget|ResourceQuota|APIService|\w+WebhookConfiguration)$/u;
-/** The pods of a restore may refer to these. */
-const EARLY_CUSTOM = /^(?:objectstore\.barmancloud\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
+/** The pods of a restore, or an operator's database, may refer to these. */
+const EARLY_CUSTOM =
+  /^(?:objectstore\.barmancloud\.cnpg\.io|imagecatalog\.postgresql\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
 const HELD_GROUPS = [
   // These would sync from Git, start workers, request certificates or replace the restored Secrets.
   'fluxcd.io',
+  'fluxcd.controlplane.io',
   'keda.sh',
   'cert-manager.io',
   'external-secrets.io',
@@ -79,7 +81,7 @@ const HELD_GROUPS = [
   'crossplane.io',
   'upbound.io',
 ];
-const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$/u;
+const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$|^HelmChart$/u;
 
 export const isWorkloadKind = ({ api_version, kind }: Pick<Entry, 'api_version' | 'kind'>): boolean =>
   WORKLOADS.includes(kind) && isBuiltInGroup(groupOf(api_version));
@@ -95,6 +97,8 @@ function clusterPhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
   const { kind, served_by: servers = [] } = entry;
   if (entry.namespace !== undefined) return 'kube-system';
   if (kind === 'CustomResourceDefinition') return 'cluster-first';
+  // The operator does not start a database before its catalogue exists.
+  if (kind === 'ClusterImageCatalog' && namespaceOf(snapshot).operator_databases.length > 0) return 'config';
   // Without its server, a webhook or an APIService would make requests fail in every namespace.
   const paused = pausedServices(snapshot, settings);
   const isOff = (id: string): boolean => paused.includes(id) || Object.hasOwn(settings.exclude ?? {}, id);
@@ -109,7 +113,7 @@ export const listHoldBack = ({ values = {} }: Pick<Rules, 'values'>): string[] =
     .split(/[\s,]+/u)
     .filter(Boolean);
 
-export const isNamedIn = (names: readonly string[], { id }: Entry): boolean =>
+export const isNamedIn = (names: readonly string[], { id }: Pick<Entry, 'id'>): boolean =>
   names.includes(id.toLowerCase()) || names.includes(typeOfId(id));
 
 /** The steps that restore data need the other objects. */

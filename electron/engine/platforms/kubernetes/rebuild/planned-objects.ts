@@ -8,7 +8,6 @@ import {
   outsideTypeOf,
   readNamespace,
   type StoredObject,
-  type StoredRelease,
 } from '../../../snapshots/store/kubernetes-files.ts';
 import { parseHostMap, parsePairs, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
@@ -50,12 +49,12 @@ export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): Plan
 export async function planObjects(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
   const snapshot = context.snapshot();
   const { settings, isLive } = context;
-  const { objects, releases } = readNamespace(namespaceOf(snapshot), await context.open());
+  const namespace = readNamespace(namespaceOf(snapshot), await context.open());
   const paused = pausedServices(snapshot, settings);
   const rank = ({ kind }: Entry): number => FIRST_KINDS.indexOf(kind) + 1 || FIRST_KINDS.length + 1;
   const renamer = new NamespaceRenamer(context);
   const localise = localiser(context, renamer);
-  return [...objects, ...(await findRenderedOnly(context, objects, releases, hasCluster))]
+  return [...namespace.objects, ...(await findRenderedOnly(context, namespace, hasCluster))]
     .filter(({ content }) => content.metadata.labels?.[TEMPORARY_LABEL] === undefined)
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ content: stored, ...entry }) => {
@@ -88,19 +87,13 @@ export function localiser(context: ClusterContext, renamer = new NamespaceRename
     renamer.inText(replaceAddresses(Object.keys(ofSandbox).length === 0 ? text : withoutRequiredTls(text), map));
 }
 
-/**
- * Returns the objects of the releases that were not read from production, such as those outside the namespace. Workloads
- * are left out, because the snapshot has no images for them, and a Job among them has finished.
- */
-async function findRenderedOnly(
-  context: ClusterContext,
-  stored: readonly StoredObject[],
-  releases: readonly StoredRelease[],
-  hasCluster: boolean,
-): Promise<StoredObject[]> {
+type StoredNamespace = ReturnType<typeof readNamespace>;
+
+/** Returns the objects of the releases that were not read from production, such as those outside the namespace. */
+export function listRenderedOnly(context: ClusterContext, { objects, releases }: StoredNamespace) {
   const { namespace } = namespaceOf(context.snapshot());
-  const known = new Set(stored.map(({ id }) => id));
-  const missing = releases.flatMap(({ name: release, record }) =>
+  const known = new Set(objects.map(({ id }) => id));
+  return releases.flatMap(({ name: release, record }) =>
     parseDocuments(record.manifest)
       .documents.flatMap((document) =>
         textAt(document, 'kind') === 'List' ? recordsAt(document, 'items') : [document],
@@ -109,18 +102,30 @@ async function findRenderedOnly(
       .filter(
         (content) => !known.has(idOf(content)) && (textAt(content, 'metadata', 'namespace') ?? namespace) === namespace,
       )
-      .map((content) => ({ release, content, api_version: content.apiVersion, kind: content.kind }))
-      .filter((one) => !isWorkloadKind(one) && !['Namespace', 'PersistentVolumeClaim'].includes(one.kind)),
+      .map((content) => {
+        fieldsAt(content, 'metadata', 'labels')['app.kubernetes.io/managed-by'] = 'Helm';
+        Object.assign(fieldsAt(content, 'metadata', 'annotations'), {
+          'meta.helm.sh/release-name': release,
+          [RELEASE_NAMESPACE]: namespace,
+        });
+        return { release, content, api_version: content.apiVersion, kind: content.kind };
+      }),
+  );
+}
+
+/** Workloads are left out, because the snapshot has no images for them, and a Job among them has finished. */
+async function findRenderedOnly(
+  context: ClusterContext,
+  stored: StoredNamespace,
+  hasCluster: boolean,
+): Promise<StoredObject[]> {
+  const missing = listRenderedOnly(context, stored).filter(
+    (one) => !isWorkloadKind(one) && !['Namespace', 'PersistentVolumeClaim'].includes(one.kind),
   );
   const resources = missing.length === 0 || !hasCluster ? [] : await new Cluster(context).resources();
   return missing.flatMap(({ content, ...one }) => {
     const resource = findResource(resources, one.api_version, one.kind);
     if (resource === undefined && hasCluster) return [];
-    fieldsAt(content, 'metadata', 'labels')['app.kubernetes.io/managed-by'] = 'Helm';
-    Object.assign(fieldsAt(content, 'metadata', 'annotations'), {
-      'meta.helm.sh/release-name': one.release,
-      [RELEASE_NAMESPACE]: namespace,
-    });
     return {
       ...one,
       content,
@@ -132,7 +137,10 @@ async function findRenderedOnly(
   });
 }
 
-function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: ClusterContext): void {
+export function adaptNamespace(
+  { content, kind }: Pick<PlannedObject, 'content' | 'kind'>,
+  { snapshot, args }: ClusterContext,
+): void {
   const old = namespaceOf(snapshot()).namespace;
   const now = args.namespace;
   const metadata = fieldsAt(content, 'metadata');

@@ -22,6 +22,7 @@ import { testPulls } from './wait-for-nodes.ts';
 import { confineController } from './confine-controller.ts';
 import { withImageServer } from './serve-images.ts';
 import type { Runners } from '../../../rebuild/task.ts';
+import { keepJobsFinished } from './history.ts';
 
 export const KUBERNETES: PlatformRebuild = {
   tasks: {
@@ -35,6 +36,7 @@ export const KUBERNETES: PlatformRebuild = {
     'cluster-remove': removeObstacles,
     'cluster-pull': testPulls,
     'cluster-stopped': applyStopped,
+    'cluster-finished-jobs': keepJobsFinished,
     'cluster-start-database': withImageServer(startDatabase),
     'cluster-operators': requireOperatorDatabases,
     'cluster-filled': requireData,

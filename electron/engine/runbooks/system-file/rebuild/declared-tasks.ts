@@ -179,6 +179,7 @@ const CLUSTER = {
   'cluster-system-roles': { args: Objects, printed: 'steps' },
   'cluster-remove': { args: Objects, printed: 'never' },
   'cluster-pull': { args: Objects, printed: 'never' },
+  'cluster-finished-jobs': { args: Objects, printed: 'never' },
   'cluster-stopped': { args: Objects, printed: 'steps' },
   'cluster-start-database': { args: ClusterArgs.extend({ servers: Text }), printed: 'steps' },
   'cluster-operators': { args: Objects, printed: 'never' },

@@ -11,6 +11,7 @@ import {
 } from '../../../../../electron/engine/platforms/kubernetes/read/describe-namespace.ts';
 import { LiveObject } from '../../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
 import type { NamespaceListing } from '../../../../../electron/engine/platforms/kubernetes/read/list-namespace.ts';
+import type { ReadInPod } from '../../../../../electron/engine/platforms/kubernetes/read/running-values.ts';
 
 const fixture = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../../../fixtures/kubernetes/${name}.json`, import.meta.url), 'utf8'));
@@ -50,9 +51,13 @@ const registryStandIn: ResolveImages = async (wanted, { platform }) => {
   };
 };
 
-export async function readCaptured(changes: Partial<NamespaceListing> = {}, more: Partial<KubernetesSettings> = {}) {
+export async function readCaptured(
+  changes: Partial<NamespaceListing> = {},
+  more: Partial<KubernetesSettings> = {},
+  readInPod?: ReadInPod,
+) {
   const settings = { kubernetes: 'shop', on: 'cluster', ...more };
-  const reading = await describeNamespace({ ...CAPTURED, ...changes }, settings, registryStandIn);
+  const reading = await describeNamespace({ ...CAPTURED, ...changes }, settings, registryStandIn, readInPod);
   const deployment = Deployment.parse(reading.deployment);
   const runtime = KubernetesNamespace.parse(deployment.runtime);
   const { objects, releases } = readNamespace(runtime, reading);

@@ -127,6 +127,24 @@ it('reads the same with the read-only role, and reports each change', SLOW, asyn
     expect(metrics).toContain(`${state}} 1`);
 });
 
+it('stores the key that the pods run with, if it may enter them', SLOW, async () => {
+  const running = await shop.kubectl([
+    'exec',
+    'deployment/web',
+    '--container=web',
+    '--',
+    'sh',
+    '-c',
+    'sleep 1; printf %s "$APP_KEY"',
+  ]);
+  await shop.setMasterKey('a made-up key that no pod has');
+  const { deployment, values, files } = await read('prod', { exec: true });
+  expect(deployment.gaps).toMatchObject([{ prerequisite: 'keys', severity: 'warn' }]);
+  expect(values.secrets['shop-secrets/APP_KEY']?.value).toBe(running);
+  expect(String(files.find(({ path }) => path.endsWith('/shop-secrets.json'))?.content)).toContain(btoa(running));
+  expect((await read('prod')).deployment.gaps).toMatchObject([{ prerequisite: 'keys', severity: 'unknown' }]);
+});
+
 it('reports an API group that does not answer, and an expired login', SLOW, async () => {
   const service = { name: 'missing', namespace: 'shop' };
   await cluster.apply({

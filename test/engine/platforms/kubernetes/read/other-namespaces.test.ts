@@ -216,6 +216,20 @@ describe('the inventory', () => {
     expect(ids).toEqual(['namespace/kube-system', 'deployment/sealed-secrets', 'secret/sealing-key']);
   });
 
+  it("reports the claim and the settings of k3s's Traefik", () => {
+    const ofRelease = { annotations: { 'meta.helm.sh/release-name': 'traefik' } };
+    const template = podTemplate('traefik', { image: 'rancher/mirrored-library-traefik:3.5.1' });
+    const objects = [
+      liveObject('Deployment apps/v1', 'traefik', { spec: { template } }, ofRelease),
+      liveObject('PersistentVolumeClaim', 'traefik', {}, ofRelease),
+      liveObject('HelmChartConfig helm.cattle.io/v1', 'traefik'),
+    ];
+    expect(itemsOfNamespace({ name: 'kube-system', objects, isComplete: true }, [])).toMatchObject([
+      { id: 'object:kube-system/persistentvolumeclaim/traefik', is_os: false },
+      { id: 'object:kube-system/helmchartconfig.helm.cattle.io/traefik', is_os: false },
+    ]);
+  });
+
   it('offers a namespace without workloads, but does not let a system lose them unnoticed', async () => {
     const objects = [liveObject('PersistentVolumeClaim', 'archive')];
     expect(candidateOf({ name: 'old', objects, isComplete: true })?.settings).toMatchObject({

@@ -28,6 +28,7 @@ import { containersOf, podSpecOf } from '../../../../../electron/engine/platform
 import { judgeApis } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
 import type { ClusterContext } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
 import { parseTaskArgs } from '../../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { objectIdOf } from '../../../../../electron/engine/snapshots/store/kubernetes-files.ts';
 
 useCheapScryptStandIn();
 
@@ -155,10 +156,20 @@ describe('the objects of a rebuild', () => {
     ['elbv2.k8s.aws/v1beta1', 'TargetGroupBinding', 'held'],
     ['rds.services.k8s.aws/v1alpha1', 'DBInstance', 'held'],
     ['external-secrets.io/v1', 'ExternalSecret', 'held'],
+    ['helm.cattle.io/v1', 'HelmChart', 'held'],
+    ['fluxcd.controlplane.io/v1', 'FluxInstance', 'held'],
+    ['postgresql.cnpg.io/v1', 'ImageCatalog', 'config'],
     ['postgresql.cnpg.io/v1', 'Cluster', 'database'],
     ['monitoring.coreos.com/v1', 'ServiceMonitor', 'custom'],
   ])('put %s %s in the phase %s, also if only a Helm manifest has it', (api_version, kind, phase) => {
-    const entry = { id: 'unread/one', api_version, kind, name: 'one', release: 'shop', is_cluster_wide: false };
+    const entry = {
+      id: objectIdOf(api_version, kind, 'one'),
+      api_version,
+      kind,
+      name: 'one',
+      release: 'shop',
+      is_cluster_wide: false,
+    };
     expect(phaseOf(entry, { snapshot, settings, isLive: true })).toBe(phase);
   });
 
@@ -199,6 +210,13 @@ describe("an operator's database", () => {
       bootstrap: { recovery: { source: 'origin', database: 'shop', owner: 'shop' } },
       externalClusters: [{ name: 'origin', barmanObjectStore: { ...store, serverName: 'pg' } }],
     });
+  });
+
+  it('keeps its locale when it is created empty, and imports nothing', () => {
+    const stored = { spec: { bootstrap: { initdb: { localeCollate: 'de_DE', import: { type: 'monolith' } } } } };
+    expect(cloudNativePgVersions(stored, new Map()).empty).toEqual([
+      { spec: { bootstrap: { initdb: { localeCollate: 'de_DE' } } } },
+    ]);
   });
 
   it("is recovered to the run's point in time", async () => {

@@ -38,6 +38,7 @@ import { clusterRequirements } from '../../../../runbooks/system-file/platforms/
 import { findProviders } from '../../../../snapshots/links/cluster-providers.ts';
 import { baselineText } from '../../baseline-text.ts';
 import type { PlannedObject } from '../../../../platforms/kubernetes/rebuild/phases.ts';
+import { planHistory } from '../../../../platforms/kubernetes/rebuild/history.ts';
 
 type Select = (planned: PlannedObject[], context: ClusterContext) => Fields[] | Promise<Fields[]>;
 
@@ -167,6 +168,7 @@ export class ClusterSteps implements SiteSteps {
           ...contentsOf(config),
           // They are compressed, so nothing can be filled in later.
           ...(await releaseSecrets(clusterContext(this.#rebuild, open, false))),
+          ...(await planHistory(clusterContext(this.#rebuild, open, false))),
           ...contentsOf(inPhase(planned, 'claim')),
           ...contentsOf(inPhase(planned, 'workload').filter(canStop)).map(asStopped),
         ];

@@ -115,19 +115,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     there(['kubectl', 'delete', 'pods', `--selector=${TEMPORARY_LABEL}=${purpose}`]);
   return {
     describe: () => findDatabaseHosts(site),
-    loadImages: (which) => [
-      {
-        title: 'Push the images, unless this laptop serves them',
-        run: ['xargs', '-0', ...PUSH],
-        by_hand:
-          'For each image, the input is its folder as dir:FOLDER, and docker://{{registry}}/PATH:TAG. The folder has the original manifests and blobs from {{data_dir}}/snapshots/images.',
-        ...task('cluster-push', { ...args, which, servers, registry: '{{registry}}' }),
-        ...taskCaptures({
-          [`pinned_${which}`]: 'string',
-          ...(which === 'database' ? { tool_image: 'string', probe_image: 'string', image_server: 'string' } : {}),
-        }),
-      },
-    ],
+    loadImages: (which) => [pushImages({ ...args, which, servers, registry: '{{registry}}' })],
     install: () => [
       ...(placer.resolver.isRehearsal
         ? [
@@ -191,6 +179,12 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
           ...(hasSnapshots(site) ? { operator_snapshots: 'string' } : {}),
         }),
       },
+      {
+        title: 'Keep the finished Jobs from running again',
+        run: there([...APPLY, '--field-manager=blackstart'], true),
+        by_hand: 'The input is spec.completions or spec.suspend of each Job with the annotation blackstart/finished.',
+        ...own('cluster-finished-jobs'),
+      },
     ],
     startDatabase: () => [
       apply(
@@ -223,6 +217,20 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         'The input is the remaining objects, except those of GitOps controllers, ACME clients and backup schedules.',
       ),
     ],
+  };
+}
+
+function pushImages(args: TaskArgs['cluster-push']): StepAction {
+  return {
+    title: 'Push the images, unless this laptop serves them',
+    run: ['xargs', '-0', ...PUSH],
+    by_hand:
+      'For each image, the input is its folder as dir:FOLDER, and docker://{{registry}}/PATH:TAG. The folder has the original manifests and blobs from {{data_dir}}/snapshots/images.',
+    ...task('cluster-push', args),
+    ...taskCaptures({
+      [`pinned_${args.which}`]: 'string',
+      ...(args.which === 'database' ? { tool_image: 'string', probe_image: 'string', image_server: 'string' } : {}),
+    }),
   };
 }
 
