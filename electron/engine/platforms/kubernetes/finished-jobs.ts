@@ -2,7 +2,7 @@
 import { entriesAt, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
 import type { KubernetesObject } from '../../snapshots/store/kubernetes-files.ts';
 
-const FINISHED_MARK = 'blackstart/finished';
+export const FINISHED_MARK = 'blackstart/finished';
 
 /** A Job that expires is meant to run with each deployment. */
 export const isLastingJob = ({ apiVersion, kind, spec }: KubernetesObject): boolean =>

@@ -50,8 +50,8 @@ export async function expectDeploymentsToWork(shop: HelmShop, cluster: Cluster, 
   writeFileSync(join(chart, 'templates', 'more.yaml'), inChart(shop));
   await helm('upgrade', 'shop', chart, '--reuse-values');
   const states = '{range .items[*]}{.metadata.name} {.metadata.generation} {.status.conditions[-1].type},{end}';
-  expect(await get('jobs', states)).toBe('import 1 Complete,migrate 1 Complete,seed 1 Suspended,');
-  expect(await get('pods', '{.items[*].metadata.labels.job-name}')).toBe('');
+  expect.soft(await get('jobs', states)).toBe('import 1 Complete,migrate 1 Complete,seed 1 Suspended,');
+  expect.soft(await get('pods', '{.items[*].metadata.labels.job-name}')).toBe('');
 
   // The chart still names the lost registry, and the rebuilt history does not.
   await helm('rollback', 'shop', '1');

@@ -1,7 +1,7 @@
 /** Recreates finished Jobs and earlier Helm revisions, so that the next deployment or rollback behaves as in production. */
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { KubernetesObject, readNamespace } from '../../../snapshots/store/kubernetes-files.ts';
-import { asFinished, isLastingJob, stopFieldOf } from '../finished-jobs.ts';
+import { asFinished, FINISHED_MARK, isLastingJob, stopFieldOf } from '../finished-jobs.ts';
 import { decodeRecord } from '../read/helm-releases.ts';
 import { apply } from './apply.ts';
 import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
@@ -57,7 +57,7 @@ export const keepJobsFinished: ClusterTask = async (context) => {
     jobs.map((job) => ({
       apiVersion: 'batch/v1',
       kind: 'Job',
-      metadata: { name: nameOf(job) },
+      metadata: { name: nameOf(job), annotations: { [FINISHED_MARK]: 'true' } },
       spec: stopFieldOf(job),
     })),
   );

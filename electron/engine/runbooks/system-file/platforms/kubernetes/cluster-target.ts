@@ -181,7 +181,8 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
       },
       {
         title: 'Keep the finished Jobs from running again',
-        run: there([...APPLY, '--field-manager=blackstart'], true),
+        // kubectl's own validation refuses a partial object in a list.
+        run: there([...APPLY, '--field-manager=blackstart', '--validate=false'], true),
         by_hand: 'The input is spec.completions or spec.suspend of each Job with the annotation blackstart/finished.',
         ...own('cluster-finished-jobs'),
       },
