@@ -105,8 +105,7 @@ export const applyConfig: ClusterTask = async (context) => {
   );
   const objects = [...contentsOf(others), ...(await releaseSecrets(context))];
   await keepReplacedObjects(context, objects);
-  const history = await listMissingHistory(context);
-  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects, ...history]);
+  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects]);
   return {};
 };
 
@@ -130,7 +129,14 @@ export const applyStopped: ClusterTask = async (context) => {
   const workloads = inPhase(planned, 'workload');
   const { secrets, instructions } = prepareOperatorDatabases(context, planned);
   const claims = await listNewClaims(context, inPhase(planned, 'claim'));
-  await applyAndList(context, [...secrets, ...claims, ...contentsOf(workloads.filter(canStop)).map(asStopped)]);
+  // Helm's records need the image names, which are only known after the pull test.
+  const history = [...(await releaseSecrets(context)), ...(await listMissingHistory(context))];
+  await applyAndList(context, [
+    ...secrets,
+    ...history,
+    ...claims,
+    ...contentsOf(workloads.filter(canStop)).map(asStopped),
+  ]);
   const problem = await waitUntilGone(
     context,
     workloads.map(({ id }) => id),

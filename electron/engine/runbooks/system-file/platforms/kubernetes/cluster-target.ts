@@ -172,7 +172,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         ...apply(
           'Create the claims, and apply the workloads without starting them',
           'cluster-stopped',
-          'The input is the claims with their new classes, and the workloads with no replicas or suspended. Wait until none has a pod.',
+          'The input is the Helm history, the finished Jobs, the claims with their new classes, and the workloads with no replicas or suspended. Wait until none has a pod.',
         ),
         ...taskCaptures({
           operator_instructions: 'string',
