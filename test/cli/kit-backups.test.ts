@@ -1,4 +1,4 @@
-// @needs age, restic, borg, rclone
+// @needs age, restic, borg, rclone, root, sqlite3
 /** Packs a kit with backups of several kinds, deletes the originals, and restores them on another laptop. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -24,6 +24,7 @@ import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
 import { recordNewSite } from '../../electron/engine/recovery/incident/new-sites.ts';
 import { openFolder } from '../support/till.ts';
+import { finishScript, RUN_STEP, runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -144,24 +145,42 @@ it('copies the latest backups with their time, and none in plain text', async ()
   expect(copyOf('remote')?.made_at).toBe('2026-03-04T05:06:07.000Z');
 });
 
-it('can be read with the commands of its README and its plan, which leave nothing behind', async () => {
-  const [, steps = ''] = readFileSync(join(drive, 'README.txt'), 'utf8').split('set KIT to');
-  const [work, ram, ...commands] = steps.match(/(?<=^ {2})[^#].*$/gmu) ?? [];
-  const squeeze = (text: string): string => text.replace(/\\\n|\s/gu, '');
-  const plan = readFileSync(join(drive, KIT_PATHS.plan), 'utf8').replaceAll('&#x26;', '&').replaceAll('&#x3C;', '<');
-  expect(commands.filter((command) => !squeeze(plan).includes(squeeze(command)))).toEqual([]);
-  const cleanUp = commands.pop();
-  const read =
-    'for f in */plain.tar */shop-*T02:00:00Z.tar; do tar -xOf "$f" ./orders.txt; done; echo "$PWD"; echo "$KEY"';
-  const script = [work, ram, 'cat >"$KEY"', ...commands, read, cleanUp].join('\n');
-  const env = { PATH: process.env['PATH'], HOME: first.home, KIT: drive };
-  const lines = execFileSync('bash', ['-ec', script], { cwd: drive, env, input: SAMPLE_KEY, encoding: 'utf8' })
-    .trim()
-    .split('\n');
-  expect(lines.slice(-4, -2)).toEqual([ORDER, ORDER]);
-  expect(lines.filter((path) => existsSync(path))).toEqual([]);
-  expect([...filesWith(first.home, ORDER), ...filesWith(first.home, SAMPLE_KEY)]).toEqual([]);
+it("is restored by the kit's script, which resumes, and leaves nothing behind", async () => {
+  onTestFinished(() => void shell('find . -mindepth 1 -delete', live));
+  let asked = 0;
+  const answers = {
+    COPY_OF_: 'kit',
+    BACKUP_CHAIN: (output: string) =>
+      output
+        .match(/\/var\/tmp\/\S+\.tar$/gmu)
+        ?.slice(-2)
+        .join() ?? '',
+    BACKUP_RESTIC: 'latest',
+    BACKUP_: 'first',
+    FOLDER: (output: string) => output.match(/^(?:shop-[a-z]+|\S+COPY_OF_PLAIN)$/gmu)?.at(-1) ?? '',
+    [RUN_STEP]: () => (++asked === 2 ? 'quit' : 'yes'),
+  };
+  const operator = { args: ['shop-restore'], answers, env: { BORG_RELOCATED_REPO_ACCESS_IS_OK: 'yes' } };
+  expect((await runScript(drive, operator)).output).toContain('The recovery is not complete.');
+  const { output, home } = await finishScript(drive, operator);
+  expect(output).not.toContain('Restore dated');
+  for (const name of FOLDERS.filter((one) => one !== 'sealed'))
+    expect(readFileSync(join(live, name, 'orders.txt'), 'utf8')).toContain(ORDER);
+  expect(existsSync(join(live, 'chain/later.txt'))).toBe(true);
+  expect(filesWith(home, ORDER)).toEqual([]);
   await runWell(first, 'kit', 'verify', drive);
+}, 120_000);
+
+it.each([
+  ['rebuild/backups.txt', 'These files are corrupt'],
+  ['MANIFEST', 'Run its files as root anyway?'],
+])('makes the script stop before it asks for the key, if %s was changed', async (name, question) => {
+  const original = readFileSync(join(drive, name), 'utf8');
+  onTestFinished(() => writeFileSync(join(drive, name), original));
+  writeFileSync(join(drive, name), original.replace('2', '3'));
+  const { prompts } = await runScript(drive, { args: ['shop-restore'], answers: {} });
+  expect(prompts.at(-1)).toContain(question);
+  expect(prompts).not.toContain('Key');
 });
 
 it('replaces old and corrupt copies, but no copy with a corrupt or missing backup', async () => {

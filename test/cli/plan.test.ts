@@ -1,5 +1,6 @@
 // @integration
 /** Tests the recovery plan on the command line: its content, and when its printed copy is out of date. */
+import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -115,12 +116,12 @@ describe('the plan', () => {
   it('has the real parameter values, and escapes user text', () => {
     for (const text of [
       'Disaster recovery plan: Åcme & Söhne',
-      `8. ${SHOP_TITLE}`,
+      SHOP_TITLE,
       'Nina Berg (+44 1632 960201)',
       'ليلى حداد, Hosting <i>& Co</i>',
       's3://acme-backups/shop/uploads-*.tar.gz.age, endpoint https://s3.example.com',
       'sftp://wiki@nas.example.com/wiki',
-      'Open the start page. <script>alert(1)</script>',
+      'rotate the passwords',
     ])
       expect(plan.text).toContain(text);
     expect(plan.html).not.toMatch(/<script|<i>&/u);
@@ -128,8 +129,7 @@ describe('the plan', () => {
   });
 
   it('has no placeholder, secret, generated SQL or file of the laptop', () => {
-    // A command is checked as the shell reads it, without its line continuations.
-    const text = plan.text.replace(/'\\\n'|\\\n/gu, '');
+    const { text } = plan;
     expect(
       text.match(/.*(?:\{\{(?!\s*(?:\.|json|range|end|index))|‹|\bTODO\b|<[a-z_-]+>(?!alert|"|&)).*/gu),
     ).toBeNull();
@@ -162,16 +162,6 @@ describe('the plan', () => {
     const [first] = plan.text.split('Device key fingerprint');
     expect(first).toMatch(/s3:\/\/acme-backups.*outside this laptop: pages of Wiki.*SSH key.*Recover from a kit/su);
     expect(first).toMatch(/checkpoint: \d+ \(QR code\)\n$/u);
-  });
-
-  it('numbers and ends each procedure, and marks its point of no return', () => {
-    const procedures = [...plan.text.matchAll(/^Procedure (\w+):.*?^End of procedure \1\. Stop here\./gmsu)];
-    expect(procedures.map(([, number]) => number)).toEqual(['7A', '7B', '8A', '8B', '9A']);
-    for (const [text, number] of procedures) {
-      const length = Number(/, (\d+) steps?\./u.exec(text)?.[1]);
-      expect(text.match(/^\w+\.\d+(?= {2})/gmu)).toEqual(Array.from({ length }, (_, at) => `${number}.${at + 1}`));
-    }
-    expect(plan.text).toMatch(/no return is step (8B\.\d+)\..*\n\1 {2}Restore[^\n]*\nPoint of no return/su);
   });
 });
 
@@ -254,7 +244,8 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
     expect(text).toContain('In the kit (secrets/wiki/token.age)');
     expect(text).toContain('No key shares open kit 1');
     expect(text).toContain(`Plan ID ${saved.id}`);
-    expect(text).toContain('Set COPY_OF_PAGES to a folder with a copy of pages-*.tar');
+    const script = readFileSync(join(own.folder, 'usb', /^sha256sum (.+)/mu.exec(text)?.[1] ?? ''));
+    expect(text.replaceAll(' ', '')).toContain(hash('sha256', script));
     expect(text).not.toContain(own.folder);
     expect(text).not.toContain('install-linux.sh');
   }

@@ -1,7 +1,6 @@
 // @integration
 // @needs age
 /** Tests the status, settings, key consent and kit of a stored server. Nothing connects to a host. */
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -13,7 +12,6 @@ import { listWithoutAccess } from '../../electron/engine/features/nightly/view-n
 import { listStoredLayers } from '../../electron/engine/snapshots/store/layer-images.ts';
 import { removeSnapshots } from '../../electron/engine/snapshots/store/retention.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
-import { flatSteps, stepsIn } from '../support/printed-steps.ts';
 import { addSampleProject, addSampleServer, sampleServer, SERVER_FILES, SHADOW } from '../support/sample-server.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { bareLaptop, freshLaptop, pack } from '../support/second-laptop.ts';
@@ -109,35 +107,17 @@ it('carries every layer to a second laptop, whose retention keeps the shared one
   expect(layers.filter(({ path }) => !existsSync(path)).map(({ name }) => name)).toEqual(['nginx']);
 });
 
-/** The laptop's home folder stands in for /root on the new server. */
-function unpack(): string {
-  const script = `. "$R"/functions.sh; on() { shift; "\${@/#?root/$HOME}"; }; unpack_server`;
-  const env = {
-    PATH: process.env['PATH'],
-    HOME: first.home,
-    KIT: kit,
-    KEY: keyFile,
-    R: join(kit, 'rebuild/office/office-rebuild'),
-  };
-  return execFileSync('bash', ['-c', script], { env, encoding: 'utf8', stdio: 'pipe' });
-}
-
-it('prints the merge as the only gap, and unpacks the layers with stock tools', () => {
-  const steps = flatSteps(stepsIn(join(first.folder, 'office'), first.data).procedures[0]);
-  expect(steps.filter(({ isGap }) => isGap).map((step) => step.text.join())).toEqual([
-    expect.stringContaining('Only Blackstart can merge'),
-  ]);
-  expect(steps.map(({ title }) => title)).toContain('Change the DNS records');
-  expect(unpack()).toBe('Unpacked.\n');
-  for (const [path, content] of Object.entries({ ...SERVER_FILES, '/etc/shadow': SHADOW }))
-    expect(readFileSync(join(first.home, 'production', path), 'utf8')).toBe(content);
+it('has commands for every step of the merge', () => {
+  expect(readFileSync(join(kit, 'recover-office.invalid.sh'), 'utf8')).toMatch(
+    /require_key_login.*merge_software.*merge_settings/su,
+  );
+  expect(readFileSync(join(kit, 'recovery-plan.html'), 'utf8')).not.toContain('has no commands');
 });
 
 it('reports a layer that the kit or the laptop has lost', async () => {
   expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 0 });
   for (const folder of [kit, first.data]) rmSync(layersIn(folder).at(-1)?.path ?? '');
   expect(await first.run('kit', 'verify', kit, ...TRUST)).toMatchObject({ status: 1 });
-  expect(unpack).toThrow('age');
   expect(JSON.stringify(await pack(first, kit))).toContain("The copy of the server's settings has a missing layer");
 });
 

@@ -54,8 +54,7 @@ it('the command line prints numbered pages, without gaps or repeated custodians'
   for (const [index, page] of pages.entries()) expect(page).toContain(`Page ${index + 1} of ${pages.length}`);
   for (const page of pages.slice(0, -1)) expect(page.match(/^.*\S/gmu)?.length).toBeGreaterThan(25);
   expect(pages.join('').match(/Share 3 +Aylin Kaya/gu)).toHaveLength(1);
-  // A line that the layout wrapped would end without the shell's continuation.
-  expect(pages.join('')).not.toMatch(/^\s*\\$/mu);
+  expect(pages.length).toBeLessThanOrEqual(6);
 });
 
 it('the start page reports an outdated plan, and the kit page saves a new one', async () => {

@@ -1,12 +1,10 @@
-// @needs hosts, postgres, mariadb, redis, sqlite3, conda, docker, age, ssss, skopeo, shellcheck
-/** One project with a real database of each engine is rebuilt by a run, and again by the printed steps. */
+// @needs hosts, postgres, mariadb, redis, sqlite3, conda, docker, age, skopeo
+/** One project with a real database of each engine is rebuilt by a run, and again by the kit's script. */
 import { statSync, truncateSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DatabaseId } from '../../electron/contract/databases.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
-import type { PrintedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
-import { firstSteps, lastSteps } from '../../electron/engine/features/printed-steps/shared-steps.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { laptopFor, troubleOf } from '../support/hosts/laptop.ts';
@@ -20,12 +18,11 @@ import {
 } from '../support/hosts/projects/depot.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { installMongoDb } from '../support/mongodb.ts';
-import { flatSteps, followSteps, shellCheck, stepsIn } from '../support/printed-steps.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
-import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
+import { lastListed, runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -65,51 +62,33 @@ it(
 
     const kit = join(lab.folder, 'kit');
     await laptop.run('kit', 'pack', kit, '--no-program');
-    expect.soft(shellCheck(join(kit, 'rebuild'))).toBe('');
-    const [procedure] = stepsIn(laptop.folder, laptop.data).procedures;
-    const steps = flatSteps(procedure);
-    const backups = ['orders', 'stock', 'notes', 'carts', 'chat', 'site'].map(
-      (name) => [`BACKUP_${name.toUpperCase()}`, `$(ls ${laptop.nas}/${name}-*)`] as const,
-    );
     const [byRun, byPlan] = await Promise.all([
       lab.startHost({ engine: 'docker' }),
       lab.startHost({ engine: 'docker' }),
     ]);
-    const follow = (own: readonly PrintedStep[], isPasted: boolean) =>
-      followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
-        folder: lab.folder,
-        env: { SSH_OPTIONS: `-F ${lab.sshConfig}` },
-        typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
-        values: { KIT: kit, SERVER: `root@${byPlan.address}`, ADDRESS: byPlan.address, ...Object.fromEntries(backups) },
-        isPasted,
-      });
-    const [run, printed] = await Promise.all([laptop.rebuildOn(byRun), follow(steps, false)]);
+    const answers = { SERVER: byPlan.url, ADDRESS: byPlan.address, BACKUP_: lastListed };
+    const [run, printed] = await Promise.all([
+      laptop.rebuildOn(byRun),
+      runScript(kit, { answers, env: { SSH_OPTIONS: `-F ${lab.sshConfig}` } }),
+    ]);
     expect.soft(printed.isDone, printed.output).toBe(true);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect.soft(run.coverage?.comparison).toMatchObject({ has_baseline: true, not_ready: [], at_risk: [] });
-    for (const host of [byRun, byPlan]) {
-      await expectItems(host, 1);
-      await addItem(host, 'compass');
-    }
+    for (const host of [byRun, byPlan]) await expectItems(host, 1);
+    await byPlan.destroy();
+    await addItem(byRun, 'compass');
 
     for (const dump of dumps) truncateSync(dump, Math.floor(statSync(dump).size * 0.7));
-    const restores = steps.filter(({ title }) => title.startsWith('Restore the'));
-    const [failed, pasted] = await Promise.all([
-      laptop.rebuildOn(
-        byRun,
-        '--proceed-not-ready=A test',
-        '--acknowledge-unsigned=A test',
-        '--answers',
-        laptop.write('overwrite.yaml', OVERWRITE),
-      ),
-      follow([...(procedure?.stages[0]?.steps ?? []), ...restores], true),
-    ]);
+    const failed = await laptop.rebuildOn(
+      byRun,
+      '--proceed-not-ready=A test',
+      '--acknowledge-unsigned=A test',
+      '--answers',
+      laptop.write('overwrite.yaml', OVERWRITE),
+    );
     expect.soft(troubleOf(failed)).toMatch(/^restore-[\w-]+: failed .*truncated/mu);
-    // Only the backup of the site's files is intact.
-    expect.soft(restores).toHaveLength(6);
-    expect.soft(pasted.output.match(/^The data is restored\.$/gmu), pasted.output).toHaveLength(1);
     await byRun.run('docker start $(docker ps --all --quiet)');
-    for (const host of [byRun, byPlan]) await expectItems(host, 2);
+    await expectItems(byRun, 2);
     for (const folder of [laptop.data, kit]) expect(filesWith(folder, DEPOT_PASSWORD)).toEqual([]);
   },
 );

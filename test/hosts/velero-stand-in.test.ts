@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
-import { firstSteps, lastSteps } from '../../electron/engine/features/printed-steps/shared-steps.ts';
 import {
   backUpAsVeleroStandIn,
   backupLocation,
@@ -15,12 +14,12 @@ import { type Cluster, enforceNetworkPolicy, startCluster } from '../support/hos
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { installHelmShop } from '../support/hosts/projects/helm-shop.ts';
 import { ATTACHMENT } from '../support/hosts/projects/project.ts';
-import { flatSteps, followSteps, shellCheck, stepsIn } from '../support/printed-steps.ts';
+import { shellCheck } from '../support/printed-steps.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
-import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
+import { runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -80,21 +79,14 @@ it('is not verified until a sandbox has restored it', SLOW, async () => {
   expect(status, stdout + stderr + JSON.stringify(status.prerequisites)).toMatchObject({ verdict: 'ready' });
 });
 
-it.runIf(isLongRun)('rebuilds from the printed plan', SLOW, async () => {
+it.runIf(isLongRun)("rebuilds with the kit's script", SLOW, async () => {
   const kit = join(lab.folder, 'kit');
   await laptop.run('kit', 'pack', kit, '--no-program');
   expect.soft(shellCheck(join(kit, 'rebuild'))).toBe('');
-  const steps = flatSteps(stepsIn(laptop.folder, laptop.data).procedures[0]).filter(
-    ({ title }) => !title.startsWith('Release'),
-  );
-  const untrusted = (line: string): string => (line === 'push_images' ? `${line} --dest-tls-verify=false` : line);
-  const own = steps.map((step) => ({ ...step, commands: step.commands.map(untrusted) }));
-  const { isDone, output } = await followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
-    folder: lab.folder,
+  const { isDone, output } = await runScript(kit, {
     env: dr.env,
-    typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
-    values: {
-      KIT: kit,
+    answers: {
+      PUSH_OPTION: '--dest-tls-verify=false',
       CONTEXT: 'dr',
       REGISTRY: registry,
       ADDRESS: dr.host.address,

@@ -1,4 +1,4 @@
-/** An operator who has a kit and types the printed commands into bash. Blackstart does not run. */
+/** Runs the commands of single steps, which is cheaper than packing a kit for its recovery script. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
@@ -14,20 +14,20 @@ import { loadRunbook } from './load-runbook.ts';
 import { SAMPLE_KEY } from './snapshots.ts';
 
 /** Returns the steps of the runbooks in a folder. */
-export const stepsIn = (folder: string, dataDir: string, isLost = (): boolean => false): SystemSteps =>
-  stepsOf(globSync(join(folder, '*.runbook.md')).map(loadRunbook), dataDir, isLost);
+export const stepsIn = (folder: string, dataDir: string): SystemSteps =>
+  stepsOf(globSync(join(folder, '*.runbook.md')).map(loadRunbook), dataDir);
 
-export function stepsOf(runbooks: readonly Runbook[], dataDir: string, isLost = (): boolean => false): SystemSteps {
+export function stepsOf(runbooks: readonly Runbook[], dataDir: string): SystemSteps {
   const reader = readRuns({ dataDir, clock: systemClock(), runbookDirs: [], nodePath: '', launcher: '', env: {} });
   try {
-    return systemSteps({ dataDir, journal: reader.journal, isLost }, runbooks);
+    return systemSteps({ dataDir, journal: reader.journal }, runbooks);
   } finally {
     reader.close();
   }
 }
 
 export const flatSteps = (procedure: PrintedProcedure | undefined): PrintedStep[] =>
-  procedure?.stages.flatMap(({ steps }) => steps) ?? [];
+  procedure?.stages.flatMap(({ steps }) => steps).filter(({ backup }) => backup?.isCopy !== true) ?? [];
 
 /** Writes the files of a system, without encrypting those that end in `.age`. */
 export async function writeStepFiles(kit: string, system: string, steps: SystemSteps, key = SAMPLE_KEY): Promise<void> {
@@ -37,10 +37,6 @@ export async function writeStepFiles(kit: string, system: string, steps: SystemS
     writeFileSync(path, bytes);
   }
 }
-
-/** The last step, which removes these folders, is not reached after a failure. The steps may start an SSH agent. */
-const START = `exec 2>&1; trap '[ -z "$SSH_AGENT_PID" ] || kill "$SSH_AGENT_PID"
-  case $RAM in /dev/shm/?*) rm -rf "$RAM" ;; esac; case $WORK in /var/tmp/?*) rm -rf "$WORK" ;; esac' EXIT\n`;
 
 interface Operator {
   /** The home folder is created in it. */
@@ -61,14 +57,16 @@ export async function followSteps(
 ): Promise<{ isDone: boolean; output: string; home: string }> {
   const lines = steps.flatMap(({ commands, variables }) => [
     ...commands,
-    ...variables.map(({ name }) => `${name}=${values[name] ?? `\${${name}?the test has no value}`}`),
+    ...variables
+      .filter(({ isOptional }) => isOptional !== true)
+      .map(({ name }) => `${name}=${values[name] ?? `\${${name}?the test has no value}`}`),
   ]);
   const home = mkdtempSync(join(folder, 'operator-'));
   const shown = (line: string): string => `'$ ${line.replaceAll("'", String.raw`'\''`)}'`;
   const stop = isPasted ? '' : '[ $? = 0 ] || exit 1\n';
   // `||` would turn off `set -e` inside the functions.
   const script = lines.map((line) => `printf '%s\\n' ${shown(line)}\n${line}\n${stop}`);
-  writeFileSync(join(home, 'typed.sh'), [START, ...script].join(''));
+  writeFileSync(join(home, 'typed.sh'), ['exec 2>&1\n', ...script].join(''));
   const child = spawn('bash', ['typed.sh'], {
     cwd: home,
     env: { PATH: '/usr/bin:/bin:/usr/sbin', ...env, HOME: home },

@@ -103,18 +103,16 @@ export function replayLog(
   shell: OperatorShell,
   { level, places }: OpenLevel,
   { folder, isLocal }: { folder: string; isLocal: boolean },
-): { run: string[]; text: string[]; expect: string } {
+): { run: string[]; text: string[]; expect: string; hasArchive: boolean } {
   const access = level.engine === 'pgbackrest' && isLocal ? ', which must be able to read the repository' : '';
   const text = [
-    `replay_wal runs a temporary server on this computer, as the account postgres${access}. Install the PostgreSQL server of production's major version first. If it fails, start again at rm. These commands do not restore tablespaces.`,
+    `replay_wal runs a temporary server on this computer, as the account postgres${access}. Install the PostgreSQL server of production's major version first. These commands do not restore tablespaces.`,
   ];
-  if (places.source.wal !== undefined || level.engine !== 'postgres-files')
-    text.push(
-      `It replays the whole WAL archive. To stop earlier, add a time, as in: replay_wal ${folder} '2030-01-31 02:00:00+00'`,
-    );
+  const hasArchive = places.source.wal !== undefined || level.engine !== 'postgres-files';
   return {
     run: [fromScript(shell, 'replay_wal'), folder],
     text,
+    hasArchive,
     expect:
       'The messages of the backup tool, the time of the last replayed transaction if there is one, and “The WAL is replayed.” Check that time, because recovery also ends at a WAL file that is missing.',
   };

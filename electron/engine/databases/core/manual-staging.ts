@@ -14,6 +14,7 @@ export interface ManualStaging {
    * - `DATABASE`: the database to take from the backup. If empty, take `TARGET` or else the only one.
    * - `TARGET` and `OWNER`: the target's database name or path, and its owner, which may be empty.
    * - `ALL_DATABASES` and `HAS_OWNERS`: `true` or `false`. The latter is false for an archive without file owners.
+   * - `USER_IDS` and `GROUP_IDS`, if set: the ids that differ on the target, as lines for tar's `--owner-map`.
    *
    * Functions: `fact NAME VALUE`, `fail MESSAGE`, and `client COMMAND…`, which runs one of `clients` on the target.
    */
@@ -26,8 +27,6 @@ export interface ManualStaging {
   clients: readonly string[];
   /** The programs that it runs on the operator's computer, apart from standard utilities. */
   programs: readonly string[];
-  /** Completes the sentence "Without the kit, …". It gives the standard command, and says how to keep existing data. */
-  withoutKit: string;
   /** A query that returns 0 if the target has no data. Without it, a rebuild treats the target as occupied. */
   countTables?: string;
   /** A `sed -nE` script that turns the messages of an action with `hides_rows` into the text that its assertions read. */

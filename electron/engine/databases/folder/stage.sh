@@ -10,11 +10,17 @@ else
   printf './%s\0' "${BACKUP##*/}" > members
 fi
 
+printf %s "${USER_IDS:+$USER_IDS$'\n'}" > user-ids
+printf %s "${GROUP_IDS:+$GROUP_IDS$'\n'}" > group-ids
+new_id() {
+  sed -n "s/^+$2 ://p" "$1-ids" | grep . || echo "$2"
+}
+
 find "$BACKUP" -type f -printf '%U %G\n' > owners
 fact files "$(wc -l < owners)"
 [ -s owners ] || stat -c '%u %g' "$BACKUP" > owners
 read -r _ user group < <(sort owners | uniq -c | sort -n | tail -n 1)
-fact main_owner "$user"
+fact main_owner "$(new_id user "$user")"
 
 # A backup that does not record its top folder leaves it as the operator created it.
 if [ "$top" != "$BACKUP" ] || [ "$(stat -c '%u %a' "$top")" = "$(id -u) 700" ]; then
@@ -42,6 +48,9 @@ tar -Pcvvvf /dev/null "${options[@]}" --xattrs-include=security.capability "$BAC
 if grep -q '^  x: [0-9]* security' listing; then
   echo 'Warning: file capabilities are not restored. If you trust the files, use setcap.' >&2
 fi
+if [ -n "${USER_IDS-}${GROUP_IDS-}" ] && grep -q '^  x: [0-9]* system' listing; then
+  echo "ACTION NEEDED: the ACLs in ${TARGET-} have production's ids, and some accounts have other ids now. Check them with getfacl." >&2
+fi
 if grep -qE '^  x: [0-9]* (user|system)' listing; then
   fact attributes true
 else
@@ -50,5 +59,6 @@ else
 fi
 
 # The top folder must be writable, so that the restored files can be moved out of it.
-tar -cf data "${options[@]}" --owner=":$user" --group=":$group" --mode=u+rwx --no-recursion -C "$top" .
-tar -rf data "${options[@]}" -C "$top" --null -T - < members
+tar -cf data "${options[@]}" --owner=":$(new_id user "$user")" --group=":$(new_id group "$group")" \
+  --mode=u+rwx --no-recursion -C "$top" .
+tar -rf data "${options[@]}" --owner-map=user-ids --group-map=group-ids -C "$top" --null -T - < members

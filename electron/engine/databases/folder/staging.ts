@@ -7,5 +7,4 @@ export const FOLDER_STAGING: ManualStaging = {
   formats: { tar: ['tar', 'tgz'], zip: ['zip'], '7z': ['7z'] },
   clients: [],
   programs: [],
-  withoutKit: "move the target's content aside, and run “rsync -aAX --numeric-ids UNPACKED/ TARGET/” as root",
 };

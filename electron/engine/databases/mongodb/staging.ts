@@ -7,7 +7,5 @@ export const MONGODB_STAGING: ManualStaging = {
   formats: { mongodump: [] },
   clients: ['sh'],
   programs: [],
-  withoutKit:
-    'run “mongorestore --stopOnError --archive=DUMP” on an empty server (use --dir=DUMP for a folder, and add --gzip if its files are compressed)',
   summary: String.raw`s/.*[^0-9]([0-9]+) document.s. restored successfully\. ([0-9]+) document.*/\1 restored, \2 failed/p`,
 };

@@ -7,7 +7,5 @@ export const MYSQL_STAGING: ManualStaging = {
   formats: { mysqldump: ['sql'] },
   clients: [],
   programs: [],
-  withoutKit:
-    'use an empty server, because a dump drops tables: create the database, and run “mariadb --binary-mode -u root -p DATABASE < DUMP”, or the same with mysql',
   countTables: 'SELECT count(*) FROM information_schema.tables WHERE table_schema = database()',
 };

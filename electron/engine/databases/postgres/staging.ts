@@ -7,7 +7,5 @@ export const POSTGRES_STAGING: ManualStaging = {
   formats: { 'postgres-plain': ['sql'], 'postgres-custom': ['dump', 'pgdump'], 'postgres-dumpall': [] },
   clients: ['pg_restore', 'psql'],
   programs: [],
-  withoutKit:
-    'use an empty server, because a dump can drop data: create the roles and the database, run “pg_restore -d DATABASE DUMP” or, for plain SQL, “psql -X -d DATABASE -f DUMP”, and check the output for errors',
   countTables: 'SELECT count(*) FROM pg_stat_user_tables',
 };

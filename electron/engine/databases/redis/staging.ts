@@ -8,6 +8,4 @@ export const REDIS_STAGING: ManualStaging = {
   formats: { redis: ['rdb'] },
   clients: [],
   programs: [],
-  withoutKit:
-    'stop the server, move its files aside, copy the snapshot to dump.rdb and to appendonly.aof, and start it',
 };

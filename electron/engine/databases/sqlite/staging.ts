@@ -7,6 +7,4 @@ export const SQLITE_STAGING: ManualStaging = {
   formats: { sqlite: ['sqlite', 'sqlite3', 'db'], 'sqlite-text': ['sql'] },
   clients: [],
   programs: ['sqlite3'],
-  withoutKit:
-    "move the database and its -wal, -shm and -journal files aside, run “sqlite3 BACKUP '.backup DATABASE'” or, for SQL, “sqlite3 -bail DATABASE < BACKUP”, and set the owner",
 };

@@ -5,10 +5,8 @@ import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { installScript } from '../../data-folder/installation/first-install.ts';
 import type { KitDraft } from './kit-draft.ts';
-import { kitBackupSteps } from '../printed-steps/kit-backups.ts';
-import { lastSteps, MAKE_KEY_FOLDER, MAKE_WORK_FOLDER } from '../printed-steps/shared-steps.ts';
 
-interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'systems' | 'backups'> {
+interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'systems' | 'backups' | 'scripts'> {
   kit: string;
   packedAt: string;
   withProgram: boolean;
@@ -25,7 +23,7 @@ export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
     ],
     describeKey(facts),
     ['WITH BLACKSTART', ...describeSetup(facts)],
-    ['WITHOUT BLACKSTART', ...describeManualUse(draft.written.has(KIT_PATHS.plan))],
+    ['WITHOUT BLACKSTART', ...describeManualUse(facts, draft.written.has(KIT_PATHS.plan))],
     ...describeBackups(facts),
     [
       'MANIFEST lists the SHA-256 of every file, and is signed. Do not change or add files.',
@@ -59,16 +57,17 @@ function describeSetup({ kit, withProgram }: ReadmeFacts): string[] {
   ];
 }
 
-function describeManualUse(hasPlan: boolean): string[] {
+function describeManualUse({ scripts }: ReadmeFacts, hasPlan: boolean): string[] {
   return [
     hasPlan
-      ? `Open ${KIT_PATHS.plan} in a browser. It lists the key custodians, the contacts and the commands.`
+      ? `Open ${KIT_PATHS.plan} in a browser. It lists the key custodians and the contacts.`
       : `This kit has no recovery plan. Use a printed one, or read the runbooks in ${KIT_PATHS.addedRunbooks}/.`,
+    'Compare the SHA-256 of a script with the printed plan, and then run it on a Linux computer:',
+    ...scripts.map(({ file, systems }) => `  sudo -EH bash ${file}   # ${systems.join(', ')}`),
+    'It asks for the key, can be resumed, and removes the key and all decrypted files when it ends.',
     `Stock programs that could be packed, such as age and ssss-combine, are in ${KIT_PATHS.tools}/PLATFORM/bin/.`,
   ];
 }
-
-const indent = (commands: readonly string[]): string[] => commands.map((command) => `  ${command}`);
 
 function describeBackups({ backups }: ReadmeFacts): string[][] {
   if (backups.length === 0) return [];
@@ -77,15 +76,6 @@ function describeBackups({ backups }: ReadmeFacts): string[][] {
   );
   return [
     ['BACKUPS ON THIS DRIVE', ...list],
-    [
-      'The recovery plan has the steps that follow. Without it, open bash, set KIT to the absolute path of this folder, and run:',
-      ...indent([MAKE_WORK_FOLDER, MAKE_KEY_FOLDER]),
-      'Put the key from the share sheets into the file "$KEY", which is stored in memory.',
-    ],
-    ...[...kitBackupSteps(backups), ...lastSteps()].map(({ title, text, commands }) => [
-      `${title}:`,
-      ...text,
-      ...indent(commands),
-    ]),
+    ['The scripts offer these copies. In a folder that ends in .age, each file is encrypted separately with age.'],
   ];
 }

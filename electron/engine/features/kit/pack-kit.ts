@@ -58,6 +58,8 @@ import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
 import { signRecoveryPlan } from '../tasks/recovery-plan.ts';
 import { locatePackedBackups } from '../tasks/locate-backups.ts';
+import { formatBackupList } from '../printed-steps/script/site-scripts.ts';
+import { addScripts } from './pack-scripts.ts';
 
 export interface PackRequest {
   to: string;
@@ -177,11 +179,12 @@ async function gather(
     ...[...accepted, secrets, ofSnapshots, sealed, opener].flatMap((part) => part.gaps),
   ];
   const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];
+  const scripts = addScripts(folder, draft, { runbooks, steps, key: opener.key });
   const timings = await collectTimings(folder);
   return {
     groups,
     backups: { ...backups, copies },
-    contents: { format: 1, recipient, opened_by: opener.key, systems, timings, missing, ...carried },
+    contents: { format: 1, recipient, opened_by: opener.key, systems, scripts, timings, missing, ...carried },
     sources: {
       systems: systems.map((one) => ({
         ...one,
@@ -231,6 +234,7 @@ async function writeKit(
   const lacksKeyShares = contents.recipient !== null && contents.opened_by === null;
   const carried = {
     key: contents.opened_by?.key ?? null,
+    scripts: contents.scripts,
     secrets: contents.secrets.map(({ system, name, file }) => ({ system, name, file })),
   };
   const described = {
@@ -246,6 +250,7 @@ async function writeKit(
     const copied = { backups: copies.entries };
     if (canSign)
       draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: { ...described, ...copied } })).html);
+    if (contents.scripts.length > 0) draft.written.set(KIT_PATHS.backupList, formatBackupList(copies.entries));
     addReadme(draft, { ...contents, ...copied, kit, withProgram, packedAt: described.signed_at });
     draft.written.set(
       KIT_PATHS.contents,

@@ -5,8 +5,9 @@ import type { HostPlatform } from '../../rebuild/platform.ts';
 import { machinesOf, processorOfPlatform } from '../../snapshots/store/processors.ts';
 import type { Rebuild } from './recorder.ts';
 import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
-export const SERVER_IS_READY = 'The server is ready.';
+const SERVER_IS_READY = 'The server is ready.';
 
 export const publishedPorts = ({ workloads }: Pick<Snapshot, 'workloads'>): Workload['ports'] =>
   workloads.flatMap(({ ports, is_running }) => (is_running ? ports : []));
@@ -54,15 +55,20 @@ export function checkScript(rebuild: Rebuild, platform: HostPlatform, softwareTe
       refuse(`^missing ${name}$`, `${name} is not installed.`),
     ),
     ...softwareTests,
-    refuse('^(container|volume|bound|configured|filled|remote|database|site) ', OCCUPIED),
-    ...new Set(portTests(snapshot)),
+    // Every new server has some of a whole server's files and ports.
+    ...(modelOf(snapshot).isWholeServer === true
+      ? []
+      : [
+          refuse('^(container|volume|bound|configured|filled|remote|database|site) ', OCCUPIED),
+          ...new Set(portTests(snapshot)),
+        ]),
     diskTest(rebuild, platform),
     '[ $status = 0 ]',
     `echo ${quote(SERVER_IS_READY)}`,
   ]);
 }
 
-export const OLD_SITE_IS_SILENT = 'The old server does not answer.';
+const OLD_SITE_IS_SILENT = 'The old server does not answer.';
 
 /** curl reports a connection time for any TCP port that accepts, whatever it serves. */
 export function oldSiteScript(host: string, ports: readonly number[]): string {

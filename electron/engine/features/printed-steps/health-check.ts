@@ -25,7 +25,12 @@ function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl
   const waiting = `The application may need up to ${within} to start.`;
   if (contains === undefined) {
     list.expect(`The HTTP status ${status}. ${waiting}`);
-    return procedure.line([...curl, ...PRINT_STATUS]);
+    return procedure.line({
+      pipe: [
+        [...curl, ...PRINT_STATUS],
+        ['awk', `{ print; last = $0 } END { exit last != ${status} }`],
+      ],
+    });
   }
   list.expect(`A number above 0, which counts the lines that have “${procedure.values.show(contains)}”. ${waiting}`);
   return procedure.line({ pipe: [[...curl], ['grep', '-cFe', procedure.values.fill(contains)]] });
@@ -33,8 +38,8 @@ function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl
 
 /** The token is not printed, and the operator has a login of their own. */
 function addManualLogin({ values }: Procedure, list: StepList, { http, contains }: PageCheck): void {
-  list.say(`Log in, and open ${values.show(http)}.`);
-  list.expect(contains === undefined ? 'The page opens.' : `The page has “${values.show(contains)}”.`);
+  list.mark({ isManual: true }).say(`Log in, and open ${values.show(http)}.`);
+  list.say(contains === undefined ? 'The page must open.' : `The page must have “${values.show(contains)}”.`);
 }
 
 /** For a system that stays at its address. */
@@ -50,7 +55,7 @@ export function addHealthCheck(procedure: Procedure, list: StepList, check: Heal
     procedure.line(targets.on(works.on === undefined ? null : resolver.place(works.on), values.fillAll(works.run))),
   );
   const expected = expectations(works.expect ?? {}).map((one) => values.show(describeAssertion(one)));
-  list.expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
+  list.mark({ isJudged: true }).expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
 }
 
 export function addRebuildHealthCheck({ procedure, system, settings, snapshot }: Rebuild, list: StepList): void {
@@ -58,7 +63,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
   if (works === undefined) return;
   if (!('http' in works)) return addHealthCheck(procedure, list, works);
   if (works.auth !== undefined) {
-    list.say(`In the hosts file of this computer, point the site's name at the address in ${ADDRESS}.`);
+    list.say("In the hosts file of this computer, point the site's name at the new address.");
     return addManualLogin(procedure, list, works);
   }
   const address = procedure.values.fill(works.http);

@@ -14,8 +14,8 @@ import { keepCommand } from '../../runbooks/system-file/rebuild/keep-files.ts';
 import { checkScript } from './check-script.ts';
 import { hasTask, isTaskName, task, type TaskName, TASKS } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
-export const IS_INSTALLED = 'The configuration is installed.';
-export const IS_STARTED = 'The services are running.';
+const IS_INSTALLED = 'The configuration is installed.';
+const IS_STARTED = 'The services are running.';
 
 const isRecorded = ({ task: own }: StepAction): boolean =>
   own === undefined || (isTaskName(own.name) && TASKS[own.name].printed === 'recorded');
@@ -37,7 +37,7 @@ export interface ScriptParts {
 export class HostScripts {
   readonly #rebuild: Rebuild;
   readonly #parts: ScriptParts;
-  readonly #target: RebuildTarget;
+  readonly target: RebuildTarget;
 
   constructor(rebuild: Rebuild, parts: ScriptParts) {
     const { procedure, system, settings } = rebuild;
@@ -50,17 +50,17 @@ export class HostScripts {
     };
     this.#rebuild = rebuild;
     this.#parts = parts;
-    this.#target = parts.target(site);
+    this.target = parts.target(site);
   }
 
   async #record(open: OpenSnapshot, actions: readonly StepAction[]): Promise<string[]> {
     const recorded = actions.filter(isRecorded);
-    return new Recorder(this.#rebuild, open).linesOf([...this.#target.describe(), ...recorded]);
+    return new Recorder(this.#rebuild, open).linesOf([...this.target.describe(), ...recorded]);
   }
 
   /** Returns the actions before the archive of the configuration, and those after it. */
   #install(): [StepAction[], StepAction[]] {
-    const actions = this.#target.install();
+    const actions = this.target.install();
     const at = actions.findIndex((action) => hasTask(action, 'files'));
     return [actions.slice(0, at), actions.slice(at)];
   }
@@ -68,7 +68,7 @@ export class HostScripts {
   check = (): string => checkScript(this.#rebuild, this.#parts.platform, this.#parts.softwareTests());
 
   accounts = async (open: OpenSnapshot): Promise<string> =>
-    shellScript(await this.#record(open, this.#target.loadImages('others')));
+    shellScript(await this.#record(open, this.target.loadImages('others')));
 
   beforeConfig = async (open: OpenSnapshot): Promise<string> =>
     shellScript(await this.#record(open, this.#install()[0]));
@@ -100,22 +100,22 @@ export class HostScripts {
   };
 
   startDatabase = async (open: OpenSnapshot): Promise<string> =>
-    shellScript(await this.#record(open, this.#target.startDatabase()));
+    shellScript(await this.#record(open, this.target.startDatabase()));
 
   importBackups = async (open: OpenSnapshot): Promise<string> =>
-    shellScript(await this.#record(open, this.#target.importBackups?.() ?? []));
+    shellScript(await this.#record(open, this.target.importBackups?.() ?? []));
 
   start = async (open: OpenSnapshot): Promise<string> =>
     shellScript([
-      ...(await this.#record(open, this.#target.start())),
+      ...(await this.#record(open, this.target.start())),
       '\n# Verify what runs',
-      ...(await this.#parts.verifyRunning(this.#target, new Recorder(this.#rebuild, open))),
+      ...(await this.#parts.verifyRunning(this.target, new Recorder(this.#rebuild, open))),
       `echo ${quote(IS_STARTED)}`,
     ]);
 }
 
 /** Only a person knows which new address replaces which, if the configuration has several old ones. */
-function replaceAddresses(own: readonly string[], files: readonly ConfigFile[]): string[] {
+export function replaceAddresses(own: readonly string[], files: readonly ConfigFile[]): string[] {
   const used = own.map((old) => ({ old, paths: filesWithAddress(files, old) })).filter(({ paths }) => paths.length > 0);
   const isClear = used.filter(({ old }) => isIP(old) === 4).length === 1;
   return used.flatMap(({ old, paths }) => {

@@ -5,9 +5,9 @@ import { archivingCapture } from '../../runbooks/system-file/rebuild/database-ac
 import { hostAddressOf } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { processorOfPlatform } from '../../snapshots/store/processors.ts';
 import { baselineText } from './baseline-text.ts';
-import { OLD_SITE_IS_SILENT, oldSiteScript, publishedPorts, SERVER_IS_READY } from './check-script.ts';
+import { oldSiteScript, publishedPorts } from './check-script.ts';
 import { ADDRESS, isLoopback } from './health-check.ts';
-import { HostScripts, IS_INSTALLED, IS_STARTED, type KeepTask, type ScriptParts } from './host-scripts.ts';
+import { HostScripts, type KeepTask, type ScriptParts } from './host-scripts.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
 import { hasVariable, KIT, shellScript, showWord, variable } from './shell-syntax.ts';
@@ -17,20 +17,15 @@ import type { HostPlatform } from '../../rebuild/platform.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export const IMAGES = `${KIT}/${KIT_PATHS.images}`;
-export const KEEPS_FILES =
-  'The keep script copies each existing file that differs, and prints “Kept:” with the path of the copy. If it fails, do not continue.';
+export function askForAddress(list: StepList): void {
+  list.ask(ADDRESS, 'the IP address at which users will reach the new server', '203.0.113.20', { scope: 'site' });
+}
 
 /** The parts of the shared sentences that differ between platforms. */
 export interface HostTexts {
   /** What the new server must have, and further sentences about it. */
   software: string;
   notes: string[];
-  /** Completes "The last script". */
-  lastInstallScript: string;
-  /** Sentences on what the installation prints before its last line. */
-  installOutput: string[];
-  startCommand: string;
-  startOutput: string[];
 }
 
 export abstract class HostSteps implements SiteSteps {
@@ -82,11 +77,9 @@ export abstract class HostSteps implements SiteSteps {
     list.say(
       `You need an empty Linux server${processor === '' ? '' : ` with an ${processor} processor`}${ports.length === 0 ? '' : `, free ports (${ports.join(', ')})`}, and ${software}. The rebuild itself needs no internet.${host === null ? '' : ` Production ran ${host.os}.`}`,
       ...notes,
-      'The script changes nothing, and lists every problem.',
     );
     list.run(this.script('check.sh', this.scripts.check));
-    list.expect(`“${SERVER_IS_READY}”`);
-    list.ask(ADDRESS, 'the IP address at which users will reach the new server', '203.0.113.20');
+    askForAddress(list);
   }
 
   checkOldSite(list: StepList): void {
@@ -96,16 +89,12 @@ export abstract class HostSteps implements SiteSteps {
       ({ protocol, address }) => protocol === 'tcp' && !isLoopback(address),
     );
     if (host === '' || hasVariable(host) || ports.length === 0) {
-      list.say(`Verify that ${showWord(host) || 'the old server'} does not serve users or run its jobs.`);
+      list.say(`This system has no port at which ${showWord(host) || 'the old server'} could be tested.`);
       return;
     }
     const numbers = [...new Set(ports.map(({ port }) => port))];
     procedure.needs('curl');
-    list.say(
-      `The script connects to ${host} on port ${numbers.join(', ')}. Silence can also mean that this computer cannot reach it, so this does not replace the previous step.`,
-    );
     list.run(procedure.line(['sh', procedure.file('old-site.sh', () => oldSiteScript(host, numbers))]));
-    list.expect(`“${OLD_SITE_IS_SILENT}”`);
   }
 
   protected config(list: StepList, ...tarOptions: string[]): void {
@@ -119,33 +108,21 @@ export abstract class HostSteps implements SiteSteps {
   }
 
   install(list: StepList): void {
-    const { lastInstallScript, installOutput } = this.#texts;
-    list.say(
-      `The first script creates the folders. The archive has the configuration, secrets and certificates. The last script ${lastInstallScript}, and replaces the old server's IP address in the configuration.`,
-      KEEPS_FILES,
-    );
     list.run(this.script('before-config.sh', this.scripts.beforeConfig));
     this.config(list);
-    const ending = `The last line is “${IS_INSTALLED}” If a line starts with ACTION NEEDED, do what it says.`;
-    list.expect([...installOutput, ending].join(' '));
   }
 
   start(list: StepList): void {
     const paused = this.#paused().map(({ name }) => name);
-    list.say(
-      `The script runs ${this.#texts.startCommand} for the services that ran in production.${paused.length === 0 ? '' : ` These stay paused: ${paused.join(', ')}.`}`,
-    );
-    for (const output of this.#texts.startOutput) list.expect(output);
-    list.run(this.script('start.sh', this.scripts.start)).expect(`The last line is “${IS_STARTED}”`);
+    if (paused.length > 0) list.say(`These stay paused: ${paused.join(', ')}.`);
+    list.run(this.script('start.sh', this.scripts.start));
   }
 
   /** The figures are in the kit, so that daily growth does not outdate the printed plan. */
   compare(list: StepList): void {
     const { procedure, snapshot } = this.rebuild;
     const print = procedure.secretFile('production.txt', () => baselineText(procedure.facts.store.dataDir, snapshot));
-    list.say(
-      'The first command shows what production had, and the second shows the new services. Repeat it after a minute. Then count the listed files and rows on the new server.',
-    );
+    list.say('This shows what production had, and then the new services. Compare them before the cutover.');
     list.run(procedure.line(print), this.statusLine());
     list.expect(
       'Each service that ran in production stays up, unless it is paused. The counts differ only by the changes between the measurement and the backup.',

@@ -37,10 +37,9 @@ import {
   toIdentifier,
   variable,
 } from './shell-syntax.ts';
-import { NoPrintedCommand, StepList } from './printed-step.ts';
-import { OPEN_KIT_BACKUPS } from './kit-backups.ts';
+import { type BackupUse, NoPrintedCommand, StepList } from './printed-step.ts';
 import { isRemoteLocation, isRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
-import { loadLogin, PREPARE_SSH, withoutRestAddress } from './repository-login.ts';
+import { loadLogin, TRUST_HOSTS, withoutRestAddress } from './repository-login.ts';
 
 const UNPACK_FUNCTIONS = scriptFile(new URL('./unpack-functions.sh', import.meta.url));
 
@@ -61,6 +60,7 @@ const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
 
 export class BackupOpener {
   readonly shape: BackupShape;
+  readonly use: BackupUse;
   /** The database to take from a dump of several. */
   readonly database: string | undefined;
   /** The result of the last call of `unpack`, or empty. */
@@ -75,9 +75,15 @@ export class BackupOpener {
   readonly #caForServer: string | undefined;
   readonly #isTested: boolean;
   readonly #selected: string;
+  #fetch: string[] = [];
 
   /** @throws NoPrintedCommand if the format is unknown */
-  constructor(procedure: Procedure, name: string, staging: ManualStaging, database: string | undefined) {
+  constructor(
+    procedure: Procedure,
+    name: string,
+    staging: ManualStaging,
+    { database, isCopy }: { database: string | undefined; isCopy: boolean },
+  ) {
     const { values, system, runbook, facts } = procedure;
     const backup = system?.backups?.[name] ?? { at: '' };
     const fill = (text = ''): string | undefined => values.fill(text) || undefined;
@@ -88,21 +94,22 @@ export class BackupOpener {
       .map((path) => path && absolute(withoutLocalScheme(path)));
     if (at === undefined) throw new NoPrintedCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
-    const reachable = (path: string, what = name): string =>
-      facts.isLost(path) ? askForRestorePoint(procedure, what, path) : path;
     const tested = findTestedShape(facts.shapes, { at, stanza });
     const shape = tested ?? guessShape({ ...backup, at }, staging);
     if (shape === undefined)
       throw new NoPrintedCommand(
-        `The format of the backup at ${showWord(reachable(at))} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
+        `The format of the backup at ${showWord(at)} is unknown, because it had no restore test when this kit was packed. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and pack a new kit.`,
       );
     const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
     const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
     const inKit = pem === null ? undefined : procedure.file(`${name}-ca.pem`, () => pem);
     this.#caForServer = isDataFolder(shape.level.engine) ? inKit : undefined;
+    const copy = `COPY_OF_${toIdentifier(name).toUpperCase()}`;
+    this.use = { name, location: describeLocation(shape, stanza), variable: copy, isCopy };
+    this.#written = isCopy ? addressesOfCopy(copy, shape, wal) : { at, wal };
     this.#source = {
-      at: reachable(shape.pattern),
-      wal: wal && reachable(wal, `${name}-wal`),
+      at: isCopy ? this.#written.at : shape.pattern,
+      wal: this.#written.wal,
       stanza: stanza ?? tested?.stanza,
       region: fill(backup.region),
       // The endpoint may have come with the credentials, where not every tool looks for it.
@@ -115,7 +122,6 @@ export class BackupOpener {
     this.#procedure = procedure;
     this.#name = name;
     this.#backup = backup;
-    this.#written = { at, wal };
     this.#isTested = tested !== undefined;
     this.#selected = `BACKUP_${toIdentifier(name).toUpperCase()}`;
   }
@@ -123,18 +129,20 @@ export class BackupOpener {
   /** Adds the commands that make the selected restore point readable. */
   open(list: StepList): OpenLevel {
     const { selections } = this.#procedure;
-    if (!selections.has(this.#name)) selections.set(this.#name, this.#select().steps);
+    const selection = `${this.#name} ${this.use.isCopy}`;
+    if (!selections.has(selection)) selections.set(selection, this.#select().steps);
     const { commands, ...opened } = this.#plan();
     const { layers, cipher, engine } = opened.level;
     const { key } = this.#backup;
     const isPrompted = engine === 'zip' || engine === '7z' || (layers.includes('age') && !hasAgeIdentity(cipher));
     if (key !== undefined && isPrompted)
-      list.say(`A command prompts for the passphrase. To see it, run: cat "$RAM"/${key}`);
+      list.run(`echo "A command prompts for the passphrase. To see it, run in another terminal: sudo cat $RAM/${key}"`);
     // The credentials of another backup may have replaced these in the meantime.
     if (!this.#sharesLogin()) list.run(...this.#login(), ...this.#unlock());
     const selected = this.#selected;
     const split = this.#isNested ? [`${selected}_DIR=\${${selected}%/*} ${selected}_NAME=\${${selected}##*/}`] : [];
-    if (repositoryOf(engine) === null) this.#once(list, [...split, ...this.#lines(commands)]);
+    this.#fetch = repositoryOf(engine) === null ? [...split, ...this.#lines(commands)] : [];
+    if (!this.#isChain) list.unpack(...this.#fetch);
     return opened;
   }
 
@@ -161,13 +169,22 @@ export class BackupOpener {
     );
     if (level.engine === 'tar') lines.push(`check_tar ${quote(result)}`);
     this.#procedure.include(UNPACK_FUNCTIONS);
-    if (this.shape.isChained && depth === 0)
-      list.say(
-        `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands that fetch, unpack and check it, except rm, for each later backup up to the restore point, oldest first.`,
-      );
-    const isRun = this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
-    if (isRun && level.engine === 'restic') list.expect('restic reports what it restores and verifies.');
+    const remove = `rm -rf ${quote(result)}`;
+    if (depth > 0) list.run(remove, ...lines);
+    else list.unpack(remove, ...(this.#isChain ? this.#forEachLink(lines) : lines));
     return result;
+  }
+
+  get #isChain(): boolean {
+    const { isChained, level } = this.shape;
+    return isChained && !isDataFolder(level.engine) && isPattern(this.#source.at);
+  }
+
+  #forEachLink(lines: readonly string[]): string[] {
+    const once = lines.filter((line) => /^(?:#|mkdir) /u.test(line));
+    const body = [...this.#fetch, ...lines].filter((line) => !once.includes(line) && !line.startsWith('#'));
+    const loop = `for ${this.#selected} in $${this.#selected}; do ${body.map((line) => `${line} || exit; `).join('')}done`;
+    return [...once, `(IFS=,; set -f; ${loop})`];
   }
 
   /** Returns a folder that has the data directory `data`, with the WAL replayed. */
@@ -180,21 +197,15 @@ export class BackupOpener {
       ...(isElsewhere ? this.#login('wal') : []),
       `rm -rf ${quote(folder)}`,
       ...this.#lines(unpackPhysicalBackup(procedure, opened, folder)),
-      procedure.line(replay.run),
+      `${procedure.line(replay.run)} \${RECOVERY_TIME:+"$RECOVERY_TIME"}`,
     ];
-    if (this.#once(list, lines)) list.say(...replay.text).expect(replay.expect);
+    const meaning = 'the time at which the replay of the WAL stops, or nothing for the whole archive';
+    if (replay.hasArchive) list.ask('RECOVERY_TIME', meaning, '2030-01-31 02:00:00+00', { isOptional: true });
+    list
+      .say(...replay.text)
+      .unpack(...lines)
+      .expect(replay.expect);
     return folder;
-  }
-
-  /** Returns false if an earlier step has these lines. A branch of a runbook may not have run that step. */
-  #once(list: StepList, lines: readonly string[]): boolean {
-    const { unpacked, runbook, isRebuild } = this.#procedure;
-    const isLinear =
-      isRebuild || runbook.steps.every(({ block }) => block.when === undefined && block.kind !== 'decide');
-    if (isLinear && unpacked.has(lines.join('\n'))) return false;
-    unpacked.add(lines.join('\n'));
-    list.run(...lines);
-    return true;
   }
 
   /** Without these options, the owners would be mapped to the accounts of the operator's computer. */
@@ -262,18 +273,20 @@ export class BackupOpener {
   }
 
   #select(): StepList {
-    const { at, stanza } = this.#source;
+    const { at, wal } = this.#source;
     const { level } = this.shape;
     const { or_at: other } = this.#backup;
-    const list = new StepList(`Select a restore point of ${this.#name}`);
+    const list = new StepList(`Select a restore point of ${this.#name}`, { backup: this.use });
     const isLocal = storeOf(at) === null;
     const second = this.#procedure.values.show(typeof other === 'string' ? other : (other?.at ?? ''));
     list.say(
-      `The backup is at ${showWord(at)}${stanza === undefined ? '' : `, as the series ${showWord(stanza)}`}. ${isLocal ? 'Mount its storage. If it is at another path now, use that path in the commands.' : 'If the kit has no credentials for it, provide your own.'}`,
-      ...(second === '' || this.#procedure.facts.isLost(second) ? [] : [`A second location is ${second}.`]),
+      ...(second === '' ? [] : [`A second location is ${second}.`]),
       'Use the latest restore point from before the damage began. After an attack, that may not be the latest one.',
       ...(this.#isTested ? [] : ['This backup had no restore test, so its format is inferred from its name.']),
     );
+    if (this.use.isCopy && wal !== undefined)
+      list.ask(`${this.use.variable}_WAL`, 'the path of a copy of the WAL archive');
+    if (this.use.isCopy && level.engine === 'folder') list.run(`unpack_copy ${this.use.variable}`);
     if (this.#caForServer !== undefined)
       list.run(this.#procedure.line(['install', '-m', '644', this.#caForServer, '.']));
     list.run(...this.#login(), ...this.#unlock());
@@ -289,12 +302,12 @@ export class BackupOpener {
     if (level.layers.includes('split'))
       return list.ask(this.#selected, 'a local file in which you have joined the pieces of the restore point with cat');
     if (!isPattern(at)) return list;
-    return list.ask(
-      this.#selected,
-      isLocal
-        ? 'the path of the restore point'
-        : `its path below ${showWord(this.#folder)}/, which matches ${showWord(at.slice(this.#folder.length + 1))}`,
-    );
+    const path = isLocal
+      ? 'the path of the restore point'
+      : `its path below ${showWord(this.#folder)}/, which matches ${showWord(at.slice(this.#folder.length + 1))}`;
+    const chain =
+      '. If it is incremental, list the last full backup and each later one up to it, oldest first, with only commas between them';
+    return list.ask(this.#selected, this.#isChain ? `${path}${chain}` : path);
   }
 
   #listFiles(): string {
@@ -353,7 +366,7 @@ export class BackupOpener {
         return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
       case 'sftp':
         return [
-          ...PREPARE_SSH,
+          TRUST_HOSTS,
           this.#backup.credentials === undefined
             ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
             : `${print} | ssh-add -`,
@@ -371,13 +384,15 @@ export class BackupOpener {
   }
 }
 
-/** Replaces the folder of a backup that is lost with the laptop by a variable. */
-function askForRestorePoint({ values }: Procedure, backup: string, path: string): string {
-  const name = `COPY_OF_${toIdentifier(backup).toUpperCase()}`;
-  const rest = path.slice(path.lastIndexOf('/', path.search(/[*?[]|.$/u)));
-  const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop. If the copy is in the kit, use its folder from the step “${OPEN_KIT_BACKUPS}”`;
-  values.asked.set(name, { name, meaning, example: null });
-  return `${variable(name)}${rest}`;
+const describeLocation = ({ pattern }: BackupShape, stanza: string | undefined): string =>
+  showWord(stanza === undefined ? pattern : `${pattern}, as the series ${stanza}`);
+
+/** The earlier links of a chain are beside the copy. */
+function addressesOfCopy(name: string, { isChained }: BackupShape, wal: string | undefined) {
+  return {
+    at: isChained ? `${variable(`(dirname "$${name}")`)}/*` : variable(name),
+    wal: wal && variable(`${name}_WAL`),
+  };
 }
 
 /** Takes the options for the repository from the format's restore command. */

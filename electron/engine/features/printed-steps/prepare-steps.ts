@@ -5,27 +5,24 @@ import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { printSecret } from './kit-secrets.ts';
 import { FUNCTIONS_FILE, type Procedure } from './procedure.ts';
 import { KIT, quote, RAM } from './shell-syntax.ts';
-import { StepList, type PrintedStep } from './printed-step.ts';
+import { inPhase, StepList, type PrintedStep } from './printed-step.ts';
 
 export function prepareSteps(procedure: Procedure): PrintedStep[] {
   // An address can use a parameter, so the logins are filled before the parameters are listed.
   const logins = loginSteps(procedure);
   const secrets = secretSteps(procedure);
   const asked = [...procedure.values.asked.values()];
-  return [
+  const steps = [
     ...(procedure.hasFiles ? loadFunctions(procedure).steps : []),
     ...(asked.length === 0 ? [] : new StepList('Set the parameters', { variables: asked }).steps),
     ...logins,
     ...secrets,
-    ...[...procedure.selections.values()].flat(),
   ];
+  return [...inPhase('prepare', steps), ...inPhase('select', [...procedure.selections.values()].flat())];
 }
 
-function loadFunctions({ runbook: { front }, targets }: Procedure): StepList {
+function loadFunctions({ runbook: { front } }: Procedure): StepList {
   const list = new StepList('Load the shell functions');
-  list.say(
-    `R is the kit's folder for this runbook. Its scripts and ${FUNCTIONS_FILE} are plain shell code that you can read.${targets.isUsed ? ' “on TARGET COMMAND” runs a command on a target, through ssh, its container or kubectl.' : ''}`,
-  );
   return list.run(`R=${quote(`${KIT}/${rebuildPath(front.system, front.id)}`)}`, `. "$R"/${FUNCTIONS_FILE}`);
 }
 
@@ -34,11 +31,19 @@ function loginSteps(procedure: Procedure): PrintedStep[] {
   const logins = [...targets.logins];
   if (logins.length === 0) return [];
   const list = new StepList(isRebuild ? 'Connect to the new server' : 'Connect to the server');
-  list.say("You need an SSH key that the server accepts. The kit has none. For options, set SSH_OPTIONS='-i KEYFILE'.");
+  list.ask('SSH_KEY', 'the absolute path of your SSH key, or nothing for your SSH agent and default keys', null, {
+    scope: 'site',
+    isOptional: true,
+  });
   for (const [name, { variable, place }] of logins) {
     if (isRebuild) {
       const old = values.show(describePlace(resolver.place(name)));
-      list.ask(variable, `the SSH login of the server that replaces ${old}`, 'root@203.0.113.20');
+      list.ask(
+        variable,
+        `the SSH login of the server that replaces ${old}`,
+        'root@203.0.113.20',
+        name === procedure.system?.snapshot?.on ? { scope: 'site' } : {},
+      );
       continue;
     }
     const login = values.fill(place.ssh);
@@ -46,7 +51,7 @@ function loginSteps(procedure: Procedure): PrintedStep[] {
     list.run(`${variable}=${quote(port === '' ? login : `ssh://${login}:${port}`)}`);
   }
   list.run(...logins.map(([name]) => procedure.line(targets.on(resolver.place(name), ['uname', '-n']))));
-  return list.expect("The server's name.").steps;
+  return list.steps;
 }
 
 /** The kit has a secret if the laptop could read it. */
@@ -67,6 +72,11 @@ function describeSources({ values }: Procedure, name: string, { sources, prompt 
   return `${values.show(prompt)} (${name}) is not in the kit. It is ${places.join(', or ') || 'known to its keeper'}.`;
 }
 
+function storeSecret(name: string, print: string): string {
+  const file = quote(`${RAM}/${name}`);
+  return `[ -s ${file} ] || ${print} > ${file}`;
+}
+
 function secretSteps(procedure: Procedure): PrintedStep[] {
   const { front, steps } = procedure.runbook;
   const isProduced = (name: string): boolean =>
@@ -78,14 +88,14 @@ function secretSteps(procedure: Procedure): PrintedStep[] {
   const others = secrets.filter((one) => !stored.includes(one));
   const decrypted = new StepList('Decrypt the secrets')
     .say(
-      'They are stored in memory. If the kit lacks one, get it from its share sheets or its keeper, and save it there.',
+      'They are stored in memory. If the kit lacks one, get it from its share sheets or its keeper, and enter it with: !cat > "$RAM"/NAME',
     )
-    .run(...stored.map(({ name }) => `${printSecret(procedure, name)} > ${quote(`${RAM}/${name}`)}`));
+    .run(...stored.map(({ name }) => storeSecret(name, printSecret(procedure, name))));
   const typed = new StepList('Enter the other secrets')
     .say(...others.map(({ name, spec }) => describeSources(procedure, name, spec)))
     .say(
-      'When cat waits for input, type the secret, then press Ctrl+D twice. If sheets have lines that start with W, follow them, and move their key.txt to the same file instead.',
+      'Type each secret, then press Ctrl+D twice. If sheets have lines that start with W, follow them in another terminal, and paste the content of their key.txt.',
     )
-    .run(...others.map(({ name }) => procedure.line({ run: ['cat'], stdout: `${RAM}/${name}` })));
+    .run(...others.map(({ name }) => storeSecret(name, `{ echo ${quote(`Type ${name}:`)} >&2; cat; }`)));
   return [...(stored.length === 0 ? [] : decrypted.steps), ...(others.length === 0 ? [] : typed.steps)];
 }

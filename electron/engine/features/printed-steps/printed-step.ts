@@ -1,17 +1,28 @@
-/** Recovery steps for standard tools, as plain data. The operator types all commands into one shell. */
+/** Recovery steps for standard tools, as plain data. `script/` writes them into the kit's recovery scripts. */
 
-/** A value that cannot be known before the incident. The operator sets it with `NAME=value`. */
+/** A value that cannot be known before the incident. The script asks for it. */
 export interface PrintedVariable {
   name: string;
   /** A noun phrase, such as "the folder of the kit". */
   meaning: string;
   example: string | null;
+  isOptional?: boolean;
+  /** What shares the answer. By default, the steps of one runbook do. */
+  scope?: 'site' | 'step';
 }
 
-/** A paragraph of a step, which the plan shows as a warning. */
-export const POINT_OF_NO_RETURN = 'Point of no return: check the target before you run this.';
-/** Starts the paragraph of a step that calls another runbook. */
-export const followRunbook = (id: string): string => `Follow the runbook ${id}`;
+/** A script finishes a phase for all its systems before the next one. It repeats the first two whenever they are needed. */
+export type Phase = 'prepare' | 'select' | 'check' | 'fence' | 'restore' | 'verify' | 'cutover' | 'release';
+
+/** A step that reads a backup exists twice: for its usual location, and for a local copy such as the kit's. */
+export interface BackupUse {
+  name: string;
+  location: string;
+  /** It has the path of the copy, or is empty. */
+  variable: string;
+  isCopy: boolean;
+}
+
 export const continuedTitle = (title: string): string => `${title} (continued)`;
 
 /** The fields are in reading order. They are digested, so a new field would outdate every printed plan and kit. */
@@ -30,6 +41,14 @@ export interface PrintedStep {
   variables: PrintedVariable[];
   /** The step has no correct standard command, and its text says why. */
   isGap: boolean;
+  phase?: Phase;
+  backup?: BackupUse;
+  /** The operator confirms it before it runs. */
+  isManual?: boolean;
+  /** The exit status does not tell whether the expectations are met, so the operator does. */
+  isJudged?: boolean;
+  /** These commands unpack a backup, and need not be repeated for its other targets. */
+  unpacking?: { start: number; length: number }[];
 }
 
 export interface PrintedStage {
@@ -63,6 +82,9 @@ export const printedStep = (title: string, fields: Partial<PrintedStep>): Printe
   ...fields,
 });
 
+export const inPhase = (phase: Phase, steps: readonly PrintedStep[]): PrintedStep[] =>
+  steps.map((step) => ({ ...step, phase }));
+
 /** Collects commands into steps. A new step begins after each value that the operator has to set. */
 export class StepList {
   readonly steps: PrintedStep[];
@@ -83,21 +105,33 @@ export class StepList {
     return this;
   }
 
+  unpack(...lines: string[]): this {
+    if (lines.length === 0) return this;
+    const step = this.#open();
+    step.unpacking = [...(step.unpacking ?? []), { start: step.commands.length, length: lines.length }];
+    return this.run(...lines);
+  }
+
+  mark(fields: Pick<PrintedStep, 'isManual' | 'isJudged' | 'backup'>): this {
+    Object.assign(this.#current, fields);
+    return this;
+  }
+
   expect(text: string): this {
     const { expect: earlier } = this.#current;
     this.#current.expect = earlier === null ? text : `${earlier} ${text}`;
     return this;
   }
 
-  ask(name: string, meaning: string, example: string | null = null): this {
-    this.#current.variables.push({ name, meaning, example });
+  ask(name: string, meaning: string, example: string | null = null, more: Partial<PrintedVariable> = {}): this {
+    this.#current.variables.push({ name, meaning, example, ...more });
     return this;
   }
 
   #open(): PrintedStep {
-    const { where, variables } = this.#current;
+    const { where, variables, backup } = this.#current;
     if (variables.length === 0) return this.#current;
-    this.#current = printedStep(continuedTitle(this.steps[0]?.title ?? ''), { where });
+    this.#current = printedStep(continuedTitle(this.steps[0]?.title ?? ''), { where, ...(backup && { backup }) });
     this.steps.push(this.#current);
     return this.#current;
   }

@@ -25,7 +25,6 @@ export interface SystemFacts {
   snapshot: Snapshot | null;
   /** Oldest first. */
   shapes: readonly TestedShape[];
-  isLost: (at: string) => boolean;
 }
 
 export const FUNCTIONS_FILE = 'functions.sh';
@@ -61,8 +60,6 @@ export class Procedure {
   readonly pwd = PWD;
   /** The steps that select a restore point, keyed by backup. They come before anything is stopped. */
   readonly selections = new Map<string, PrintedStep[]>();
-  /** Lines that unpack a backup, and need not be repeated for its other targets. */
-  readonly unpacked = new Set<string>();
   readonly #programs = new Set<string>();
   readonly #files = new Map<string, Generated<string | Uint8Array>>();
   readonly #functions = new Map<string, Generated<string[]>>();
@@ -138,7 +135,7 @@ export class Procedure {
     return showWord(this.values.show(text)).replaceAll('this laptop', 'this computer');
   }
 
-  /** @param variables They are cleared, so that no value is left over from another system. */
+  /** @param variables Those that the recovery script asks for. */
   async generate(open: OpenSnapshot, variables: readonly string[]): Promise<PrintedFile[]> {
     if (!this.hasFiles) return [];
     const { id } = this.runbook.front;
@@ -147,11 +144,10 @@ export class Procedure {
       definitions.push(
         [`${name}() (`, ...['set -e', ...(await lines(open))].map((line) => line && `  ${line}`), ')'].join('\n'),
       );
-    const head = [scriptHeader('bash'), `# Shell functions for the steps of ${id} in the recovery plan.`];
+    const head = [scriptHeader('bash'), `# Shell functions for the steps of ${id} in the recovery script.`];
     const words = new Set(definitions.join('\n').match(/(?<="\$)\w+(?=")/gu));
     const used = variables.filter((name) => words.has(name));
-    if (variables.length > 0) head.push(`unset ${variables.join(' ')}`);
-    if (used.length > 0) head.push(`declare ${used.join(' ')} # The operator sets these.`);
+    if (used.length > 0) head.push(`declare -g ${used.join(' ')} # The operator sets these.`);
     definitions.unshift(head.join('\n'));
     const files = [{ name: `${id}/${FUNCTIONS_FILE}`, bytes: Buffer.from(`${definitions.join('\n\n')}\n`) }];
     for (const [name, content] of this.#files) {

@@ -51,7 +51,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       const loads = procedure.runbook.steps.filter(isLoad);
       if (step !== loads[0]) return [];
       site.load(list);
-      return withLoadTitle(site, list, loads.length);
+      return loads.length === 1 ? list.steps : retitled(list, 'Load the images');
     }
     case 'install':
       site.install(list);
@@ -80,7 +80,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       return list.steps;
     case 'hand-over':
       // Jobs have neither data nor a host name.
-      return modelOf(rebuild.snapshot).hasOnlyJobs ? [] : [verifyManually(rebuild), changeDns(rebuild)];
+      return modelOf(rebuild.snapshot).hasOnlyJobs ? [] : [listCutover(rebuild)];
     case 'update-system-file':
       return releaseSteps(site, list.steps[0]?.where ?? null);
   }
@@ -88,11 +88,6 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
 
 const retitled = ({ steps }: StepList, title: string): PrintedStep[] =>
   steps.map((one, index) => ({ ...one, title: index === 0 ? title : continuedTitle(title) }));
-
-function withLoadTitle({ loadTitle }: SiteSteps, list: StepList, loads: number): PrintedStep[] {
-  if (loadTitle !== undefined) return retitled(list, loadTitle);
-  return loads === 1 ? list.steps : retitled(list, 'Load the images');
-}
 
 export function describeOldSite({ runbook, resolver, values }: Procedure): string[] {
   const { snapshot: settings, places } = runbook.system?.definition ?? {};
@@ -120,47 +115,25 @@ export function addReview(procedure: Procedure, list: StepList): void {
     const lines = [`Snapshot ${snapshot.id}, taken on ${formatUtcDateTime(snapshot.taken_at)}.`, ...review];
     return `${lines.map((line) => line.replace(/\p{C}/gu, '?')).join('\n')}\n`;
   });
-  list.say(
-    "The kit rebuilds the software and configuration of one snapshot. If it was taken after an attack began, or has changes that nobody expects, use an older kit. If production was upgraded after it, old software starts on newer data. Only Blackstart can choose among a kit's snapshots.",
-  );
   list.run(procedure.line(['cat', file]));
 }
 
-function verifyManually({ system }: Rebuild): PrintedStep {
-  const key = system.master_key;
-  const encrypted = key !== undefined && 'secret' in key ? ` Include data that is encrypted with ${key.secret}.` : '';
-  return printedStep('Verify the data', {
-    text: [
-      `Only Blackstart tests the restored data automatically. Point the host name at the new site in your hosts file, log in, and open recent data from before the incident.${encrypted}`,
-    ],
-  });
-}
-
-function changeDns({ procedure, system: { works }, snapshot }: Rebuild): PrintedStep {
+function listCutover({ procedure, system: { works, master_key: key }, snapshot }: Rebuild): PrintedStep {
   const { routes = [] } = runtimeFacts(snapshot);
   const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
   const routed = routes.map(({ name }) => name);
   const names = [...new Set([...routed, ...hostNames(snapshot, url, procedure.facts.store.dataDir)])];
-  return printedStep('Change the DNS records', {
+  return printedStep('List the DNS changes', {
     text: [
-      `Point ${names.length === 0 ? "the system's host names" : names.join(', ')} at the address in ADDRESS. Remove any other A or AAAA record that leads to the old site.`,
+      `Point ${names.length === 0 ? "the system's host names" : names.join(', ')} at this address. Remove any other A or AAAA record that leads to the old site.`,
+      ...(key !== undefined && 'secret' in key ? [`First open data that is encrypted with ${key.secret}.`] : []),
     ],
+    commands: ['echo "$ADDRESS"'],
   });
 }
 
 function releaseSteps(site: SiteSteps, where: string | null): PrintedStep[] {
-  const caution =
-    'Do this only when users are on the new site. A job or worker may repeat work that the old site did after the backup, such as sending mail, so check its queue first. A backup job or WAL archiving must first get a new location, or it writes into the old backups.';
-  return [
-    ...site
-      .releases()
-      .map(({ name, line }, index) =>
-        printedStep(`Release ${name}`, { where, text: index === 0 ? [caution] : [], commands: [line] }),
-      ),
-    printedStep('Back up the new site', {
-      text: [
-        'The new site has no backups yet, so set them up. When Blackstart is available again, enter the new address in the system file, and make a new kit and a new plan.',
-      ],
-    }),
-  ];
+  return site
+    .releases()
+    .map(({ name, line }) => printedStep(`Release ${name}`, { where, commands: [line], isManual: true }));
 }

@@ -29,7 +29,7 @@ export function requireSnapshot(procedure: Procedure): Rebuild {
   if (system?.snapshot !== undefined && snapshot !== null)
     return { procedure, system, settings: system.snapshot, snapshot };
   throw new NoPrintedCommand(
-    'This step needs a snapshot, and the system had none when this plan was made. Run blackstart system refresh, then make a new kit and a new plan.',
+    'This step needs a snapshot, and the system had none when this kit was packed. Run blackstart system refresh, then make a new kit and a new plan.',
   );
 }
 
@@ -65,6 +65,11 @@ export function offlineContext(
 
 const SUCCESS = { ok: true, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: '' };
 
+function printInput(text: string): string {
+  if (!text.includes('\0')) return quoteAll(['printf', '%s', text]);
+  return String.raw`printf '%s\0' ${quoteAll(text.split('\0').slice(0, -1))}`;
+}
+
 export class Recorder {
   readonly #rebuild: Rebuild;
   readonly #open: OpenSnapshot;
@@ -95,14 +100,14 @@ export class Recorder {
     return fillArgs(argv, this.#values);
   }
 
-  /** Each input must be a list of words. */
+  /** Each input must be a list of words, or lines of text. */
   async linesOf(actions: readonly StepAction[]): Promise<string[]> {
     const lines: string[] = [];
     for (const { title, task, run = [] } of actions) {
       const inputs = task === undefined ? [null] : await this.inputsOf({ task });
-      for (const words of inputs.map((input) => input?.toString().split('\0').slice(0, -1))) {
-        if (words?.length === 0) continue;
-        const input = words === undefined ? '' : String.raw`printf '%s\0' ${quoteAll(words)} | `;
+      for (const text of inputs.map((input) => input?.toString())) {
+        if (text === '') continue;
+        const input = text === undefined ? '' : `${printInput(text)} | `;
         lines.push(`\n# ${title}`, `${input}${quoteAll(this.fill(run))}`);
       }
     }

@@ -5,10 +5,7 @@ import { quote, variable } from './shell-syntax.ts';
 import { withUserInfo } from '../../backups/sources/repository/login-text.ts';
 import type { StockCommand } from '../../backups/commands/stock-command.ts';
 
-export const PREPARE_SSH = [
-  `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`,
-  '[ -n "$SSH_AUTH_SOCK" ] || eval "$(ssh-agent)"',
-];
+export const TRUST_HOSTS = `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`;
 const LOAD = 'set -a; . "$RAM"/login; set +a';
 
 /** RESTIC_REPOSITORY has that address with its password, which must not be an argument. */
@@ -24,7 +21,7 @@ export function loadLogin(at: string): string[] {
     case 'ssh':
     case 'sftp':
       return [
-        ...PREPARE_SSH,
+        TRUST_HOSTS,
         'ssh-add - < "$RAM"/login || echo "The kit has no SSH key for this server. Load your own with ssh-add."',
         ...(backend === 'ssh' ? [`unset BORG_REMOTE_PATH; eval "$(sed -n 's/^BORG_/export &/p' "$RAM"/login)"`] : []),
       ];

@@ -20,12 +20,13 @@ import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-
 import { writerOfTarget } from '../../rebuild/folder-writer.ts';
 import { accessOfFile, listingOfTarget } from '../../rebuild/production-listing.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 const STAGING_FUNCTIONS = scriptFile(new URL('./staging-functions.sh', import.meta.url));
 const ACCOUNT_WAS_CREATED = 'ACTION NEEDED: the account of the owner was created. Set its password, and unlock it.';
 const OCCUPIED = 'target_occupied';
 
-export const IS_RESTORED = 'The data is restored.';
+const IS_RESTORED = 'The data is restored.';
 
 export interface Restore {
   procedure: Procedure;
@@ -69,7 +70,9 @@ export function defineRestore(restore: Restore, hasOwners: boolean): string {
   lines.push(`echo ${quote(IS_RESTORED)}`);
   const short = step.id.replace(/^restore-/u, '');
   const label = procedure.runbook.steps.some(({ id }) => id === short) ? step.id : short;
-  return procedure.define(`restore_${toIdentifier(label)}`, () => lines);
+  // A plain folder is read where it is, and the function has that path.
+  const suffix = restore.opener.use.isCopy && restore.opener.shape.level.engine === 'folder' ? '_from_copy' : '';
+  return procedure.define(`restore_${toIdentifier(label)}${suffix}`, () => lines);
 }
 
 function stage(restore: Restore, values: ActionValues, hasOwners: boolean): string[] {
@@ -86,7 +89,11 @@ function stage(restore: Restore, values: ActionValues, hasOwners: boolean): stri
   const [onTarget = []] = staging.clients.map((client) => procedure.targets.on(place, [client]).slice(0, -1));
   for (const program of staging.programs) procedure.needs(program);
   procedure.include(STAGING_FUNCTIONS);
-  return [`${settings.join(' ')} ${quoteAll(['_stage', script, variable('{1:?}'), ...onTarget])}`];
+  const isMerged = request.new_ids !== undefined && modelOf(procedure.system?.snapshot)?.isWholeServer === true;
+  const ids = isMerged
+    ? ['USER_IDS=$(_changed_ids passwd)', 'GROUP_IDS=$(_changed_ids group)', 'export USER_IDS GROUP_IDS']
+    : [];
+  return [...ids, `${settings.join(' ')} ${quoteAll(['_stage', script, variable('{1:?}'), ...onTarget])}`];
 }
 
 /** Sets the facts that the actions after the staging read. */

@@ -13,7 +13,7 @@ import { manualStagingOf } from '../../databases/plan-load.ts';
 import { isDataFolder, patternOfPart, toOnly } from '../system-plan/offer-parts.ts';
 import { DATA_DIRECTORY_NOTE, dumpDatabase, manualDumpCommand } from '../../backups/plan/physical-backups.ts';
 import { type OpenLevel, unpacksToFile } from '../../backups/plan/plan-open.ts';
-import { defineRestore, IS_RESTORED, type Restore } from './restore-function.ts';
+import { defineRestore, type Restore } from './restore-function.ts';
 import { levelOfName } from './backup-shape.ts';
 import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from './procedure.ts';
@@ -38,12 +38,13 @@ export function addRestore(
   procedure: Procedure,
   list: StepList,
   step: WrittenStepOf<'restore'>,
-  request: StageRequest,
+  { request, isCopy }: { request: StageRequest; isCopy: boolean },
 ): void {
   const { values, resolver } = procedure;
   const place = resolver.place(step.on);
   const staging = manualStagingOf(request.into);
-  const opener = new BackupOpener(procedure, step.backup, staging, step.database);
+  const opener = new BackupOpener(procedure, step.backup, staging, { database: step.database, isCopy });
+  list.mark({ backup: opener.use });
   const restore = { procedure, list, opener, step, request, staging, place, target: values.fill(request.target) };
   const only = values.fill(request.backup.only ?? '').replace(/^\.?\/+(?=.)|\/+$/gu, '');
   const {
@@ -54,14 +55,13 @@ export function addRestore(
   const name = defineRestore(restore, hasOwners);
   const existing = request.replace === false ? 'refuses to replace data' : 'keeps the previous data';
   list.say(
-    `${name} reads the whole backup before it changes anything, and ${existing}.${request.into === 'folder' ? '' : ' It does not compare row counts.'} Without the kit, ${staging.withoutKit}.`,
+    `${name} reads the whole backup before it changes anything, and ${existing}.${request.into === 'folder' ? '' : ' It does not compare row counts.'}`,
   );
   if (stages.length === 0) list.run(procedure.line([name, file]));
   else {
     // In a pipe, the restore could not see that an earlier program has failed. The subshell makes bash report that.
     list.run(`(${procedure.line({ pipe: stages, stdout: 'dump.tmp' })} && ${name} dump.tmp)`);
   }
-  list.expect(`The last line is “${IS_RESTORED}”`);
 }
 
 function listParts(nodes: readonly RestoreTestNode[], above: Part = { path: '', way: [] }): Part[] {
@@ -159,7 +159,7 @@ function dumpFromFiles(
     `This backup is not a dump. After these commands, start a temporary server of the same major version on its files, as an account other than root. Wait until it has recovered, and dump the database ${showWord(name)} from it with ${command}.`,
   );
   opener.unpack(list, opened, depth);
-  list.ask('DUMP', 'the path of that dump');
+  list.ask('DUMP', 'the path of that dump', null, { scope: 'step' });
   return atPath(variable('DUMP'));
 }
 
@@ -201,7 +201,8 @@ function openFiles(restore: Restore, only: string): OpenedBackup {
   const folder = opener.unpack(list, opened, way.length);
   if (isDataFolder(engine)) {
     list.say(DATA_DIRECTORY_NOTE);
-    if (restore.request.owner === '') list.say("Afterwards, give it to the server's account with chown.");
+    if (restore.request.owner === '')
+      list.say("ACTION NEEDED: give the restored data directory to the database's account with chown.");
     return atPath(`${folder}/data`);
   }
   const path = isAll ? folder : selectPath(restore, folder, inner);
@@ -212,7 +213,9 @@ function openFiles(restore: Restore, only: string): OpenedBackup {
 function selectPath({ list, opener, target }: Restore, folder: string, only: string): string {
   if (only === '') {
     list.run(`find ${quote(folder)} -maxdepth 4 -type d | head -n 50`);
-    list.ask('FOLDER', `the folder that has the content of ${showWord(target === '.' ? 'the volume' : target)}`);
+    list.ask('FOLDER', `the folder that has the content of ${showWord(target === '.' ? 'the volume' : target)}`, null, {
+      scope: 'step',
+    });
     return variable('FOLDER');
   }
   const isFile = opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only);

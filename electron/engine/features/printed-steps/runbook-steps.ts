@@ -16,14 +16,7 @@ import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
 import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
-import {
-  followRunbook,
-  NoPrintedCommand,
-  POINT_OF_NO_RETURN,
-  StepList,
-  type PrintedStep,
-  printedStep,
-} from './printed-step.ts';
+import { NoPrintedCommand, StepList, inPhase, type Phase, type PrintedStep, printedStep } from './printed-step.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 /** These conditions of a rebuild have a fixed value without Blackstart, whose check refuses an occupied target. */
@@ -40,7 +33,55 @@ function fixedValueOf(condition: string, { facts: { snapshot } }: Procedure): bo
   return condition === 'lacks_baseline' && hasOnlyJobs ? false : FIXED_CONDITIONS.get(condition);
 }
 
+/** The standard steps of a rebuild divide it into phases. Any other step stays between its neighbours. */
+function phaseOf({ isRebuild, runbook: { steps } }: Procedure, step: Step): Phase {
+  if (!isRebuild) return 'restore';
+  const at = steps.indexOf(step);
+  const indexOf = (name: string): number =>
+    steps.findLastIndex(({ id, block }) => id === name || block.at?.verb === name);
+  const isAfter = (name: string): boolean => indexOf(name) !== -1 && at > indexOf(name);
+  if (at <= indexOf('check-target')) return 'check';
+  if (at <= indexOf('fence')) return 'fence';
+  if (at === indexOf('update-system-file') || isAfter('update-system-file') || isAfter('cutover')) return 'release';
+  if (at === indexOf('hand-over') || isAfter('hand-over')) return 'cutover';
+  return isAfter('start') ? 'verify' : 'restore';
+}
+
+/** The script asks for these confirmations once, for all its systems. */
+const isSharedConfirmation = ({ isRebuild }: Procedure, { id, block }: Step): boolean =>
+  isRebuild &&
+  block.kind === 'manual' &&
+  block.checklist === undefined &&
+  (['fence', 'cutover'].includes(id) || ['snapshot_changed', 'lacks_baseline'].includes(block.when ?? ''));
+
+/** The commands of a standard step fail unless they have worked. */
+function isSelfChecking({ written }: Step): boolean {
+  return written?.kind === 'rebuild' || (written?.kind === 'restore' && (written.verify ?? []).length === 0);
+}
+
 export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {
+  const usual = translate(procedure, step, false);
+  const backup = usual[0]?.backup;
+  const ofCopy =
+    backup === undefined
+      ? []
+      : translate(procedure, step, true).map((one) => ({ ...one, backup: { ...backup, isCopy: true } }));
+  const isEmpty = ({ prose, text, commands }: PrintedStep): boolean =>
+    prose.length + text.length + commands.length === 0;
+  if (isSharedConfirmation(procedure, step) && usual.every(isEmpty)) return [];
+  return inPhase(phaseOf(procedure, step), [...usual, ...ofCopy]);
+}
+
+function supervisionOf(
+  procedure: Procedure,
+  step: Step,
+  hasRules: boolean,
+): Pick<PrintedStep, 'isManual' | 'isJudged'> {
+  const isJudged = !isSelfChecking(step) && !isSharedConfirmation(procedure, step);
+  return { isJudged, isManual: isJudged || hasRules || !procedure.isRebuild };
+}
+
+function translate(procedure: Procedure, step: Step, isCopy: boolean): PrintedStep[] {
   const { block, written } = step;
   const { values, resolver, isRebuild } = procedure;
   const fixed = isRebuild ? fixedValueOf(block.when ?? '', procedure) : undefined;
@@ -53,22 +94,19 @@ export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {
     ...(block.when === undefined || fixed === true ? [] : [`Only if this holds: ${values.showCondition(block.when)}`]),
     ...describeRules(procedure, block),
   ];
-  const head = { where, prose: values.show(step.prose) };
+  const head = { where, prose: values.show(step.prose), ...supervisionOf(procedure, step, text.length > 0) };
   try {
     const list = new StepList(title, { ...head, text: [...text] });
     if (written?.kind === 'rebuild') return rebuildSteps(procedure, list, step, written.do);
     dryRunClaimPods(procedure, list, step);
     if (isRebuild) addSiteFacts(procedure, list, step);
-    if (isRebuild && block.when === 'snapshot_changed') addReview(procedure, list);
-    else addWork(procedure, list, step);
+    if (!isSharedConfirmation(procedure, step)) addWork(procedure, list, step, isCopy);
     return list.steps;
   } catch (thrown) {
     // A name in a snapshot or a target can make a command impossible, which must not prevent the rest of the plan.
     const isKnown =
       thrown instanceof NoPrintedCommand || thrown instanceof EngineError || thrown instanceof TargetError;
     if (!isKnown) throw thrown;
-    // Its commands are dropped, so a later step cannot rely on what they unpack.
-    procedure.unpacked.clear();
     const why = thrown instanceof NoPrintedCommand ? thrown.message : `This step has no command. ${thrown.message}`;
     return [printedStep(title, { ...head, text: [...text, why], isGap: true })];
   }
@@ -80,6 +118,7 @@ function addSiteFacts(procedure: Procedure, list: StepList, step: Step): void {
       ...describeProviderRestores(procedure.system?.snapshot),
       'Then log in, and check that its tables have rows.',
     );
+  if (step.block.when === 'snapshot_changed') addReview(procedure, list);
   if (step.id === 'fence') list.say(...describeOldSite(procedure));
 }
 
@@ -94,19 +133,19 @@ function describeRules(procedure: Procedure, block: StepBlock): string[] {
     ...(approval === undefined
       ? []
       : [`Get the approval of ${approval.quorum} of these first: ${approval.by.join(', ')}.`]),
-    ...(isFinal === true ? [POINT_OF_NO_RETURN] : []),
+    ...(isFinal === true ? ['POINT OF NO RETURN: check the target before you run this.'] : []),
     ...(teardown === true ? ['Do this even if an earlier step has failed.'] : []),
     ...(onFail?.goto === undefined ? [] : [`If it fails, continue at ${titleOf(procedure, onFail.goto)}.`]),
   ];
 }
 
-function addWork(procedure: Procedure, list: StepList, { block, written }: Step): void {
+function addWork(procedure: Procedure, list: StepList, { block, written }: Step, isCopy: boolean): void {
   const step: SourceStep = written ?? block;
   const programs = new ProgramSteps(procedure, list, step);
   const request = stageRequestOf(block);
   const only = request?.backup.only;
   if (step.kind === 'restore' && isVeleroPath(only)) addVeleroRestore(procedure, list, step.on, only);
-  else if (step.kind === 'restore' && request !== undefined) addRestore(procedure, list, step, request);
+  else if (step.kind === 'restore' && request !== undefined) addRestore(procedure, list, step, { request, isCopy });
   else if (step.kind === 'stop' || step.kind === 'start') programs.addStopOrStart(step);
   else if (step.kind === 'check') addCheck(procedure, list, programs, step);
   else list.say(...describeManual(procedure, step));
@@ -185,7 +224,7 @@ function describeManual(procedure: Procedure, step: SourceStep): string[] {
       const params = Object.entries(step.params ?? {}).map(([name, value]) => `${name} = ${show(value)}`);
       const given = params.length === 0 ? '' : `, with ${joinWithAnd(params)}`;
       return [
-        `${followRunbook(step.runbook)}${given}. Then repeat “Load the shell functions” of this runbook, if it has that step, and continue here.`,
+        `In another terminal, run the recovery script that has the runbook ${step.runbook}, with that argument${given}.`,
       ];
     }
     case 'secret':

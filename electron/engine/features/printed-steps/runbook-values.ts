@@ -90,7 +90,9 @@ export class RunbookValues {
     const words = withoutEmptyOptions(argv, this.#known);
     const empty = words.flatMap(variablesIn).flatMap((name) => {
       const param = this.#known[name] === '' ? this.#params.get(name) : undefined;
-      return param === undefined ? [] : [[name, this.#ask(name, `${describeParam(name, param)}, or nothing`)] as const];
+      return param === undefined
+        ? []
+        : [[name, this.#ask(name, `${describeParam(name, param)}, or nothing`, true)] as const];
     });
     return words.map((word) => this.fill(word, { ...Object.fromEntries(empty), ...more }));
   }
@@ -122,8 +124,8 @@ export class RunbookValues {
     return text === undefined ? this.#ask(name, describeParam(name, param)) : this.fill(text);
   }
 
-  #ask(name: string, meaning: string): string {
-    this.asked.set(name, { name, meaning, example: null });
+  #ask(name: string, meaning: string, isOptional = false): string {
+    this.asked.set(name, { name, meaning, example: null, isOptional });
     return variable(name);
   }
 }

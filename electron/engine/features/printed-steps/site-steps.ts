@@ -2,8 +2,6 @@ import type { StepList } from './printed-step.ts';
 
 /** The steps of a rebuild that differ between platforms. Each adds its text and commands to the list. */
 export interface SiteSteps {
-  /** Replaces the runbook's title, if `load` does less than a run. */
-  readonly loadTitle?: string;
   /** Changes nothing. */
   check(list: StepList): void;
   checkOldSite(list: StepList): void;

@@ -5,7 +5,7 @@ _login() (
     _line="$_line '$(printf '%s' "$_word" | sed "s/'/'\\\\''/g")'"
   done
   read -ra _ssh_options <<< "${SSH_OPTIONS-}"
-  ssh "${_ssh_options[@]}" ${_via:+-J "$_via"} -- "$_host" "$_line"
+  ssh "${_ssh_options[@]}" ${SSH_KEY:+-i "$SSH_KEY"} ${_via:+-J "$_via"} -- "$_host" "$_line"
 )
 
 # Takes HOST JUMP_HOST COMMAND. A secret that the command names is copied into the host's memory while the command runs.

@@ -9,16 +9,17 @@ import { readShapes } from './backup-shape.ts';
 import { prepareSteps } from './prepare-steps.ts';
 import { Procedure } from './procedure.ts';
 import { stepsOf } from './runbook-steps.ts';
-import { SHARED_PROGRAMS } from './shared-steps.ts';
+
 import type { PrintedFile, PrintedProcedure } from './printed-step.ts';
+
+/** The programs that open a kit. */
+const SHARED_PROGRAMS = ['ssss-combine', 'age', 'age-keygen'];
 
 export interface StepSources {
   dataDir: string;
   journal: Pick<JournalReader, 'events' | 'blobs'>;
   /** The periods in which this system's snapshots are suspect. */
   suspicions?: readonly Suspicion[] | undefined;
-  /** True for the address of a backup that is lost with the laptop. The steps then ask for a copy of it. */
-  isLost?: (at: string) => boolean;
 }
 
 export interface SystemSteps {
@@ -41,7 +42,7 @@ export interface SystemSteps {
  * @param runbooks All runbooks of one system.
  */
 export function systemSteps(
-  { dataDir, journal, suspicions = [], isLost = () => false }: StepSources,
+  { dataDir, journal, suspicions = [] }: StepSources,
   runbooks: readonly Runbook[],
 ): SystemSteps {
   const store = new SnapshotStore(dataDir);
@@ -49,7 +50,7 @@ export function systemSteps(
   // This is the latest snapshot that is not suspect.
   const [clean] = system === undefined ? [] : store.forBackup(system, Infinity, suspicions);
   const snapshot = clean ?? (system === undefined ? null : store.latest(system));
-  const facts = { runbooks, store, snapshot, shapes: readShapes(journal), isLost };
+  const facts = { runbooks, store, snapshot, shapes: readShapes(journal) };
   const all = runbooks
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
     .map((runbook) => describeRunbook(new Procedure(runbook, facts)));

@@ -2,7 +2,7 @@
 # Removes what a failed command has unpacked, so that no later command restores part of a backup.
 discard() {
   rm -rf -- "$1"
-  echo 'The backup is truncated, or could not be unpacked. Fix the cause or select another restore point, and start again at rm.' >&2
+  echo 'The backup is truncated, or could not be unpacked. Fix the cause or select another restore point.' >&2
   return 1
 }
 

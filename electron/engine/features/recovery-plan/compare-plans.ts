@@ -4,7 +4,6 @@ import type { PlanChange, PlanStatus } from '../../../contract/recovery-plan.ts'
 import { capitalize, DAY_MS, joinWithAnd } from '../../../contract/wording.ts';
 import type { PlanContent, PlannedSystem } from './plan-content.ts';
 import type { PlanDigests, PrintedPlan } from './printed-plan.ts';
-import { isUnlocated } from './plan-backups.ts';
 
 const VALID_DAYS = 365;
 
@@ -42,36 +41,20 @@ function digestSystem(system: PlannedSystem): Record<(typeof SYSTEM_TOPICS)[numb
 
 /** The number and date of the kit are left out, because the plan also works with a later kit. */
 export function digestPlan({ systems, keys, kit, fingerprint }: PlanContent): PlanDigests {
-  // These are appended, so that the digest of a kit without backups stays as in earlier releases.
+  // These are appended, so that the digest of a kit without backups or scripts stays as in earlier releases.
   const copies = (kit?.backups ?? []).map(({ system, backup }) => `${system}/${backup}`).sort();
   const all = {
     shared: {
       keys: digest(keys),
-      kit: digest(kit && [kit.place, kit.key, kit.secrets.map(({ file }) => file).sort(), ...new Set(copies)]),
+      kit: digest(
+        kit && [kit.place, kit.key, kit.secrets.map(({ file }) => file).sort(), ...new Set(copies), ...kit.scripts],
+      ),
       fingerprint: digest(kit?.signers === undefined ? fingerprint : [fingerprint, ...kit.signers]),
     },
     systems: systems.map((one) => ({ system: one.id, title: one.title, digests: digestSystem(one) })),
   };
   const id = digest(all).toUpperCase();
   return { id: `${id.slice(0, 4)}-${id.slice(4, 8)}`, ...all };
-}
-
-/**
- * The steps depend on whether a backup is on this laptop, which cannot be told while its folder is missing. The printed
- * steps then stay current if they fit either answer.
- */
-export function digestAsPrinted(printed: PlanDigests, read: (isMissingOnLaptop?: boolean) => PlanContent): PlanDigests {
-  const content = read();
-  const current = digestPlan(content);
-  const addresses = content.systems.flatMap(({ backups }) => backups).flatMap((backup) => backup.addresses);
-  if (current.id === printed.id || !addresses.some((one) => isUnlocated(one, content.laptop))) return current;
-  const fitting = [true, false]
-    .flatMap((answer) => digestPlan(read(answer)).systems)
-    .filter(({ system, digests }) =>
-      printed.systems.some((was) => was.system === system && was.digests['steps'] === digests['steps']),
-    );
-  const systems = current.systems.map((one) => fitting.find(({ system }) => system === one.system) ?? one);
-  return { ...current, systems };
 }
 
 function listChanges(printed: PlanDigests, current: PlanDigests): PlanChange[] {

@@ -7,20 +7,10 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 import { describeStore, isOnLaptop } from './plan-backups.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlanKit } from './plan-kit.ts';
-import {
-  describeQuorum,
-  isBackupInKit,
-  LAST_SECTION,
-  lastSectionNumber,
-  listKeysOf,
-  OVERVIEW,
-  sectionNumber,
-  sectionOfSystem,
-} from './shared-parts.ts';
+import { describeQuorum, isBackupInKit, listKeysOf, SECTIONS, sectionNumber } from './shared-parts.ts';
 
 /** A longer list would push the signature off the page. */
 const MAX_NAMED = 3;
-const MAX_SYSTEMS_IN_CONTENTS = 9;
 
 const item = (command: string, ...rest: (string | Element)[]): Element => h('li', [h('b', command), ' ', ...rest]);
 
@@ -46,7 +36,7 @@ function describeShares(facts: PlanFacts): string {
     .slice(0, MAX_NAMED)
     .flatMap(({ title, versions }) => versions.slice(0, 1).map((version) => `${title}: ${describeQuorum(version)}.`));
   return used.length === 0
-    ? `${facts.keys.length === 0 ? 'There are no key shares' : `No system is known to need those in section ${sectionNumber('keys')}`}. The section of each system says where its keys are.`
+    ? `${facts.keys.length === 0 ? 'There are no key shares' : `No system is known to need those in section ${sectionNumber('keys')}`}. Section ${sectionNumber('backups')} says where the keys are.`
     : `${named.join(' ')} Section ${sectionNumber('keys')} lists the custodians and locations.`;
 }
 
@@ -75,7 +65,7 @@ function describeBackups(facts: PlanFacts): string {
   const sentences = Object.entries(groups).flatMap(([name, texts]) =>
     texts.length === 0 ? [] : `${name}: ${listSome(texts)}.`,
   );
-  return `${sentences.join(' ')} The section of each system has the details.`;
+  return `${sentences.join(' ')} Section ${sectionNumber('backups')} has the details.`;
 }
 
 function describeAccess({ systems }: PlanFacts): string {
@@ -108,42 +98,30 @@ function describeBlackstart({ kit }: PlanFacts): (string | Element)[] {
   ];
 }
 
-function describeOrder(facts: PlanFacts): string {
-  const [first] = facts.systems;
-  if (first === undefined) return 'This plan has no systems.';
-  const start = `${first.title} in section ${sectionOfSystem(facts, first.id)}`;
-  const prepare = `Prepare a computer with section ${sectionNumber('prepare')}.`;
-  return facts.systems.length === 1
-    ? `${prepare} Then follow the steps for ${start}.`
-    : `${prepare} Then follow the order in section ${sectionNumber('scope')}, and skip what still works. It starts with ${start}.`;
-}
-
 function listFirstActions(facts: PlanFacts): Element[] {
   return [
     item('Note the time, and call for help.', 'Agree on who leads the recovery. ', ...describeCall(facts)),
     item(
       'If an attack is possible, disconnect the affected hosts.',
-      'Do not wipe them. Recover onto a new host, from a backup that is older than the first sign of the attack.',
+      'Do not wipe them. Recover onto a new host, from a backup that is older than the first sign of the attack. Rotate its secrets before users return.',
     ),
     item('Get the recovery kit.', describeKit(facts.kit)),
     item('Collect the key shares.', describeShares(facts)),
     item('Locate the backups.', describeBackups(facts)),
     item('Get a replacement for each lost host.', describeAccess(facts)),
     item('If you have Blackstart, let it run the recovery.', ...describeBlackstart(facts)),
-    item('Otherwise, recover with standard commands.', describeOrder(facts)),
+    item('Otherwise, run the kit’s script.', `Section ${sectionNumber('scripts')} has the commands.`),
   ];
 }
 
-function renderContents(facts: PlanFacts): Element {
-  const entry = (number: number, text: string): Element =>
-    h('li', h('a', { href: `#section-${number}` }, `${number}. ${text}`));
-  const listed = facts.systems.slice(0, MAX_SYSTEMS_IN_CONTENTS);
-  return h('ol.contents', [
-    ...Object.values(OVERVIEW).map((title, index) => entry(index + 1, title)),
-    ...listed.map(({ id, title }) => entry(sectionOfSystem(facts, id), title)),
-    listed.length < facts.systems.length ? h('li', `Section ${sectionNumber('scope')} lists the other systems`) : null,
-    entry(lastSectionNumber(facts), LAST_SECTION),
-  ]);
+function renderContents(): Element {
+  const links = Object.values(SECTIONS).map((title, index) =>
+    h('a', { href: `#section-${index + 1}` }, `${index + 1}. ${title}`),
+  );
+  return h(
+    'ol.contents',
+    links.map((link) => h('li', link)),
+  );
 }
 
 export function renderFirstPage(facts: PlanFacts, title: string, id: string, gaps: readonly PlanGap[]): Element[] {
@@ -160,7 +138,7 @@ export function renderFirstPage(facts: PlanFacts, title: string, id: string, gap
         ? []
         : [h('p.gap', [h('b', warning), ` Read section ${sectionNumber('gaps')} before you rely on it.`])]),
       h('h2', 'Contents'),
-      renderContents(facts),
+      renderContents(),
     ]),
   ];
 }

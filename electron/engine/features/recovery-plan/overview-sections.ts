@@ -5,26 +5,16 @@ import type { SystemRow } from '../../../contract/home.ts';
 import { roundedDuration } from '../../../contract/outage-words.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isWithinRto, describeLinkCondition } from '../../../contract/recovery-time.ts';
-import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import type { SourceKind } from '../../../contract/system.ts';
 import { capitalize, formatDuration, joinWithAnd, SPELLED_OUT } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
-import { firstSteps, lastSteps } from '../printed-steps/shared-steps.ts';
 import type { PlannedPerson } from './plan-contacts.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlannedKey, PlannedShare } from './plan-keys.ts';
-import { HOW_TO_TYPE, renderSteps } from './render-steps.ts';
-import {
-  describeQuorum,
-  LAST_SECTION,
-  lastSectionNumber,
-  OVERVIEW,
-  sectionNumber,
-  sectionOfSystem,
-  titleOf,
-} from './shared-parts.ts';
-import { kitBackupSteps } from '../printed-steps/kit-backups.ts';
+import { describeQuorum, SECTIONS, sectionNumber, titleOf } from './shared-parts.ts';
 import { viewFindings } from './plan-findings.ts';
+import { renderBackups } from './backups-section.ts';
+import { renderScripts } from './scripts-section.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
@@ -35,8 +25,7 @@ const RECOVERIES: Readonly<Record<SourceKind, string>> = {
 };
 
 function renderScope(facts: PlanFacts): Element[] {
-  const rows = facts.systems.map(({ id, title, owner, site, source, dependsOn }) => [
-    sectionOfSystem(facts, id),
+  const rows = facts.systems.map(({ title, owner, site, source, dependsOn }) => [
     title,
     owner || 'Not recorded',
     site ?? 'Not recorded',
@@ -50,7 +39,7 @@ function renderScope(facts: PlanFacts): Element[] {
       'p',
       `This plan covers only the systems below. ${rows.length > 1 ? order : ''}You provide the replacement hosts, the network and DNS.`,
     ),
-    renderTable(['Section', 'System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
+    renderTable(['System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
   ];
 }
 
@@ -67,6 +56,7 @@ function describeRecoveryTime(row: SystemRow | undefined): string {
 }
 
 function describeDataLoss(row: SystemRow | undefined): string {
+  if (row?.prerequisites.backups.state === 'not-needed') return 'None: no data to back up';
   if (row?.lost_s == null)
     return row?.prerequisites.backups.state === 'ok' ? 'Not measured' : 'Unknown: no verified backup';
   const verdict = row.rpo_s === null ? '' : row.lost_s > row.rpo_s ? ' Exceeds the RPO.' : ' Within the RPO.';
@@ -88,7 +78,7 @@ function renderObjectives({ systems, rows }: PlanFacts): Element[] {
     renderTable(['System', 'Status', 'RTO', 'Measured recovery time', 'RPO', 'Data loss'], cells),
     h(
       'p',
-      'Data loss is the age of the latest verified backup. A rehearsal does not include getting a host or the key shares, and typing the commands in this plan takes longer.',
+      'Data loss is the age of the latest verified backup. A rehearsal does not include getting a host or the key shares, and the kit’s script takes longer.',
     ),
   ];
 }
@@ -162,33 +152,18 @@ function renderSettled(facts: PlanFacts): Element[] {
   return paragraphs.length === 0 ? [] : [h('h3', 'Exclusions, notes and accepted risks'), ...paragraphs];
 }
 
-function renderPreparation({ keys, kit }: PlanFacts): Element[] {
-  const threshold = keys.find(({ key }) => key === (kit?.key ?? SNAPSHOT_ESCROW))?.versions[0]?.threshold ?? null;
-  return [
-    h('p', `Do this once, before the steps of any system. ${HOW_TO_TYPE}`),
-    ...renderSteps([...firstSteps({ threshold }), ...kitBackupSteps(kit?.backups ?? [])], sectionNumber('prepare')),
-  ];
-}
-
-export function renderLastSection(facts: PlanFacts): Element {
-  const number = lastSectionNumber(facts);
-  return h('section', { id: `section-${number}` }, [
-    h('h2', `${number}. ${LAST_SECTION}`),
-    ...renderSteps(lastSteps(), number),
-  ]);
-}
-
 export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Element[] {
-  const section = (name: keyof typeof OVERVIEW, content: Element[]): Element => {
+  const section = (name: keyof typeof SECTIONS, content: Element[]): Element => {
     const number = sectionNumber(name);
-    return h('section', { id: `section-${number}` }, [h('h2', `${number}. ${OVERVIEW[name]}`), ...content]);
+    return h('section', { id: `section-${number}` }, [h('h2', `${number}. ${SECTIONS[name]}`), ...content]);
   };
   return [
+    section('scripts', renderScripts(facts)),
     section('scope', renderScope(facts)),
     section('objectives', renderObjectives(facts)),
     section('contacts', renderContacts(facts)),
     section('keys', facts.keys.length === 0 ? [h('p', 'No key is split into shares.')] : facts.keys.flatMap(renderKey)),
+    section('backups', renderBackups(facts)),
     section('gaps', [renderGaps(gaps), ...renderSettled(facts)]),
-    section('prepare', renderPreparation(facts)),
   ];
 }

@@ -51,22 +51,14 @@ export function listPlannedBackups(runbooks: readonly FilledRunbook[]): PlannedB
 export interface LaptopStorage {
   mounts: readonly Mount[];
   folders: readonly string[];
-  /** Replaces the guess for a path that is missing now. */
-  isMissingOnLaptop?: boolean | undefined;
 }
 
 /** A path that is missing now may be an unmounted share, unless it is in one of the laptop's own folders. */
-export function isOnLaptop(
-  { at }: Pick<BackupAddress, 'at'>,
-  { mounts, folders, isMissingOnLaptop }: LaptopStorage,
-): boolean {
+export function isOnLaptop({ at }: Pick<BackupAddress, 'at'>, { mounts, folders }: LaptopStorage): boolean {
   if (at === null || isUrl(at)) return false;
   const storage = findStorage(at, mounts);
-  return storage === null ? (isMissingOnLaptop ?? isInFolders(at, folders)) : storage.kind === 'laptop';
+  return storage === null ? isInFolders(at, folders) : storage.kind === 'laptop';
 }
-
-export const isUnlocated = ({ at }: BackupAddress, { mounts }: LaptopStorage): boolean =>
-  at !== null && !isUrl(at) && findStorage(at, mounts) === null;
 
 export function describeAddress(address: BackupAddress, laptop: LaptopStorage): string {
   const { at, endpoint, region } = address;

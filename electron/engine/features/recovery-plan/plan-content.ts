@@ -1,5 +1,4 @@
 /** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
-import { isAbsolute } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
@@ -22,7 +21,7 @@ import type { StepSources } from '../printed-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../../data-folder/open/read-suspicions.ts';
 import { readDeviceVkey } from '../../data-folder/open/trusted-keys.ts';
 import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
-import { isOnLaptop, type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
+import { type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
@@ -150,7 +149,7 @@ function inRecoveryOrder(systems: readonly PlannedSystem[]): PlannedSystem[] {
 export const listPlannedRunbooks = ({ library }: Pick<PlanSources, 'library'>): Runbook[] =>
   ownRunbooksIn(library.list()).sort((a, b) => compareCodeUnits(a.front.id, b.front.id));
 
-export function readPlanContent(folder: PlanSources, now: number, isMissingOnLaptop?: boolean): PlanContent {
+export function readPlanContent(folder: PlanSources, now: number): PlanContent {
   const { dataDir, journal } = folder;
   const runbooks = listPlannedRunbooks(folder);
   const filled = runbooks.map((runbook) => fillLastingValues(runbook, dataDir));
@@ -162,15 +161,14 @@ export function readPlanContent(folder: PlanSources, now: number, isMissingOnLap
     keptOf: readWhereabouts(journal),
   });
   const suspicions = readSuspicions(folder);
-  const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks), isMissingOnLaptop };
-  const isLost = (at: string): boolean => isAbsolute(at) && isOnLaptop({ at }, laptop);
+  const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks) };
   const dependencies = dependenciesInUse(dataDir, runbooks);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
     planSystem(
       id,
       own,
       needs.find(({ system }) => system === id)?.needs ?? [],
-      { dataDir, journal, isLost, dependencies, folders: laptop.folders, suspicions: suspicions.get(id) },
+      { dataDir, journal, dependencies, folders: laptop.folders, suspicions: suspicions.get(id) },
       now,
     ),
   );

@@ -40,7 +40,7 @@ function listSharedGaps(facts: PlanFacts): OwnGap[] {
 function listKitGaps(facts: PlanFacts): OwnGap[] {
   const { kit } = facts;
   if (kit === null) {
-    const text = 'No recovery kit has been packed. The steps in this plan need one.';
+    const text = 'No recovery kit has been packed. A recovery without this laptop needs one.';
     return [{ code: 'kit', text, fix: 'Pack a recovery kit on a USB drive, and store it away from this laptop.' }];
   }
   // This change names the files of the secrets.
@@ -60,6 +60,7 @@ function listKitGaps(facts: PlanFacts): OwnGap[] {
       `Kit ${kit.number} was packed without ${kit.missing.map((one) => withTitles(one, facts)).join(', ')}.`,
       'Pack it again, and fix what the result lists.',
     ),
+    ...gapIf(kit.scripts.length === 0, 'kit', `Kit ${kit.number} has no recovery scripts.`, 'Pack it again.'),
     ...gapIf(changes.length > 0, 'kit', `Kit ${kit.number} is out of date: ${changes.join('; ')}.`, 'Pack it again.'),
     ...gapIf(
       kit.place === null,
@@ -168,7 +169,7 @@ function listStepGaps(system: PlannedSystem): OwnGap[] {
   const { title, procedures, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles } = system;
   const withoutCommands = procedures
     .flatMap(({ stages }) => stages.flatMap(({ steps }) => steps))
-    .flatMap((step) => (step.isGap ? step.title : []));
+    .flatMap((step) => (step.isGap && step.backup?.isCopy !== true ? step.title : []));
   const name = (steps: readonly string[]): string => joinWithAnd([...new Set(steps)].map((step) => `“${step}”`));
   return [
     ...gapIf(
@@ -180,13 +181,13 @@ function listStepGaps(system: PlannedSystem): OwnGap[] {
     ...gapIf(
       withoutCommands.length > 0,
       'steps',
-      `This plan has no commands for ${name(withoutCommands)} of ${title}.`,
+      `The recovery script has no commands for ${name(withoutCommands)} of ${title}.`,
       'Follow the text of each such step, which says why.',
     ),
     ...gapIf(
       stepsWithSecrets.length > 0,
       'steps',
-      `The runbook of ${title} contains a password or token in ${name(stepsWithSecrets)}. This plan leaves it out.`,
+      `The runbook of ${title} contains a password or token in ${name(stepsWithSecrets)}. The kit has it unencrypted.`,
       'Declare it as a secret of the runbook, and pack the kit again.',
     ),
     ...gapIf(

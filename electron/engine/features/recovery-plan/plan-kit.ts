@@ -21,6 +21,7 @@ export interface PlanKit {
   lacksKeyShares: boolean;
   secrets: readonly Pick<KitContents['secrets'][number], 'system' | 'name' | 'file'>[];
   backups: KitContents['backups'];
+  scripts: KitContents['scripts'];
   /** What a recovery needs and the kit did not get. */
   missing: readonly string[];
   /** What has changed on this laptop since it was packed. */
@@ -28,7 +29,7 @@ export interface PlanKit {
 }
 
 /** What a printed plan relies on. Unlike the rest, it can be read without comparing the kit with the systems. */
-export type KitReference = Pick<PlanKit, 'signers' | 'place' | 'key' | 'secrets' | 'backups'>;
+export type KitReference = Pick<PlanKit, 'signers' | 'place' | 'key' | 'secrets' | 'backups' | 'scripts'>;
 
 export function readKitReference(folder: KitSources, now: number): KitReference | null {
   const packed = readLastPacked(folder.journal);
@@ -39,9 +40,9 @@ export function readKitReference(folder: KitSources, now: number): KitReference 
 export function readPlanKit(folder: KitSources, now: number): PlanKit | null {
   const { packed } = readKitStatus(folder, readCurrentSystems(folder, now), now);
   if (packed !== null) {
-    const { key = null, secrets = [], backups = [] } = readLastPacked(folder.journal) ?? {};
+    const { key = null, secrets = [], backups = [], scripts = [] } = readLastPacked(folder.journal) ?? {};
     const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, missing, changes } = packed;
-    return { number, signed_at, place, key, lacksKeyShares, secrets, backups, missing, changes };
+    return { number, signed_at, place, key, lacksKeyShares, secrets, backups, scripts, missing, changes };
   }
   return readImportedPlanKit(folder, now);
 }
@@ -59,6 +60,7 @@ function readImportedPlanKit(folder: KitSources, now: number): PlanKit | null {
     lacksKeyShares: contents.recipient !== null && imported.opened_by === null,
     secrets: contents.secrets,
     backups: contents.backups,
+    scripts: contents.scripts,
     missing: imported.missing,
     changes: imported.changes ?? [],
   };

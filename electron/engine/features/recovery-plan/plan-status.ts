@@ -9,10 +9,10 @@ export async function readPlanStatus(folder: PlanSources, now: number): Promise<
     const summary = 'The recovery plan has not been printed.';
     return { state: 'never-printed', printed_at: null, id: null, summary, changes: [] };
   }
-  const [{ readPlanContent }, { comparePlans, digestAsPrinted }] = await Promise.all([
+  const [{ readPlanContent }, { comparePlans, digestPlan }] = await Promise.all([
     import('./plan-content.ts'),
     import('./compare-plans.ts'),
   ]);
-  const current = digestAsPrinted(printed, (isMissingOnLaptop) => readPlanContent(folder, now, isMissingOnLaptop));
+  const current = digestPlan(readPlanContent(folder, now));
   return comparePlans(printed, current, now);
 }

@@ -10,16 +10,11 @@ const URL_QUERY = /(?<=:\/\/[^\s?]*)\?[^\s=]*=\S*/gu;
 /** Punctuation at the end belongs to the sentence. */
 const PATH = /(?<![\w:/.~-])(?:~|[A-Za-z]:)?[\\/][^\s"“”']*[^\s"“”'.,;:)]/gu;
 
-/** @param replace Returns what to write instead of a password, or null to drop it with its colon. */
-export function replaceUrlPasswords(text: string, replace: (password: string) => string | null): string {
-  return text.replace(URL_PASSWORD, (_, password: string) => {
-    const written = replace(password);
-    return written === null ? '@' : `:${written}@`;
-  });
-}
+/** A value that starts with `$` is a variable. */
+export const hasUrlPassword = (text: string): boolean =>
+  [...text.matchAll(URL_PASSWORD)].some(([, password = '']) => !/^['"]*(?:\$|$)/u.test(password));
 
-export const withoutCredentials = (text: string): string =>
-  replaceUrlPasswords(text, () => null).replace(URL_QUERY, '');
+export const withoutCredentials = (text: string): string => text.replace(URL_PASSWORD, '@').replace(URL_QUERY, '');
 
 /** Returns the data folder, the home folder and the folders of the runbooks. */
 export function listLaptopFolders(dataDir: string, runbooks: readonly Pick<Runbook, 'path'>[]): string[] {

@@ -3,25 +3,18 @@ import type { PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlannedKey, PlannedKeyVersion } from './plan-keys.ts';
 
-/** The sections before those of the systems, in order. */
-export const OVERVIEW = {
+/** The sections after the first page, in order. */
+export const SECTIONS = {
+  scripts: 'Recover without Blackstart',
   scope: 'Scope and recovery order',
   objectives: 'RTO and RPO',
   contacts: 'Contacts',
   keys: 'Key shares',
+  backups: 'Backups and their keys',
   gaps: 'Known gaps',
-  prepare: 'Prepare to recover without Blackstart',
 } as const;
 
-/** The section after those of the systems. */
-export const LAST_SECTION = 'Clean up';
-
-export const sectionNumber = (name: keyof typeof OVERVIEW): number => Object.keys(OVERVIEW).indexOf(name) + 1;
-
-export const sectionOfSystem = ({ systems }: PlanFacts, system: string): number =>
-  Object.keys(OVERVIEW).length + 1 + systems.findIndex(({ id }) => id === system);
-
-export const lastSectionNumber = ({ systems }: PlanFacts): number => Object.keys(OVERVIEW).length + systems.length + 1;
+export const sectionNumber = (name: keyof typeof SECTIONS): number => Object.keys(SECTIONS).indexOf(name) + 1;
 
 export const isBackupInKit = ({ kit }: PlanFacts, system: string, backup: string): boolean =>
   (kit?.backups ?? []).some((one) => one.system === system && one.backup === backup);

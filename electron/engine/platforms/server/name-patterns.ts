@@ -18,6 +18,8 @@ export function nameMatcher(patterns: readonly string[], suffix = ''): (name: st
   return (name) => expression.test(name);
 }
 
+/** Perl reads it in the same way. */
+export const OWN_PACKAGE_PATTERN = `^(?:${sourceOf(OWN_PACKAGES)})$`;
 export const isOwnPackage = nameMatcher(OWN_PACKAGES);
 export const isOwnUnit = nameMatcher(OWN_UNITS, String.raw`\.(?:service|socket|timer|path|target|mount)`);
 export const isOwnSnap = nameMatcher(OWN_SNAPS);

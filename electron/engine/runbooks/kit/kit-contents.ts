@@ -25,6 +25,9 @@ export const CopiedBackup = z.object({
 });
 export type CopiedBackup = z.infer<typeof CopiedBackup>;
 
+/** The recovery script of a server or cluster. Kits from earlier releases have none. */
+export const KitScript = z.object({ file: z.string(), sha256: z.string(), systems: z.array(z.string()) });
+
 export const KitContents = z.object({
   format: z.literal(1),
   /** The public key of the encrypted files, or null if there are none. */
@@ -38,6 +41,7 @@ export const KitContents = z.object({
   secrets: z.array(z.object({ system: Id, name: z.string(), runbooks: z.array(z.string()), file: SecretFile })),
   storage: z.array(z.object({ system: Id, at: z.string(), file: SecretFile })),
   backups: z.array(CopiedBackup).default([]),
+  scripts: z.array(KitScript).default([]),
   /** Measured on the laptop that packed the kit. `step_ms` is keyed by the digest of a step, `rebuild_ms` by its ID. */
   timings: z
     .object({

@@ -5,7 +5,7 @@ import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { isOnLaptop } from '../../base/files/mount-table.ts';
-import { CopiedBackup } from './kit-contents.ts';
+import { KitScript, CopiedBackup } from './kit-contents.ts';
 
 type Events = Pick<JournalReader, 'events'>;
 
@@ -54,6 +54,7 @@ const KitPacked = z.object({
   key: z.string().nullable().default(null),
   secrets: z.array(z.object({ system: z.string(), name: z.string(), file: z.string() })).default([]),
   backups: z.array(CopiedBackup).default([]),
+  scripts: z.array(KitScript).default([]),
   sources: z.object({ sha256: z.string(), size: z.int() }), // A blob with `PackedSources`.
 });
 export type KitPacked = z.infer<typeof KitPacked>;

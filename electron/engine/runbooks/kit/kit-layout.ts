@@ -36,6 +36,8 @@ export const KIT_PATHS = {
   /** Keys, custodians and public hashes. It contains no secret. */
   register: 'escrow/register.json',
   rebuild: 'rebuild',
+  /** Tells the recovery scripts where the copied backups are. */
+  backupList: 'rebuild/backups.txt',
   tools: 'tools',
 } as const;
 

@@ -15,12 +15,16 @@ const KINDS: Partial<Record<Member['type'], ConfigFile['kind']>> = { file: 'file
 const LARGEST_HEADER_ID = 0o777_777;
 const Described = SnapshotFile.omit({ size: true });
 
-export async function archiveOf(files: readonly ConfigFile[]): Promise<Buffer> {
+export type OwnerNames = Record<'users' | 'groups', ReadonlyMap<number, string>>;
+
+/** @param names With them, tar gives each file to the account of that name on the target. */
+export async function archiveOf(files: readonly ConfigFile[], names?: OwnerNames): Promise<Buffer> {
   const tar = pack();
   for (const { path, kind, uid, gid, mode, content } of files) {
     const pax = Math.max(uid, gid) > LARGEST_HEADER_ID ? { pax: { uid: String(uid), gid: String(gid) } } : {};
+    const owner = { uid, gid, uname: names?.users.get(uid) ?? '', gname: names?.groups.get(gid) ?? '' };
     // tar-stream replaces a mode of 0 with 644. The type bit prevents that, and is not written.
-    const header = { name: path.slice(1), type: TAR_TYPES[kind], uid, gid, mode: mode | constants.S_IFREG, ...pax };
+    const header = { name: path.slice(1), type: TAR_TYPES[kind], ...owner, mode: mode | constants.S_IFREG, ...pax };
     if (kind === 'file') tar.entry(header, Buffer.from(content));
     else tar.entry({ ...header, linkname: Buffer.from(content).toString('utf8') });
   }

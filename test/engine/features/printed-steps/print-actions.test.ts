@@ -29,7 +29,6 @@ async function run(actions: Action[], typed = 'printed'): Promise<{ status: numb
     store: new SnapshotStore(cli.data),
     snapshot: null,
     shapes: [],
-    isLost: () => false,
   };
   const procedure = new Procedure(runbook, facts);
   const printer = new ActionPrinter(procedure, new ActionValues(procedure.values, 'test'));

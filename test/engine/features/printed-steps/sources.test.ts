@@ -1,5 +1,5 @@
 // @needs age, aws, barman-cloud, borg, ceph, conda, duplicity, gpg, postgres, rclone, restic, root, sshd
-/** Tests a backup, packs a kit, and types the printed commands: for each kind of storage, and for whole servers. */
+/** Tests a backup, packs a kit, and runs its script: for each kind of storage, and for whole servers. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -12,8 +12,6 @@ import {
   requirePostgres,
   startScratchPostgres,
 } from '../../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
-import { firstSteps, lastSteps } from '../../../../electron/engine/features/printed-steps/shared-steps.ts';
-import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { ArchivingServer } from '../../../support/archiving-server.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../../../support/conda-programs.ts';
@@ -23,11 +21,12 @@ import { makeBench } from '../../../support/probe.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { SAMPLE_KEY } from '../../../support/snapshots.ts';
 import { freePort, SshLab } from '../../../support/ssh-host.ts';
-import { flatSteps, followSteps, stepsIn } from '../../../support/printed-steps.ts';
+import { flatSteps, stepsIn } from '../../../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { serveRest } from '../../../support/rest-server.ts';
 import { resticInitStandIn } from '../../../support/restic.ts';
+import { RUN_STEP, runScript } from '../../../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -48,7 +47,7 @@ interface Recovery {
   chosen?: string;
   /** Text that the list of restore points must have. */
   listed?: string;
-  /** What the operator adds to `replay_wal`. */
+  /** The time at which the replay stops. */
   time?: string;
   env?: Record<string, string>;
   /** The steps must first refuse each truncated form of this file of the backup. */
@@ -94,23 +93,14 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
     await run('credentials', 'set', SNAPSHOT_CREDENTIAL, '--value-env', 'SAMPLE_KEY');
     const packed = await cli.run('kit', 'pack', at('the kit'), '--no-program', ...UNLOCK);
     expect(existsSync(at('the kit', 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
-    const steps = flatSteps(stepsIn(folder, cli.data).procedures[0]).map((step) => ({
-      ...step,
-      commands: step.commands.map((line) =>
-        line.startsWith('replay_wal ') && more.time !== undefined ? `${line} '${more.time}'` : line,
-      ),
-    }));
+    const steps = flatSteps(stepsIn(folder, cli.data).procedures[0]);
     expect(steps.filter(({ isGap }) => isGap)).toEqual([]);
     if (isInBucket) expect(JSON.stringify(steps)).toContain('127.0.0.1');
     for (const lost of [cli.data, home.folder, at('key')]) rmSync(lost, { recursive: true });
 
-    const key = printedStep('', { commands: [`RAM=$(mktemp -d -p /dev/shm) KEY=${cli.write('kit.key', SAMPLE_KEY)}`] });
+    const answers = { BACKUP_ALL: chosen, RECOVERY_TIME: more.time ?? '', [RUN_STEP]: 'yes' };
     const follow = () =>
-      followSteps([...firstSteps({ threshold: 1 }).slice(0, 1), key, ...steps, ...lastSteps()], {
-        folder: cli.folder,
-        values: { KIT: `'${at('the kit')}'`, BACKUP_ALL: `'${chosen}'` },
-        env: { ...NO_METADATA, ...more.env },
-      });
+      runScript(at('the kit'), { args: ['shop-restore'], answers, env: { ...NO_METADATA, ...more.env } });
     if (more.truncated !== undefined) {
       const { file, forms } = more.truncated;
       const complete = readFileSync(file);
@@ -122,7 +112,7 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
     }
     const { isDone, output } = await follow();
     expect(isDone, output).toBe(true);
-    expect(output.replace(/^\$ .*/gmu, '')).toContain(more.listed ?? chosen);
+    expect(output).toContain(more.listed ?? chosen);
     return output;
   }
 
@@ -159,7 +149,7 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     expect(invoice()).toBe('restored\n');
   });
 
-  it('come from restic in a bucket whose endpoint is only in the environment', async () => {
+  it.runIf(isLongRun)('come from restic in a bucket whose endpoint is only in the environment', async () => {
     const store = await openBucket('steps-restic');
     const { shell, write, recover, invoice } = laptop({ AWS_ENDPOINT_URL: store.endpoint });
     shell(`export ${store.inEnv}; ${backUpWithRestic(`s3:${store.endpoint}/steps-restic/shop`)}`);
@@ -181,7 +171,7 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     expect(invoice()).toBe('restored\n');
   });
 
-  it('come from restic at a rest: address', async () => {
+  it.runIf(isLongRun)('come from restic at a rest: address', async () => {
     const password = "it's/the@nas";
     const { at, shell, recover, invoice } = laptop({ RESTIC_REST_USERNAME: 'backup', RESTIC_REST_PASSWORD: password });
     const lab = new SshLab();
@@ -213,7 +203,7 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     fields: { only: '.', key: 'backup_key' },
   };
 
-  it.each([BORG, ...(isLongRun ? REMOTE : REMOTE.slice(0, 1))])(
+  it.each([BORG, ...(isLongRun ? REMOTE : [])])(
     'come from $kind over SSH',
     async ({ make, path, fields, kind, ...choice }) => {
       const { at, home, shell, write, recover, invoice } = laptop();
@@ -252,7 +242,7 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     { kind: 'plain', option: '--no-encryption', fields: {} },
   ];
 
-  it.each(isLongRun ? CHAINS : CHAINS.slice(0, 1))(
+  it.runIf(isLongRun).each(CHAINS)(
     'come from the earlier set of a Duplicity chain that is $kind',
     async ({ option, fields }) => {
       const { at, shell, recover, invoice } = laptop();
@@ -353,7 +343,7 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     expect(await intoFolder(server, own, { ...recovery, ...made })).toBe('orders: 1 2');
   });
 
-  it.each(isLongRun ? ['https', 'http'] : ['https'])(
+  it.runIf(isLongRun).each(['https', 'http'])(
     'becomes a database from pgBackRest in a bucket over %s',
     async (scheme) => {
       const bucket = `steps-backrest-${scheme}`;
@@ -383,7 +373,7 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     },
   );
 
-  it('becomes a data directory from Barman, whose configuration is lost', async () => {
+  it.runIf(isLongRun)('becomes a data directory from Barman, whose configuration is lost', async () => {
     const server = newServer();
     const repository = server.at('barman/shop');
     const login = `host=${server.home} user=postgres`;
@@ -412,7 +402,7 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     expect(await intoFolder(server, laptop(), { backup: { at: repository }, chosen })).toBe('orders: 1 2 3');
   });
 
-  it('becomes a database from barman-cloud, up to a time', async () => {
+  it.runIf(isLongRun)('becomes a database from barman-cloud, up to a time', async () => {
     const server = newServer();
     const own = laptop();
     const store = await openBucket('steps-barman');
@@ -484,7 +474,7 @@ describe('MongoDB', { timeout: DOWNLOAD_MS }, () => {
     { form: 'the folder of one database', dump: '--out=nas/dump', path: 'nas/dump/shop', member: 'orders.bson' },
   ];
 
-  it.each(isLongRun ? DUMPS : DUMPS.slice(0, 2))(
+  it.each(isLongRun ? DUMPS : DUMPS.slice(0, 1))(
     'is loaded from $form, unless that is truncated',
     async ({ dump, path, member }) => {
       const { at, shell, recover } = laptop(env);

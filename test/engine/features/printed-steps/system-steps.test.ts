@@ -1,11 +1,10 @@
 // @needs jq, shellcheck
 // @integration
-/** The printed steps, without a host. `test/hosts/printed-steps.test.ts` follows those of a rebuild. */
+/** The printed steps, without a host. `test/hosts/recovery-script.test.ts` follows those of a rebuild. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { firstSteps, lastSteps } from '../../../../electron/engine/features/printed-steps/shared-steps.ts';
 import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
@@ -29,6 +28,7 @@ import {
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import type { ConfigFile } from '../../../../electron/engine/snapshots/store/source.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { siteScripts } from '../../../../electron/engine/features/printed-steps/script/site-scripts.ts';
 
 useCheapScryptStandIn();
 
@@ -98,7 +98,9 @@ describe('a runbook', () => {
       const functions = (await steps.files(SAMPLE_KEY)).filter(({ name }) => name.endsWith('.sh'));
       const input = [
         ...functions.map(({ bytes }) => Buffer.from(bytes).toString()),
-        ...all.flatMap((one) => one.commands),
+        ...siteScripts([{ ...steps, id: system, site: null, isWholeServer: false }], { signer: '', threshold: 1 }).map(
+          ({ text }) => text,
+        ),
       ];
       execFileSync('bash', ['-n'], { input: input.join('\n') });
       await writeStepFiles(at('kit'), system, steps);
@@ -140,9 +142,9 @@ describe('a restore in place', () => {
   it('reads a Borg repository from the location that the operator gives', () => {
     const backups = { files: { at: '/home/kim/repo', engine: 'borg', only: '.' } };
     printed({ backups, places: { files: { folder: '/srv' } } }, [restore]);
-    const steps = flatSteps(stepsIn(at('shop'), cli.data, () => true).procedures[0]);
+    const steps = stepsIn(at('shop'), cli.data).procedures[0]?.stages.flatMap((stage) => stage.steps) ?? [];
     expect(steps.flatMap(({ commands }) => commands)).toContain(
-      '(cd shop-files && borg extract --numeric-ids "$COPY_OF_FILES"/repo::"$BACKUP_FILES") || discard shop-files',
+      '(cd shop-files && borg extract --numeric-ids "$COPY_OF_FILES"::"$BACKUP_FILES") || discard shop-files',
     );
   });
 
@@ -190,18 +192,6 @@ describe('the kit', () => {
     const script = `KIT=${cli.folder} RAM=${cli.folder}; age() { echo "$4"; }; ${last}`;
     execFileSync('sh', ['-ec', script]);
     expect(readFileSync(at('s3.env'), 'utf8')).toBe(`${at('first.2.age')}\n`);
-  });
-
-  it('is cleaned up without touching what the operator had', async () => {
-    const before = printedStep('', { commands: ['mkdir ~/recovery && touch ~/recovery/backup'] });
-    const [open] = firstSteps({ threshold: 3 });
-    const keys = printedStep('', { commands: ['RAM=$(mktemp -d -p "$HOME") && touch "$RAM"/kit.key unpacked'] });
-    // The shell that follows the steps would otherwise remove the folder itself.
-    const work = printedStep('', { commands: ['trap - EXIT; pwd'] });
-    const steps = [before, ...(open === undefined ? [] : [open]), keys, work, ...lastSteps()];
-    const { home, output } = await followSteps(steps, { folder: cli.folder, values: { KIT: '/media/kit' } });
-    expect(globSync('**/*', { cwd: home }).toSorted(), output).toEqual(['recovery', 'recovery/backup', 'typed.sh']);
-    expect(existsSync(/^\/var\/tmp\/.*/mu.exec(output)?.[0] ?? '/')).toBe(false);
   });
 });
 

@@ -28,16 +28,14 @@ it('regenerates the steps only if their inputs have changed', async () => {
     launcher,
   });
   onTestFinished(() => reader.close());
-  const read = (isLost = false, now = 0) =>
-    readPrintedSteps({ ...reader, isLost: () => isLost }, reader.library.runbooks(), now);
+  const read = (now = 0) => readPrintedSteps(reader, reader.library.runbooks(), now);
 
   const first = read();
-  expect(read(true).procedures).not.toEqual(first.procedures);
   expect(read()).toBe(first);
   const { id } = await storeSnapshot(here.data, reading);
   expect(read().snapshot).toBe(id);
   here.write('shop/system.yaml', files['system.yaml']?.replaceAll('/mnt/nas/', '/mnt/moved/') ?? '');
   const edited = read();
   expect(JSON.stringify(edited.procedures)).toContain('/mnt/moved/');
-  expect(read(false, 3_600_000)).not.toBe(edited);
+  expect(read(3_600_000)).not.toBe(edited);
 });

@@ -5,6 +5,7 @@ import {
   parseAccounts,
   withPasswordLocks,
 } from '../../../../electron/engine/platforms/server/account-files.ts';
+import { runPlanner } from '../../../support/merge-planners.ts';
 
 const tablesOf = (files: Record<string, string[]>) =>
   parseAccounts(
@@ -51,4 +52,19 @@ it('locks usable passwords in a way that does not unlock the others later', () =
     '!$y$jon',
   ]);
   expect(withPasswordLocks(locked, false)).toEqual(PRODUCTION);
+});
+
+it.each([
+  ['root', 'no'],
+  ['root', 'yes'],
+  ['cloud', 'no'],
+])('is merged in the same way by a recovery script: operator %s, attack %s', (operator, attack) => {
+  const filesOf = (tables: typeof TARGET) =>
+    Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, formatTable(table)]));
+  const read = runPlanner('merge-accounts.pl', [operator, attack], {
+    production: filesOf(PRODUCTION),
+    target: filesOf(TARGET),
+  });
+  const { tables } = mergeAccounts(withPasswordLocks(PRODUCTION, attack === 'yes'), TARGET, operator);
+  for (const [name, content] of Object.entries(filesOf(tables))) expect(read(`etc/${name}`)).toBe(content.toString());
 });

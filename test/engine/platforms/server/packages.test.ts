@@ -5,6 +5,8 @@ import { formatStatus, parseStatus } from '../../../../electron/engine/platforms
 import { planPackages } from '../../../../electron/engine/platforms/server/dpkg/plan-packages.ts';
 import { compareVersions } from '../../../../electron/engine/platforms/server/dpkg/versions.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
+import { OWN_PACKAGE_PATTERN } from '../../../../electron/engine/platforms/server/name-patterns.ts';
+import { runPlanner } from '../../../support/merge-planners.ts';
 
 /** Each entry is "NAME VERSION; FIELD; FIELD". */
 function statusOf(entries: readonly string[]): string {
@@ -14,17 +16,30 @@ function statusOf(entries: readonly string[]): string {
   return paragraphs.map((paragraph) => `Package: ${paragraph}\n\n`).join('');
 }
 
+/** A recovery script must make the same plan. */
 function plan(production: string[], target: string[]): Record<string, string> {
   const { copied, removed, skipped, broken } = planPackages(
     parseStatus(statusOf(production)),
     parseStatus(statusOf(target)),
   );
+  const read = runPlanner('plan-packages.pl', [OWN_PACKAGE_PATTERN], {
+    production: { status: statusOf(production), diversions: '' },
+    target: { status: statusOf(target), diversions: '' },
+  });
+  for (const [list, packages] of Object.entries({ copied, removed, skipped, broken }))
+    expect(read(`.plan/${list}`).match(/.+/gu) ?? [], list).toEqual(packages.map(({ id }) => id));
   const lists = Object.entries({ copied, removed, skipped, broken }).filter(([, packages]) => packages.length > 0);
   return Object.fromEntries(lists.map(([list, packages]) => [list, packages.map(({ id }) => id).join(' ')]));
 }
 
+const version = fc.stringMatching(/^(?:1:)?1[019.~+aZ]{0,4}(?:-[01~a.]{1,3})?$/u);
+
+it('orders versions in the same way in a recovery script', () => {
+  const packages = fc.sample(version, 1_000).map((one, index) => `p${index % 500} ${one}`);
+  expect(plan(packages.slice(0, 500), packages.slice(500))).toHaveProperty('copied');
+});
+
 it.runIf(spawnSync('dpkg', ['--version']).status === 0)('orders versions as dpkg does', () => {
-  const version = fc.stringMatching(/^(?:1:)?1[019.~+aZ]{0,4}(?:-[01~a.]{1,3})?$/u);
   const agrees = fc.property(version, version, (a, b) => {
     const operator = ['lt', 'eq', 'gt'][compareVersions(a, b) + 1] ?? '';
     expect(spawnSync('dpkg', ['--compare-versions', a, operator, b]).status).toBe(0);

@@ -19,7 +19,7 @@ import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
-const MAX_PEOPLE = 2;
+export const MAX_PEOPLE = 2;
 
 export const inspectServer = (snapshot: Snapshot): string[] => [
   ...inspectUnits(snapshot),

@@ -40,12 +40,11 @@ async function adaptFiles(context: TaskContext, old: string, interfaces: readonl
   return renamed;
 }
 
-export const copySettings: RebuildTask = async (context) => {
+export async function listStagedSettings(
+  context: TaskContext,
+  { operator, interfaces }: { operator: { account: string; port: string }; interfaces: readonly string[] },
+): Promise<ConfigFile[]> {
   const setup = await openSetup(context);
-  const { operator, interfaces } = await onTarget(context, async (host) => ({
-    operator: await readOperator(host),
-    interfaces: (await host.ask('interfaces')).stdout.toString().match(/^[\w.-]+$/gmu) ?? [],
-  }));
   const files = await adaptFiles(context, setup.interface, interfaces);
   const logs = withNewOwners(
     context,
@@ -67,7 +66,15 @@ export const copySettings: RebuildTask = async (context) => {
   const placed = files.map((file) =>
     setup.attributed.includes(file.path) ? { ...file, path: `/.plan/content${file.path}` } : file,
   );
-  return sendLayers(context, layersOf(context, 'files'), [...placed, ...listReleaseScripts(operator), ...plan]);
+  return [...placed, ...listReleaseScripts(operator), ...plan];
+}
+
+export const copySettings: RebuildTask = async (context) => {
+  const target = await onTarget(context, async (host) => ({
+    operator: await readOperator(host),
+    interfaces: (await host.ask('interfaces')).stdout.toString().match(/^[\w.-]+$/gmu) ?? [],
+  }));
+  return sendLayers(context, layersOf(context, 'files'), await listStagedSettings(context, target));
 };
 
 async function isUndone(context: TaskContext, verb: 'confirm_policy' | 'take_undone'): Promise<boolean> {

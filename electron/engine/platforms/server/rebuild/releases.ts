@@ -31,15 +31,15 @@ export const SMTP = 25;
 
 type Release = 'package-cron-jobs' | 'outgoing-mail' | 'passwords-and-keys' | 'recovery-login';
 
-const scriptOf = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
-const toPaused = (name: Release): PausedJob => ({ name, release: `sh ${scriptOf(name)}` });
+export const releaseScriptPath = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
+const toPaused = (name: Release): PausedJob => ({ name, release: `sh ${releaseScriptPath(name)}` });
 
 export const hasMailServer = ({ workloads }: Snapshot): boolean =>
   workloads.some(({ ports }) => ports.some(({ port }) => port === SMTP));
 
 export function listReleaseScripts({ account, port }: { account: string; port: string }): ConfigFile[] {
   const toFile = (name: Release, lines: readonly string[]): ConfigFile =>
-    fileOfRoot(scriptOf(name), `${lines.join('\n')}\n`);
+    fileOfRoot(releaseScriptPath(name), `${lines.join('\n')}\n`);
   return [
     toFile('package-cron-jobs', RELEASE_CRON_FILES),
     toFile('outgoing-mail', RELEASE_MAIL),

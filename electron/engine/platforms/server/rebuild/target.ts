@@ -7,7 +7,8 @@ import type { TaskContext } from '../../../rebuild/task.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { ConfigFile, ServerSetup } from '../../../snapshots/store/source.ts';
 
-const SUBJECT = { verbs: scriptFile(new URL('./target-verbs.sh', import.meta.url)), variables: {} };
+export const TARGET_VERBS = scriptFile(new URL('./target-verbs.sh', import.meta.url));
+const SUBJECT = { verbs: TARGET_VERBS, variables: {} };
 
 export const STATE_FOLDER = '/var/lib/blackstart-server';
 

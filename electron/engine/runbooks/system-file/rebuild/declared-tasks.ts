@@ -163,8 +163,8 @@ const SERVER = {
   'server-folders': { args: None, printed: 'steps' },
   'server-copy-settings': { args: None, printed: 'steps' },
   'server-settings': { args: None, printed: 'steps' },
-  'server-databases': { args: None, printed: 'steps' },
-  'server-support': { args: None, printed: 'steps' },
+  'server-databases': { args: None, printed: 'recorded' },
+  'server-support': { args: None, printed: 'recorded' },
 } satisfies Declarations;
 
 const CLUSTER = {

@@ -15,20 +15,12 @@ import type { StepList } from '../../printed-step.ts';
 import { HostSteps, type HostTexts, IMAGES } from '../../host-steps.ts';
 import { composeScripts } from './scripts.ts';
 
-const COMPOSE_OUTPUT = 'Compose reports each container that it creates and starts.';
-
 function textsOf(project: ComposeProject): HostTexts {
   const remote = project.volumes.flatMap(({ name, remote: kind }) => (kind === undefined ? [] : `${name} (${kind})`));
   const note = `These volumes were on network storage, which may still hold the old site's data: ${remote.join(', ')}.`;
   return {
     software: project.engine === 'podman' ? 'Podman with podman-compose' : 'Docker with the Compose plugin',
     notes: remote.length === 0 ? [] : [note],
-    lastInstallScript: 'creates the volumes and networks',
-    installOutput: [
-      'The folder that records the paused services, the name or ID of each new volume and network, and each replaced address.',
-    ],
-    startCommand: `${composeProgram(project).join(' ')} up`,
-    startOutput: [COMPOSE_OUTPUT],
   };
 }
 
@@ -64,7 +56,6 @@ export class ComposeSteps extends HostSteps {
     );
     const archive = ['tar', '-cf', '-', '-C', `${FILES}/index`, '.', '-C', IMAGES, '-T', blobs];
     list.run(procedure.line({ pipe: [archive, this.on(this.#project.engine, 'load')] }));
-    list.expect('“Loaded image” for each image of this system.');
   }
 
   /** A backup may have overwritten the configuration inside its folder. */
@@ -85,12 +76,10 @@ export class ComposeSteps extends HostSteps {
     if (services.length === 0) return;
     this.#putBack(list, true);
     list.say(
-      `compose runs ${composeProgram(project).join(' ')} in ${project.folder} on the server, with files that pin the images and keep WAL archiving off. If a service fails, run: compose logs`,
+      `compose runs ${composeProgram(project).join(' ')} in ${project.folder} on the server, with files that pin the images and keep WAL archiving off. If a service fails, type: !compose logs`,
     );
     const preparers = listPreparers(offlineContext(this.rebuild, {}));
-    list
-      .run(this.#composeUp([...this.rebuild.procedure.values.fillAll(services), ...preparers]))
-      .expect(COMPOSE_OUTPUT);
+    list.run(this.#composeUp([...this.rebuild.procedure.values.fillAll(services), ...preparers]));
   }
 
   importBackups(list: StepList): void {
@@ -99,7 +88,6 @@ export class ComposeSteps extends HostSteps {
       'The script starts the empty application, copies the backup into its container, and runs its import command.',
     );
     list.run(this.script('import.sh', this.scripts.importBackups));
-    list.expect('The last line starts with “The backup was imported”.');
   }
 
   override start(list: StepList): void {

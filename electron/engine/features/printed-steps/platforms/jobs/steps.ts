@@ -19,10 +19,6 @@ function textsOf({ snapshot }: Rebuild): HostTexts {
   return {
     software: 'a root login',
     notes: needs.length === 0 ? [] : [`To be released, the jobs also need: ${[...new Set(needs)].join(', ')}.`],
-    lastInstallScript: 'sets the owners',
-    installOutput: [],
-    startCommand: '',
-    startOutput: [],
   };
 }
 
@@ -31,8 +27,6 @@ function scriptsOf(rebuild: Rebuild): ScriptParts {
 }
 
 export class JobSteps extends SystemdSteps {
-  protected override readonly accountsScriptDoes = 'creates the accounts';
-
   constructor(rebuild: Rebuild) {
     super(rebuild, scriptsOf(rebuild), textsOf(rebuild));
   }
@@ -44,7 +38,7 @@ export class JobSteps extends SystemdSteps {
 
   override compare(list: StepList): void {
     list.say('The script verifies that each job has its account and files.');
-    list.run(this.statusLine()).expect('One line for each job, which ends with “is installed.”');
+    list.run(this.statusLine());
   }
 
   protected override statusLine(): string {

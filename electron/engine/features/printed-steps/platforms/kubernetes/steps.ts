@@ -88,8 +88,14 @@ export class ClusterSteps implements SiteSteps {
       ),
     );
     list.run(procedure.line(['kubectl', 'config', 'get-contexts']));
-    list.ask(CONTEXT, 'the kubectl context of the new cluster', 'dr');
-    list.ask('REGISTRY', 'the registry, with its port and prefix if it has any', 'registry.example.com:5000');
+    list.ask(CONTEXT, 'the kubectl context of the new cluster', 'dr', { scope: 'site' });
+    list.ask('REGISTRY', 'the registry, with its port and prefix if it has any', 'registry.example.com:5000', {
+      scope: 'site',
+    });
+    list.ask('PUSH_OPTION', '--dest-tls-verify=false if the registry uses plain HTTP, or else nothing', null, {
+      scope: 'site',
+      isOptional: true,
+    });
     const present = quoteAll(kubectl(this.#rebuild, 'get', 'pods,deployments,statefulsets,cronjobs,pvc', '-o', 'name'));
     const check = procedure.define('check_cluster', () => [
       `: "\${${CONTEXT}:?}" "\${REGISTRY:?}"`,
@@ -101,7 +107,12 @@ export class ClusterSteps implements SiteSteps {
     list.run(check, this.#kubectl('get', 'nodes,storageclasses,ingressclasses')).expect('“The namespace is empty.”');
     for (const what of ['storage', 'ingress'] as const)
       if (needs[`${what}_classes`].length > 0)
-        list.ask(`${what.toUpperCase()}_CLASS`, `the ${what} class to use, or nothing to keep that of production`);
+        list.ask(
+          `${what.toUpperCase()}_CLASS`,
+          `the ${what} class to use, or nothing to keep that of production`,
+          null,
+          { isOptional: true },
+        );
   }
 
   /** A Secret can outlive its workloads, and may be the only copy of a key. */
@@ -139,7 +150,7 @@ export class ClusterSteps implements SiteSteps {
           ),
           ...[...new Set(repositories)].map((repository) => {
             const target = `docker://${repository.replace(REGISTRY_MARK, variable('REGISTRY'))}:${ownTag(snapshot, id)}`;
-            return `${PUSH.join(' ')} "$@" dir:"$_folder" ${quote(target)}`;
+            return `${PUSH.join(' ')} \${PUSH_OPTION:+"$PUSH_OPTION"} dir:"$_folder" ${quote(target)}`;
           }),
         ];
       }),
@@ -147,7 +158,7 @@ export class ClusterSteps implements SiteSteps {
     ];
     procedure.needs('skopeo');
     list.say(
-      'push_images runs skopeo copy for each image, and keeps its digest. If the registry needs a login, run skopeo login first. For plain HTTP, add --dest-tls-verify=false.',
+      'push_images runs skopeo copy for each image, and keeps its digest. If the registry needs a login, run skopeo login first.',
     );
     list.run(procedure.define('push_images', lines)).expect('“The images are pushed.”');
   }
@@ -179,7 +190,7 @@ export class ClusterSteps implements SiteSteps {
       contentsOf(inPhase(await planObjects(clusterContext(this.#rebuild, open, true), false), 'database')),
     );
     list.say(
-      `An operator manages ${operated.map(({ id }) => id).join(', ')}. Applied as it is, such an object creates an empty database that may write into the old backups. Edit it to restore from its backup, as the operator's manual describes. To print it, run: ${print.join(' ')}`,
+      `An operator manages ${operated.map(({ id }) => id).join(', ')}. Applied as it is, such an object creates an empty database that may write into the old backups. Edit it to restore from its backup, as the operator's manual describes. To print it, type: !${print.join(' ')}`,
     );
   }
 
@@ -201,9 +212,7 @@ export class ClusterSteps implements SiteSteps {
   compare(list: StepList): void {
     const { procedure, snapshot } = this.#rebuild;
     const print = procedure.secretFile('production.txt', () => baselineText(procedure.facts.store.dataDir, snapshot));
-    list.say(
-      'The first command shows what production had, and the second shows the new pods. Repeat it after a minute. Then count any listed files and rows in the new cluster.',
-    );
+    list.say('This shows what production had, and then the new pods. Compare them before the cutover.');
     list.run(procedure.line(print), this.#kubectl('get', 'pods'));
     list.expect(
       'No pod restarts, and each workload that is not paused is ready. The counts differ only by the changes between the measurement and the backup.',

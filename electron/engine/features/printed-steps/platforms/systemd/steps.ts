@@ -8,7 +8,7 @@ import { installCommand, isPackageName } from '../../../../snapshots/store/packa
 import type { Rebuild } from '../../recorder.ts';
 import { ARGUMENTS, quote, quoteAll, shellScript } from '../../shell-syntax.ts';
 import type { StepList } from '../../printed-step.ts';
-import { HostSteps, type HostTexts, IMAGES, KEEPS_FILES } from '../../host-steps.ts';
+import { HostSteps, type HostTexts, IMAGES } from '../../host-steps.ts';
 import { systemdScripts } from './scripts.ts';
 import { servicesOf, unitsOf } from '../../../../platforms/systemd/rebuild/units.ts';
 
@@ -18,16 +18,10 @@ function textsOf({ packages, package_manager, other_packages }: SystemdServices)
   return {
     software: packages.length === 0 ? 'systemd' : `systemd, with the packages from “${install}”`,
     notes: optional.length === 0 ? [] : [`The services may also call these packages: ${optional.join(', ')}.`],
-    lastInstallScript: 'sets the owners',
-    installOutput: [],
-    startCommand: 'systemctl start',
-    startOutput: [],
   };
 }
 
 export class SystemdSteps extends HostSteps {
-  protected readonly accountsScriptDoes: string = 'pauses the units, and creates the accounts';
-
   constructor(rebuild: Rebuild, parts = systemdScripts(rebuild), texts = textsOf(servicesOf(rebuild.snapshot))) {
     super(rebuild, parts, texts);
   }
@@ -37,10 +31,10 @@ export class SystemdSteps extends HostSteps {
     const { images } = procedure.facts.store;
     const extract = this.on('tar', '-xpf', '-', '-C', '/', '--no-wildcards', '--no-unquote', ARGUMENTS, '--');
     const paths = snapshot.images.flatMap(({ names }) => names.slice(0, 1));
-    list.say(`The script ${this.accountsScriptDoes}. An account gets another id if its own is taken.`);
+    list.say('An account gets another id if its own is taken.');
     list.run(this.script('accounts.sh', this.scripts.accounts));
     if (paths.length === 0) return;
-    list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`, KEEPS_FILES);
+    list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`);
     const lines = (): string[] =>
       snapshot.images.flatMap(({ id, names: [path = ''] }) =>
         images

@@ -10,7 +10,7 @@ import { taskCaptures } from '../../rebuild/task-values.ts';
 import { GROUP_MAP, unitActions, USER_MAP, accountActions } from '../systemd/systemd-target.ts';
 import { jobsTarget } from '../jobs/jobs-target.ts';
 
-const FUNCTIONS = scriptFile(new URL('./functions.sh', import.meta.url));
+export const FUNCTIONS = scriptFile(new URL('./functions.sh', import.meta.url));
 const MOVER = `mover=${shellText(scriptFile(new URL('./move-tree.pl', import.meta.url)))}`;
 const UNDO = `undo=${shellText(scriptFile(new URL('./undo-policy.sh', import.meta.url)))}`;
 const LOGIN_GUARD = scriptFile(new URL('./login-guard.sh', import.meta.url));
@@ -50,7 +50,7 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
   };
 }
 
-function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
+export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
   const action = (title: string, name: TaskGroups['server'], lines: readonly string[], input: string): StepAction => ({
     title,
     run: site.there(script([FUNCTIONS, ...lines], site.system.system), true),

@@ -1,7 +1,7 @@
-// @needs hosts, postgres, mariadb, age, restic, shellcheck, ssss, skopeo
-/** Types the commands of the recovery plan into bash, after the old site and the laptop are gone. */
+// @needs hosts, docker, redis, sqlite3, rclone, postgres, mariadb, age, restic, shellcheck, ssss, skopeo
+/** Runs the kit's recovery script, after the old site and the laptop are gone. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
@@ -32,6 +32,10 @@ import {
 } from '../support/hosts/projects/paperless-stand-in.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { OFFICE_HOST, startOffice, visitOffice } from '../support/hosts/projects/office.ts';
+import { CRM_DATABASE_PASSWORD, INTRANET_PAGE } from '../support/hosts/projects/office/applications.ts';
+import { RESTIC_PASSWORD } from '../support/hosts/nas.ts';
+import { type Answers, finishScript, lastListed, RUN_STEP, runScript } from '../support/recovery-script.ts';
 
 useCheapScryptStandIn();
 
@@ -52,35 +56,66 @@ async function openLaptop(lab: HostLab, system: string, env = {}): Promise<Lapto
   return laptop;
 }
 
-/** Makes the kit and the steps, and deletes the laptop's data. */
+/** Makes the kit, and deletes the laptop's data. */
 async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
   const kit = join(lab.folder, 'the kit');
-  const steps = stepsIn(laptop.folder, laptop.data);
   const packed = await laptop.run('kit', 'pack', kit, '--no-program');
   expect(existsSync(join(kit, 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
   expect.soft(shellCheck(join(kit, 'rebuild'))).toBe('');
   rmSync(laptop.data, { recursive: true });
-  const all = flatSteps(steps.procedures[0]);
-  const inPlace = flatSteps(steps.procedures[1]);
-  const isRelease = ({ title }: PrintedStep): boolean => title.startsWith('Release');
-  const latest = (name: string): string => `$(ls ${laptop.nas}/*-${name}-*)`;
-  const follow = (own: readonly PrintedStep[], values: Record<string, string>) =>
-    followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
-      folder: lab.folder,
-      env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env },
-      typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
-      values: { KIT: `'${kit}'`, BACKUP_DB: latest('db'), BACKUP_FILES: latest('files'), ...values },
-    });
-  const succeed = async (...args: Parameters<typeof follow>): Promise<void> => {
-    const { isDone, output } = await follow(...args);
-    expect(isDone, output).toBe(true);
+  const operator = (answers: Answers) => ({
+    answers: { ...answers, BACKUP_: answers['BACKUP_'] ?? lastListed },
+    env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env },
+  });
+  return {
+    kit,
+    follow: (answers: Answers) => runScript(kit, operator(answers)),
+    succeed: (answers: Answers) => finishScript(kit, operator(answers)),
   };
-  const prepare = steps.procedures[0]?.stages[0]?.steps ?? [];
-  const release = [...prepare, ...all.filter(isRelease)];
-  return { kit, follow, succeed, inPlace, release, rebuild: all.filter((step) => !isRelease(step)) };
 }
 
-const on = ({ address }: Host) => ({ SERVER: `root@${address}`, ADDRESS: address });
+const on = ({ url, address }: Host) => ({ SERVER: url, ADDRESS: address });
+const RELEASE = { [RUN_STEP]: 'yes' };
+
+it('rebuilds the office server on a bare host, from the plan, the kit and two shares', OPTIONS, async () => {
+  const lab = await start();
+  const laptop = await openLaptop(lab, '--all');
+  const office = await startOffice(lab, laptop.nas);
+  onTestFinished(() => office.nas.close());
+  await laptop.add(office.server, '--no-rehearse', '--no-nightly');
+  await office.server.destroy();
+  await laptop.run('keys', 'create', '--snapshot-key', '--people=Nina,Tomas,Aylin', '--threshold=2', '--folder=sheets');
+  const { kit, follow, succeed } = await loseLaptop(lab, laptop);
+  const plan = readFileSync(join(kit, 'recovery-plan.html'), 'utf8');
+  const commands = plan.match(/(?<=<pre class="command">)[^<]+/gu) ?? [];
+  expect(commands).toHaveLength(3);
+  const checksum = execFileSync('sh', ['-c', commands[1] ?? ''], { cwd: kit, encoding: 'utf8' }).slice(0, 64);
+  expect(plan.replaceAll(' ', '')).toContain(checksum);
+
+  const bare = await lab.startHost({ systemd: 'bare', sudoUser: 'ubuntu' });
+  const [one = '', two = ''] = ssssShares(SAMPLE_KEY, 3, 2, ['-s', '640']).map((share) => share.toString().trim());
+  const answers = { ...on(bare), 'Share 1': one, 'Share 2': two, BACKUP_: 'latest' };
+  const mails = lab.mail.messages.length;
+  const stopped = await follow({ ...answers, 'Cutover:': 'quit' });
+  expect(stopped.prompts.at(-1), stopped.output).toMatch(/^Cutover/u);
+  expect(stopped.prompts.filter((prompt) => /^(?:Fence|SERVER)/u.test(prompt))).toHaveLength(2);
+  const { prompts, output, home } = await succeed(answers);
+  expect(prompts.filter((prompt) => /^(?:Fence|Cutover)/u.test(prompt))).toHaveLength(1);
+  expect(output).not.toContain('The data is restored.');
+  expect(await visitOffice(lab, bare)).toEqual({
+    customers: expect.stringContaining('Customer 40'),
+    upload: ATTACHMENT,
+    attachment: ATTACHMENT,
+    intranet: INTRANET_PAGE,
+  });
+  expect(lab.mail.messages).toHaveLength(mails);
+  expect(
+    await bare.run("dpkg --audit; find / /run /dev/shm -maxdepth 1 -name '*-stage' -o -name 'tmp.*' -o -name 'keys.*'"),
+  ).toBe('');
+  for (const secret of [SAMPLE_KEY, RESTIC_PASSWORD, CRM_DATABASE_PASSWORD])
+    expect([home, join(kit, 'rebuild')].flatMap((folder) => filesWith(folder, secret))).toEqual([]);
+  expect(await laptop.run('kit', 'verify', kit, '--trust', join(kit, 'signer.vkey'))).toMatchObject({ status: 0 });
+});
 
 /** Puts the dump and the uploads into one restic snapshot. */
 function backUpWithRestic(folder: string, repository: string, { database, files }: Record<string, string>): void {
@@ -91,58 +126,51 @@ function backUpWithRestic(folder: string, repository: string, { database, files 
   execFileSync('restic', ['--no-cache', 'backup', database ?? '', join(folder, 'uploads')], { env });
 }
 
-const ENGINES = isLongRun ? (['docker', 'podman'] as const) : (['docker'] as const);
-
-it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine) => {
-  const lab = await start();
-  const laptop = await openLaptop(lab, 'shop');
-  const old = await lab.startHost({ engine });
-  const shop = await installShop(lab, old);
-  // Production archives WAL, and binds its proxy to its own address.
-  await old.write(
-    '/tmp/db.yaml',
-    "    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']\n",
-  );
-  await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
+it.runIf(isLongRun).each(['docker', 'podman'] as const)(
+  'rebuilds the shop from restic with %s',
+  OPTIONS,
+  async (engine) => {
+    const lab = await start();
+    const laptop = await openLaptop(lab, 'shop');
+    const old = await lab.startHost({ engine });
+    const shop = await installShop(lab, old);
+    // Production archives WAL, and binds its proxy to its own address.
+    await old.write(
+      '/tmp/db.yaml',
+      "    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']\n",
+    );
+    await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
     sed -i "s/'443:443'/'${old.address}:443:443'/; /image: postgres/r /tmp/db.yaml" compose.yaml
     sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
     ${composeCommand(old)} down; ${composeCommand(old)} up --detach`);
-  await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
-  await old.run(`${inService(old, 'shop', 'db')} psql -U shop -c 'ALTER SYSTEM SET max_connections = 61'`);
-  const staging = join(lab.folder, 'staging');
-  backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
-  await laptop.add(old, '--no-rehearse', '--expect', 'Storm lantern', '--passphrase-env', 'BACKUP_PASSPHRASE');
-  const { kit, follow, succeed, rebuild, release, inPlace } = await loseLaptop(lab, laptop);
-  for (const secret of [SHOP.databasePassword, SHOP.appKey, BACKUP_PASSPHRASE, 'SCRAM-SHA-256$']) {
-    expect(filesWith(join(kit, 'rebuild'), secret)).toEqual([]);
-    expect(JSON.stringify(rebuild)).not.toContain(secret);
-  }
+    await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
+    await old.run(`${inService(old, 'shop', 'db')} psql -U shop -c 'ALTER SYSTEM SET max_connections = 61'`);
+    const staging = join(lab.folder, 'staging');
+    backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
+    await laptop.add(old, '--no-rehearse', '--expect', 'Storm lantern', '--passphrase-env', 'BACKUP_PASSPHRASE');
+    const { kit, follow, succeed } = await loseLaptop(lab, laptop);
+    for (const secret of [SHOP.databasePassword, SHOP.appKey, BACKUP_PASSPHRASE, 'SCRAM-SHA-256$']) {
+      expect(filesWith(join(kit, 'rebuild'), secret)).toEqual([]);
+    }
 
-  const empty = await lab.startHost({ engine });
-  const values = { ...on(empty), BACKUP_NAS: 'latest' };
-  expect((await follow(rebuild, { ...values, ...on(old) })).output).toMatch(/already holds this system[^$]*FAILED\n$/u);
-  expect((await follow(rebuild, values)).output).toMatch(/still answers.*\nFAILED\n$/u);
-  await old.destroy();
-  const mails = lab.mail.messages.length;
-  await succeed(rebuild, values);
-  expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
-  expect(await empty.run(`stat -c '%u %a' ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('0 600\n');
-  expect(lab.mail.messages).toHaveLength(mails);
-  expect(await empty.run(`${inService(empty, 'shop', 'db')} psql -U shop -Atc 'SHOW max_connections'`)).toBe('61\n');
+    const empty = await lab.startHost({ engine });
+    const values = { ...on(empty), BACKUP_NAS: 'latest' };
+    expect((await follow({ ...values, ...on(old) })).output).toMatch(/already holds this system/u);
+    expect((await follow({ ...values, Continue: 'restart' })).output).toMatch(/still answers.*\nFAILED/u);
+    await old.destroy();
+    const mails = lab.mail.messages.length;
+    await succeed(values);
+    expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
+    expect(await empty.run(`stat -c '%u %a' ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('0 600\n');
+    expect(lab.mail.messages).toHaveLength(mails);
+    expect(await empty.run(`${inService(empty, 'shop', 'db')} psql -U shop -Atc 'SHOW max_connections'`)).toBe('61\n');
 
-  await succeed(release, values);
-  await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
-  const sql = (): string => `${inService(empty, 'shop', 'db')} psql -U shop -Atc`;
-  await expect.poll(() => empty.run(`${sql()} 'SHOW archive_mode' || true`)).toBe('on\n');
-  if (engine === 'podman') return;
-
-  await empty.run(`${sql()} 'DELETE FROM orders'; ${inService(empty, 'shop', 'web')} rm /app/uploads/invoice.txt`);
-  const moved = inPlace
-    .filter(({ title }) => title !== 'Run the health check')
-    .map((step) => ({ ...step, commands: step.commands.map((line) => line.replace(old.address, empty.address)) }));
-  await succeed(moved, values);
-  await expect.poll(() => shop.logInAndOpenAttachment(empty.address).catch(String)).toBe(ATTACHMENT);
-});
+    await succeed(RELEASE);
+    await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
+    const sql = (): string => `${inService(empty, 'shop', 'db')} psql -U shop -Atc`;
+    await expect.poll(() => empty.run(`${sql()} 'SHOW archive_mode' || true`)).toBe('on\n');
+  },
+);
 
 it.runIf(isLongRun).each([
   { name: 'blog', install: installWordPress },
@@ -155,10 +183,10 @@ it.runIf(isLongRun).each([
   await project.backUp(laptop.nas);
   await laptop.add(old, '--no-rehearse', '--health-check', `https://${project.hostName}/`);
   await Promise.all([old.destroy(), registry.host.destroy()]);
-  const { succeed, rebuild } = await loseLaptop(lab, laptop);
+  const { succeed } = await loseLaptop(lab, laptop);
   const daemon = { features: { 'containerd-snapshotter': name === 'gitea' } };
   const empty = await lab.startHost({ engine: 'docker', debian: 13, daemon });
-  await succeed(rebuild, on(empty));
+  await succeed(on(empty));
   expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
 });
 
@@ -170,15 +198,15 @@ it.runIf(isLongRun)('rebuilds a systemd service on a host where its uid is taken
   await billing.backUp(laptop.nas);
   await laptop.add(old, '--no-rehearse', '--expect', 'handbook');
   await old.destroy();
-  const { succeed, rebuild, release } = await loseLaptop(lab, laptop);
+  const { succeed } = await loseLaptop(lab, laptop);
   const empty = await lab.startHost({ systemd: true });
   await takeBillingUid(empty);
   const mails = lab.mail.messages.length;
-  await succeed(rebuild, on(empty));
+  await succeed(on(empty));
   expect(await billing.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
   expect(await empty.run('find /etc /var/lib/billing -user deploy')).toBe('');
   expect(lab.mail.messages).toHaveLength(mails);
-  await succeed(release, on(empty));
+  await succeed(RELEASE);
   await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
 });
 
@@ -190,7 +218,7 @@ it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', O
   await shop.backUp(laptop.nas);
   await laptop.add({ url: `kubernetes://prod/${NAMESPACE}` }, '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse');
   await shop.destroy();
-  const { succeed, rebuild, release } = await loseLaptop(lab, laptop, prod.env);
+  const { succeed } = await loseLaptop(lab, laptop, prod.env);
   const [target, registry] = await Promise.all([
     startCluster(lab, { context: 'dr', storageClass: 'disk', ingressClass: 'traefik' }),
     startRegistry(lab),
@@ -203,21 +231,14 @@ it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', O
     STORAGE_CLASS: 'disk',
     INGRESS_CLASS: 'traefik',
   };
-  // The step's text says to add this for a registry without TLS.
-  const plain = (line: string): string => (line === 'push_images' ? `${line} --dest-tls-verify=false` : line);
-  await succeed(
-    rebuild.map((step) => ({ ...step, commands: step.commands.map(plain) })),
-    values,
-  );
+  await succeed({ ...values, PUSH_OPTION: '--dest-tls-verify=false' });
   const browse = openBrowser(lab, SHOP.hostName, target.host.address);
   const pages = await Promise.all(['/', '/card', '/uploads/invoice.txt'].map((path) => browse(path)));
   expect(pages).toEqual([`${SHOP.order}\n`, `${SHOP.card}\n`, ATTACHMENT]);
   expect(JSON.parse(await target.helm(['list', '-n', NAMESPACE, '-o', 'json']))).toMatchObject([{ name: 'shop' }]);
   const suspended = ['get', 'cronjob/reminders', '-n', NAMESPACE, '--output=jsonpath={.spec.suspend}'];
   expect(await target.kubectl(suspended)).toBe('true');
-  const assignments = rebuild.flatMap(({ variables }) => variables);
-  const [first, ...rest] = release;
-  await succeed(first === undefined ? [] : [{ ...first, variables: assignments }, ...rest], values);
+  await succeed(RELEASE);
   expect(await target.kubectl(suspended)).toBe('false');
 });
 
@@ -255,7 +276,7 @@ it('passes a secret to a remote step in a file, and removes it', OPTIONS, async 
   expect(await host.run('cat /tmp/seen; ls /dev/shm')).toBe("/etc it's secret\n");
 });
 
-it("imports an export with the application's command, in a rehearsal and by the printed steps", OPTIONS, async () => {
+it("imports an export with the application's command, in a rehearsal and by the script", OPTIONS, async () => {
   const lab = await start();
   const laptop = await openLaptop(lab, 'papers', { PATH: await pathWithCompose() });
   const old = await lab.startHost({ engine: 'docker' });
@@ -280,10 +301,10 @@ it("imports an export with the application's command, in a rehearsal and by the 
   );
   expect(filesWith(laptop.folder, 'Nothing yet')).not.toEqual([]);
 
-  const { succeed, rebuild } = await loseLaptop(lab, laptop);
+  const { succeed } = await loseLaptop(lab, laptop);
   await old.destroy();
   const empty = await lab.startHost({ engine: 'docker' });
-  await succeed(rebuild, on(empty));
+  await succeed(on(empty));
   const media = await empty.run('ls /var/lib/docker/volumes/papers_media/_data');
   expect(media.trim().split('\n')).toEqual(['initialised', 'lease.txt']);
   expect(await empty.run('find /srv/papers -name manifest.json')).toBe('');
