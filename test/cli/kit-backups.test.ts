@@ -133,6 +133,8 @@ it('says which backups are only on this laptop', async () => {
 });
 
 it('copies the latest backups with their time, and none in plain text', async () => {
+  // The kit's script learns from this test that the backup is incremental.
+  await runWell(first, 'prove', `${nas}/chain/shop-*.tar`, '--no-save');
   expect(backupGaps(await pack(first, drive, '--with-backups'))).toEqual([]);
   expect(await lackingSystems()).toEqual([]);
   expect(filesWith(drive, ORDER)).toEqual([]);
@@ -155,16 +157,16 @@ it("is restored by the kit's script, which resumes, and leaves nothing behind", 
         .match(/\/var\/tmp\/\S+\.tar$/gmu)
         ?.slice(-2)
         .join() ?? '',
-    BACKUP_RESTIC: 'latest',
-    BACKUP_: 'first',
+    // The format of the encrypted backups and the repositories is unknown without a restore test.
+    'Have you done this?': 'skip',
     FOLDER: (output: string) => output.match(/^(?:shop-[a-z]+|\S+COPY_OF_PLAIN)$/gmu)?.at(-1) ?? '',
     [RUN_STEP]: () => (++asked === 2 ? 'quit' : 'yes'),
   };
-  const operator = { args: ['shop-restore'], answers, env: { BORG_RELOCATED_REPO_ACCESS_IS_OK: 'yes' } };
+  const operator = { args: ['shop-restore'], answers };
   expect((await runScript(drive, operator)).output).toContain('The recovery is not complete.');
   const { output, home } = await finishScript(drive, operator);
   expect(output).not.toContain('Restore dated');
-  for (const name of FOLDERS.filter((one) => one !== 'sealed'))
+  for (const name of ['dated', 'chain', 'plain', 'remote'])
     expect(readFileSync(join(live, name, 'orders.txt'), 'utf8')).toContain(ORDER);
   expect(existsSync(join(live, 'chain/later.txt'))).toBe(true);
   expect(filesWith(home, ORDER)).toEqual([]);

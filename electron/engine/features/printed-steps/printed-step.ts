@@ -12,7 +12,7 @@ export interface PrintedVariable {
 }
 
 /** A script finishes a phase for all its systems before the next one. It repeats the first two whenever they are needed. */
-export type Phase = 'prepare' | 'select' | 'check' | 'fence' | 'restore' | 'verify' | 'cutover' | 'release';
+export type Phase = 'prepare' | 'select' | 'check' | 'fence' | 'probe' | 'restore' | 'verify' | 'cutover' | 'release';
 
 /** A step that reads a backup exists twice: for its usual location, and for a local copy such as the kit's. */
 export interface BackupUse {

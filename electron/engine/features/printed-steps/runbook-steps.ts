@@ -42,6 +42,7 @@ function phaseOf({ isRebuild, runbook: { steps } }: Procedure, step: Step): Phas
   const isAfter = (name: string): boolean => indexOf(name) !== -1 && at > indexOf(name);
   if (at <= indexOf('check-target')) return 'check';
   if (at <= indexOf('fence')) return 'fence';
+  if (at === indexOf('check-old-site') && at === indexOf('fence') + 1) return 'probe';
   if (at === indexOf('update-system-file') || isAfter('update-system-file') || isAfter('cutover')) return 'release';
   if (at === indexOf('hand-over') || isAfter('hand-over')) return 'cutover';
   return isAfter('start') ? 'verify' : 'restore';

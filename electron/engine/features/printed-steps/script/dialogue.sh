@@ -4,7 +4,7 @@
 RETRY=75
 
 explain() {
-  printf '%s\n' "$@" | fold -s -w 100
+  printf '%s\n' "$@"
 }
 
 stop_with() {
@@ -37,11 +37,12 @@ ask_for() {
   while [ ! -e "$_file" ]; do
     explain "Enter $3." >&2
     read_answer "$2"
-    [ -z "$ANSWER${4-}" ] || printf '%s\n' "${ANSWER//"$COPIES"/@copies@}" > "$_file"
+    ANSWER=${ANSWER//"$COPIES"/@copies@}
+    [ -z "$ANSWER${4-}" ] || printf '%s\n' "${ANSWER//"$WORK"/@work@}" > "$_file"
   done
   ASKED+=("$_file")
   # The temporary folders have other names when the recovery is resumed.
-  printf -v "$2" %s "$(sed "s|@copies@|$COPIES|g" "$_file")"
+  printf -v "$2" %s "$(sed "s|@copies@|$COPIES|g; s|@work@|$WORK|g" "$_file")"
 }
 
 load_answers() {
@@ -98,7 +99,12 @@ confirm_step() {
   sed -nE "1,${BASH_LINENO[0]}d; /^ +end_step$/q; s/; must_succeed$//; /^ *(ask_for|for \(\(|is_as_expected|done$)/!p" "$SCRIPT"
   choose "$1" yes skip
   [ "$ANSWER" = skip ] || return 0
-  if [ "$PHASE" = release ]; then echo "$STEP_TITLE" >> "$KEYS/paused"; else end_step; fi
+  if [ "$PHASE" = release ]; then
+    echo "$STEP_TITLE" >> "$KEYS/paused"
+  else
+    echo "You skipped $STEP_TITLE" >> "$STATE/notes"
+    end_step
+  fi
   return 1
 }
 

@@ -29,7 +29,7 @@ run_phase() {
     run_steps
     _status=$?
     [ "$_status" = 0 ] || exit "$_status"
-    case $PHASE in check | restore) mark_done "$RUNBOOK.$PHASE" ;; esac
+    case $PHASE in check | probe | restore) mark_done "$RUNBOOK.$PHASE" ;; esac
   done
 }
 
@@ -45,6 +45,7 @@ rebuild_site() {
     choose 'Fence: is the old site stopped or fenced, and do you accept the snapshots above?' yes
     mark_done fence
   fi
+  run_phase probe "$@"
   for _runbook; do
     run_phase check "$_runbook"
     run_phase restore "$_runbook"
@@ -67,13 +68,13 @@ rebuild_site() {
 # Several rebuilds run in the order of their dependencies. Any other runbook runs alone.
 select_runbooks() {
   local _runbook
-  SELECTED=()
+  RUNBOOKS=()
   IS_REBUILD=yes
   [ $# != 0 ] || set -- "${DEFAULTS[@]}"
-  for _runbook in "${REBUILDS[@]}"; do [[ " $* " != *" $_runbook "* ]] || SELECTED+=("$_runbook"); done
-  if [ $# != 0 ] && [ $# = ${#SELECTED[@]} ]; then return; fi
+  for _runbook in "${REBUILDS[@]}"; do [[ " $* " != *" $_runbook "* ]] || RUNBOOKS+=("$_runbook"); done
+  if [ $# != 0 ] && [ $# = ${#RUNBOOKS[@]} ]; then return; fi
   IS_REBUILD=no
-  SELECTED=("$@")
+  RUNBOOKS=("$@")
   if [ $# = 1 ] && [[ $1 != *_* ]] && declare -F -- "${1//-/_}__prepare" > /dev/null; then return; fi
   sed -n '2,/^$/s/^# \?//p' "$SCRIPT"
   exit 2
@@ -89,7 +90,7 @@ main() {
   [[ $KIT == /* && -f $KIT/MANIFEST ]] || stop_with "$KIT is not a signed kit. Set KIT to the absolute path of one."
   exec 3<&0
   [ -t 0 ] || exec < /dev/null
-  open_state "${SELECTED[@]}"
+  open_state "${RUNBOOKS[@]}"
   create_folders
   verify_kit
   install_tools
@@ -97,7 +98,7 @@ main() {
   prepare_ssh
   while [ "$_status" = "$RETRY" ]; do
     : > "$KEYS/paused"
-    (if [ "$IS_REBUILD" = yes ]; then rebuild_site "${SELECTED[@]}"; else run_phase restore "${SELECTED[@]}"; fi) 4>&-
+    (if [ "$IS_REBUILD" = yes ]; then rebuild_site "${RUNBOOKS[@]}"; else run_phase restore "${RUNBOOKS[@]}"; fi) 4>&-
     _status=$?
   done
   [ "$_status" = 0 ] || exit 1

@@ -84,13 +84,13 @@ merge_settings() (
     age -d -i "$KEY" "$R"/settings.tar.age
   } | _run_script server-copy-settings
   _run_script adapt-settings "${ADDRESS:?}" "${ATTACK:?}" < /dev/null
-  if ! _output=$(_run_script server-settings < /dev/null); then
+  if ! _firewalls=$(_run_script server-settings < /dev/null); then
     echo 'The settings are not completely installed. If the firewall cut the connection, the server turns it off within a minute.' >&2
     exit 1
   fi
   _confirm_login
   echo "A new login succeeded under production's firewall and SSH policy."
-  if grep '^failed ' <<< "$_output"; then
+  if grep '^failed ' <<< "$_firewalls"; then
     echo 'This firewall did not start. Start it on the server, and answer ignore.' >&2
     exit 1
   fi

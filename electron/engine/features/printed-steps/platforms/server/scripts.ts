@@ -46,7 +46,7 @@ const toLines = (lines: readonly string[]): string => lines.map((line) => `${lin
 
 /** The sources have these exceptions too, but lose them with their comments. */
 const toScript = (lines: readonly string[]): string =>
-  ['#!/bin/sh', '# shellcheck disable=SC1003,SC2016,SC2034,SC2086,SC2120', ...lines, ''].join('\n');
+  ['#!/bin/sh', '# shellcheck disable=SC1003,SC2016,SC2034,SC2086,SC2120,SC2154', ...lines, ''].join('\n');
 
 export function serverScripts(rebuild: Rebuild): ScriptParts {
   const { release } = serverOf(rebuild.snapshot);
