@@ -169,6 +169,9 @@ it("is restored by the kit's script, which resumes, and leaves nothing behind", 
   for (const name of ['dated', 'chain', 'plain', 'remote'])
     expect(readFileSync(join(live, name, 'orders.txt'), 'utf8')).toContain(ORDER);
   expect(existsSync(join(live, 'chain/later.txt'))).toBe(true);
+  const read = (shown: string): string =>
+    existsSync(/\/var\/tmp\/\S+Z\.tar/u.exec(shown)?.[0] ?? '') ? 'yes' : 'quit';
+  await finishScript(drive, { args: ['--backups'], answers: { 'Use these backups': read } });
   expect(filesWith(home, ORDER)).toEqual([]);
   await runWell(first, 'kit', 'verify', drive);
 }, 120_000);

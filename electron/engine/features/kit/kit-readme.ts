@@ -76,6 +76,9 @@ function describeBackups({ backups }: ReadmeFacts): string[][] {
   );
   return [
     ['BACKUPS ON THIS DRIVE', ...list],
-    ['The scripts offer these copies. In a folder that ends in .age, each file is encrypted separately with age.'],
+    [
+      'The scripts offer these copies. To only decrypt them, run a script with --backups.',
+      'In a folder that ends in .age, each file is encrypted separately with age.',
+    ],
   ];
 }

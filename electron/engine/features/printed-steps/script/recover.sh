@@ -75,6 +75,7 @@ select_runbooks() {
   if [ $# != 0 ] && [ $# = ${#RUNBOOKS[@]} ]; then return; fi
   IS_REBUILD=no
   RUNBOOKS=("$@")
+  [ "$*" != --backups ] || return 0
   if [ $# = 1 ] && [[ $1 != *_* ]] && declare -F -- "${1//-/_}__prepare" > /dev/null; then return; fi
   sed -n '2,/^$/s/^# \?//p' "$SCRIPT"
   exit 2
@@ -95,6 +96,10 @@ main() {
   verify_kit
   install_tools
   unlock_kit
+  if [ "$*" = --backups ]; then
+    show_backups
+    exit
+  fi
   prepare_ssh
   while [ "$_status" = "$RETRY" ]; do
     : > "$KEYS/paused"

@@ -146,6 +146,15 @@ decrypt_folder() (
   done && mv "$2.part" "$2"
 )
 
+show_backups() {
+  local _folder
+  for _folder in "$KIT"/packed-backups/*.age; do
+    [ ! -d "$_folder" ] || decrypt_folder "$_folder" "$COPIES/${_folder##*/}" || return
+  done
+  sed -E "s| packed-backups/([^/]*[.]age)| $COPIES/\1|" "$KIT/rebuild/backups.txt"
+  choose 'Use these backups in another terminal. Remove the decrypted copies now?' yes
+}
+
 # Sets the variable to the path of a copy, or to nothing for the usual location. Arguments: SCOPE VARIABLE SYSTEM/BACKUP
 select_location() {
   local _time _path _folder _kit=

@@ -49,6 +49,7 @@ function formatScript(file: string, systems: readonly ScriptedSystem[], { signer
     ...systems
       .flatMap(({ procedures }) => procedures)
       .map((one) => `    ${one.runbook}: ${one.title}. ${one.scenario}`),
+    `  bash ${file} --backups only decrypts the kit's backups, until you end it`,
     'To resume, run the same command again. At any prompt, ! followed by a command runs that command.',
   ];
   const settings = [
