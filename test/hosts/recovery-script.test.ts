@@ -5,8 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
-import { firstSteps, lastSteps } from '../../electron/engine/features/printed-steps/shared-steps.ts';
-import { type PrintedStep, printedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
+import { printedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
@@ -32,7 +31,7 @@ import {
 } from '../support/hosts/projects/paperless-stand-in.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
-import { OFFICE_HOST, startOffice, visitOffice } from '../support/hosts/projects/office.ts';
+import { startOffice, visitOffice } from '../support/hosts/projects/office.ts';
 import { CRM_DATABASE_PASSWORD, INTRANET_PAGE } from '../support/hosts/projects/office/applications.ts';
 import { RESTIC_PASSWORD } from '../support/hosts/nas.ts';
 import { type Answers, finishScript, lastListed, RUN_STEP, runScript } from '../support/recovery-script.ts';

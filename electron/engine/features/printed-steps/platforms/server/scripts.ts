@@ -122,7 +122,8 @@ export function addMergeFiles(rebuild: Rebuild, target: RebuildTarget): void {
     toLines([...ids].map(([id, name]) => `${name}:${id}`));
   for (const { task: own, run = [] } of [...target.loadImages('others'), ...target.install()]) {
     const [program, , code = '', , ...args] = run;
-    if (program === 'sh') procedure.file(`${own?.name}.sh`, () => toScript([`set -- ${quoteAll(args)}`, code]));
+    if (own !== undefined && program === 'sh')
+      procedure.file(`${own.name}.sh`, () => toScript([`set -- ${quoteAll(args)}`, code]));
   }
   procedure.file('layers.txt', () => {
     const layers = listStoredLayers(procedure.facts.store.images, snapshot);
