@@ -81,7 +81,8 @@ it('rebuilds the office server on a bare host, from the plan, the kit and two sh
   const laptop = await openLaptop(lab, '--all');
   const office = await startOffice(lab, laptop.nas);
   onTestFinished(() => office.nas.close());
-  await laptop.add(office.server, '--no-rehearse', '--no-nightly');
+  const from = ['--all', '--from', office.server.url, '--backups', laptop.nas];
+  await laptop.run('system', 'add', ...from, '--yes', '--sign', '--by=Kim', '--no-rehearse', '--no-nightly');
   await office.server.destroy();
   await laptop.run('keys', 'create', '--snapshot-key', '--people=Nina,Tomas,Aylin', '--threshold=2', '--folder=sheets');
   const { kit, follow, succeed } = await loseLaptop(lab, laptop);
