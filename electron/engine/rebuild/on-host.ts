@@ -68,8 +68,9 @@ export function hostNames({ system, certificates, links }: Snapshot, healthUrl: 
     .filter(({ key_path }) => key_path !== null)
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
-  return [...new Set([...served, ...certified])]
-    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0 && !isLostAddress(name));
+  return [...new Set([...served, ...certified])].filter(
+    (name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0 && !isLostAddress(name),
+  );
 }
 
 function listDnsRecords(context: TaskContext): SiteHandover['dns'] {

@@ -17,7 +17,10 @@ export async function readKeyFile(folder: DataFolder, file: string): Promise<str
   if (/No such file/u.test(stderr)) throw refuse('does not exist', 'Check the path.');
   if (file.endsWith('.pub')) throw refuse('is a public key', 'Select the private key, whose name has no .pub.');
   if (/bad permissions/u.test(stderr))
-    throw refuse('is accessible to other users, so OpenSSH ignores it', `Run "chmod 600 ${shellWord(file)}", then try again.`);
+    throw refuse(
+      'is accessible to other users, so OpenSSH ignores it',
+      `Run "chmod 600 ${shellWord(file)}", then try again.`,
+    );
   if (/incorrect passphrase/u.test(stderr))
     throw refuse('has a passphrase', `Run "ssh-add ${shellWord(file)}", then try again without a key file.`);
   throw refuse(`cannot be read (${problem})`, 'Select a private key in OpenSSH or PEM format.');
