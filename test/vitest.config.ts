@@ -23,8 +23,8 @@ export default defineConfig({
     setupFiles: ['test/support/each-file.ts'],
     // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.
     expect: { poll: { timeout: 60_000 } },
-    testTimeout: 240_000,
-    hookTimeout: 240_000,
+    testTimeout: 480_000,
+    hookTimeout: 480_000,
     maxWorkers: 4, // Suits two cores: a test file waits for child processes half of the time.
     // Use a larger heap, or garbage collection takes a quarter of a worker's time.
     execArgv: [

@@ -125,7 +125,7 @@ it.each(['ssh://HOST/borg', 'sftp://HOST//restic', 'rest:http://HOST/'])('%s can
   expect(await errorAt(form.replace('HOST', `127.0.0.1:${await freePort()}`))).toMatch(/is unreachable: .*refused/u);
 });
 
-it('restores in parallel on a laptop that only has the kit', { timeout: 180_000 }, async () => {
+it('restores in parallel on a laptop that only has the kit', async () => {
   const second = freshLaptop();
   const files = {
     key: laptop.write('identity', readFileSync(lab.identity, 'utf8')),
