@@ -117,8 +117,9 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
       ))}
       <Suspense>
         <ToDo view={view} showsSetup={outage === null && systems.length > 0} />
+        {/* If the table came first, the list would push it away from under a click. */}
+        {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
       </Suspense>
-      {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
       <div className="row systems-foot">
         <div className="grow">
           <Suspense>
