@@ -150,6 +150,11 @@ export async function askToBegin(draft: ConfirmedDraft, outlook: IncidentOutlook
   for (const { site, state } of probes) if (state === 'answers') await askWhileSiteAnswers(draft, site);
 }
 
+export async function sayEstimate(draft: StartDraft): Promise<void> {
+  const { duration, rest } = describeEstimate(await draft.outlook());
+  draft.questions.say(`${duration}${rest}`);
+}
+
 export function describeOrder(outlook: IncidentOutlook): string[] {
   const { systems, transfer } = outlook;
   const names = (list: readonly string[]): string => list.map(systemName).join(', ');

@@ -14,6 +14,7 @@ import {
   askToBegin,
   askWhetherAttack,
   describeOrder,
+  sayEstimate,
   askWhyUnsigned,
   listUnsigned,
 } from './ask-confirmations.ts';
@@ -110,6 +111,7 @@ async function askBeforeRecovery(
   const check = await confirmTargets(draft);
   await askReasons(draft);
   if (isSeveral) await askToBegin(draft, await draft.outlook(), check);
+  else await sayEstimate(draft);
 }
 
 /** @throws EngineError if a system cannot start whatever its parameters are */
