@@ -11,6 +11,7 @@ import { joinWithAnd, systemName } from '../../../../../electron/contract/wordin
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { Card } from '../../../components/Card.tsx';
 import { DialogBox } from '../../../components/DialogBox.tsx';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { Table } from '../../../components/Table.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
@@ -47,7 +48,8 @@ export function StolenSecrets({ incident, systems }: { incident: string; systems
   const query = useQuery('normal.secrets', { incident, systems });
   useReloadOnHomeChange(query);
   const rotation = query.result;
-  if (rotation === null || rotation.secrets.length + rotation.incomplete.length === 0) return null;
+  if (rotation === null) return <ErrorMessage error={query.error} />;
+  if (rotation.secrets.length + rotation.incomplete.length === 0) return null;
   const labels = new Set(rotation.secrets.map(({ kind }) => SECRET_KINDS[kind].label));
   const close = (): void => setOpen(false);
   const button = <PrimaryButton id="close secrets" label={STOLEN.close} onPress={close} />;
