@@ -16,6 +16,7 @@ import type { RunView } from '../../contract/run.ts';
 import { findLiveSite, formatPreviewCommands } from '../../engine/features/rebuilt-site/live-site.ts';
 import { formatStolenSecrets } from '../secrets-text.ts';
 import { listStolenSecrets } from '../../engine/audit-log/action-items/listed-secrets.ts';
+import { systemName } from '../../contract/wording.ts';
 
 const LOOK_EVERY_MS = 1_000;
 
@@ -38,12 +39,12 @@ export class CutoverPrompt {
     const cutover = this.#findNext(live);
     if (cutover === undefined) return askOperator(this.#at, live);
     try {
-      if (cutover.is_due || (await this.#offerEarly(live, cutover))) return await this.#confirm(live, cutover);
+      if (cutover.is_due || (await this.#offerEarly(live, cutover))) await this.#confirm(cutover);
     } catch (thrown) {
       if (thrown instanceof QuestionCancelled) for (const run of cutover.runs) this.#left.add(run);
       else this.#at.questions.say(describeError(thrown));
     }
-    return true;
+    return !this.#left.has(live.id);
   }
 
   /** A cutover that is due comes first, also that of another server. */
@@ -81,15 +82,23 @@ export class CutoverPrompt {
     }
   }
 
-  async #confirm(live: LiveRun, cutover: Cutover): Promise<boolean> {
+  async #confirm(cutover: Cutover): Promise<void> {
     const { folder, questions, signal } = this.#at;
     questions.print(describeCutover(this.#at, cutover).join('\n'));
     await questions.discardTypedLines();
     const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
-    if (said === '?') return askOperator(this.#at, live, 'other-ways');
+    if (said === '?') await this.#offerOptions(cutover);
     if (/^y(?:es)?$/iu.test(said))
       for (const run of cutover.runs) await folder.runs.executeCommand(run, { do: 'confirm', step: CUTOVER_STEP });
-    return true;
+  }
+
+  /** The options apply to one run. The run that asked may belong to another server. */
+  async #offerOptions({ runs }: Cutover): Promise<void> {
+    const [first] = runs.flatMap((id) => this.#at.folder.runs.live(id) ?? []);
+    if (first === undefined) return;
+    this.#at.questions.say(`Options for ${systemName(first.runState.created.system)}:`);
+    const goesOn = await askOperator(this.#at, first, 'other-ways');
+    if (!goesOn) this.#left.add(first.id);
   }
 }
 
