@@ -30,7 +30,8 @@ const LAYERS = [
   ['data-folder', 'installation open exercises'],
   ['features', 'server-login test-targets start-incident rehearsal'],
   ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
-  ['features', 'tasks lost-server add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
+  ['features', 'escrow test-and-restore editing after-incident'],
+  ['features', 'lost-server add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

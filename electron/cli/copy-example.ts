@@ -1,7 +1,7 @@
 /** Implements `runbook new --from EXAMPLE --as NAME`. */
 import { join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import { currentAuthor } from '../engine/features/tasks/runbooks.ts';
+import { currentAuthor } from '../engine/features/editing/runbooks.ts';
 import { SYSTEM_FILE } from '../engine/runbooks/system-file/read-system.ts';
 import {
   copyExample,

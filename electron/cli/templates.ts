@@ -14,7 +14,7 @@ import { planTemplate } from '../engine/features/system-plan/templates/plan-temp
 import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isVerified } from '../contract/nightly.ts';
-import { currentAuthor } from '../engine/features/tasks/runbooks.ts';
+import { currentAuthor } from '../engine/features/editing/runbooks.ts';
 import { listExamples } from '../engine/features/system-plan/templates/copy-example.ts';
 
 export function printTemplates(session: Session): void {

@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { PlanGap, PlanStatus } from '../../electron/contract/recovery-plan.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { readPlanStatus } from '../../electron/engine/features/recovery-plan/plan-status.ts';
-import { signRecoveryPlan } from '../../electron/engine/features/tasks/recovery-plan.ts';
+import { signRecoveryPlan } from '../../electron/engine/features/recovery-plan/build-plan.ts';
 import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
 import { recordNightlyRehearsal } from '../../electron/engine/rebuild/nightly-rehearsals.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { editSystem } from '../../electron/engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../electron/engine/features/editing/edit-system.ts';
 import { addTill, openFolder, proveNights } from '../support/till.ts';
 
 it('status says "Data only" of a system whose backups restore, and what its recovery time covers', async () => {

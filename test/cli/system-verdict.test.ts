@@ -12,7 +12,7 @@ import {
   formatSubject,
   toWebhookDocument,
 } from '../../electron/engine/features/nightly/format-result.ts';
-import { editSystem } from '../../electron/engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../electron/engine/features/editing/edit-system.ts';
 import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 import { readSystems } from '../../electron/engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../../electron/engine/features/status/collect-home.ts';

@@ -3,7 +3,7 @@ import { describeLaptopShortage } from '../../contract/disk-space.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { SANDBOX_EFFECTS, type SandboxChoice } from '../../contract/sandbox-choice.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
-import { chooseSandbox, findOversized } from '../../engine/features/tasks/choose-sandbox.ts';
+import { chooseSandbox, findOversized } from '../../engine/features/editing/choose-sandbox.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { type LoginContext, withHostKeys } from './ask-host-keys.ts';
 

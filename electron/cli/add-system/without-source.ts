@@ -17,7 +17,7 @@ import { isServersOwn, offerParts, proposeSystemName } from '../../engine/featur
 import { proposeChecks, proposeRowCount } from '../../engine/features/system-plan/propose-checks.ts';
 import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
 import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
-import { requireTable } from '../../engine/features/tasks/prove.ts';
+import { requireTable } from '../../engine/features/test-and-restore/prove.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { findBackupContaining } from './ask-checks.ts';

@@ -11,7 +11,7 @@ import {
   enrollReleasedApprover,
   prepareDemo,
 } from '../../engine/features/demo/open-demo.ts';
-import { exportReport } from '../../engine/features/tasks/export-report.ts';
+import { exportReport } from '../../engine/features/after-incident/export-report.ts';
 import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printCommand } from '../how-to-resume.ts';

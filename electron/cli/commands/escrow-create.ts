@@ -14,8 +14,12 @@ import { pluralize } from '../../contract/wording.ts';
 import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/durable-file.ts';
 import { isFolder } from '../../engine/base/files/file-access.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey, requireKeyForAction } from '../../engine/features/tasks/choose-escrow-key.ts';
-import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/features/tasks/escrow-draft.ts';
+import {
+  chooseEscrowKey,
+  type ChosenKey,
+  requireKeyForAction,
+} from '../../engine/features/escrow/choose-escrow-key.ts';
+import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/features/escrow/escrow-draft.ts';
 import { SheetReadBack } from '../../engine/keys/register/read-back.ts';
 import { requireSplitProgram } from '../../engine/keys/sheet/split-key.ts';
 import {

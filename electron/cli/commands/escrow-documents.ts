@@ -8,7 +8,7 @@ import { quorumSentences } from '../../engine/keys/register/quorum-view.ts';
 import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import { requireVerification } from '../../engine/keys/register/register.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { viewPaperAlone } from '../../engine/features/tasks/paper-alone.ts';
+import { viewPaperAlone } from '../../engine/features/recovery-plan/paper-alone.ts';
 import { printPaperAlone } from './escrow-kept.ts';
 import { passphraseFromVariable } from '../escrow-input.ts';
 import { readPassphrase } from '../passphrase.ts';

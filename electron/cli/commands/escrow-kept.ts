@@ -7,7 +7,7 @@ import {
   PAPER_ANSWERS,
   type PaperAlone,
 } from '../../contract/paper-alone.ts';
-import { setSecretLocation, viewPaperAlone } from '../../engine/features/tasks/paper-alone.ts';
+import { setSecretLocation, viewPaperAlone } from '../../engine/features/recovery-plan/paper-alone.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';

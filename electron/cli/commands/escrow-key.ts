@@ -21,7 +21,7 @@ import {
   requireBackups,
   type EnrolmentRequest,
   type FinishedEnrolment,
-} from '../../engine/features/tasks/escrow.ts';
+} from '../../engine/features/escrow/enroll-key.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';

@@ -19,7 +19,7 @@ import { wholeNumber, BY_OPTION, requireFolder, TRUST_OPTION } from '../option-v
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isSignedByPack, nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
 import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
-import { locateKitBackups } from '../../engine/features/tasks/locate-backups.ts';
+import { locateKitBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')

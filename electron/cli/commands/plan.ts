@@ -6,7 +6,7 @@ import { findWindowContext } from '../../engine/data-folder/installation/find-wi
 import { requirePdfPrinter } from '../../engine/data-folder/installation/print-pdf.ts';
 import { readOrganisation } from '../../engine/features/recovery-plan/organisation.ts';
 import { readPlanStatus } from '../../engine/features/recovery-plan/plan-status.ts';
-import { requireOwnSystem, savePlanForPrinting } from '../../engine/features/tasks/recovery-plan.ts';
+import { requireOwnSystem, savePlanForPrinting } from '../../engine/features/recovery-plan/build-plan.ts';
 import { askLine } from '../ask-line.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';

@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import type { PeriodRequest } from '../../contract/year.ts';
-import { exportAuditPack } from '../../engine/features/tasks/export-audit-pack.ts';
+import { exportAuditPack } from '../../engine/features/audit-pack/export-audit-pack.ts';
 import { resolvePeriod } from '../../engine/features/year/report-period.ts';
 import { CliCommand } from '../cli-command.ts';
 import { newReportFile } from '../new-report-file.ts';

@@ -9,10 +9,10 @@ import {
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { OTHER_KEY } from '../../verifier/verdict.ts';
 import { isPack, requireFingerprint, verifyPack } from '../../engine/features/audit-pack/verify-pack.ts';
-import { exportReport } from '../../engine/features/tasks/export-report.ts';
+import { exportReport } from '../../engine/features/after-incident/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
-import { readOwnOrImported } from '../../engine/features/tasks/own-or-imported.ts';
+import { readOwnOrImported } from '../../engine/features/after-incident/own-or-imported.ts';
 import { newReportFile } from '../new-report-file.ts';
 import { readPassphrase } from '../passphrase.ts';
 import type { Terminal } from '../terminal.ts';

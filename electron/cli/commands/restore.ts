@@ -3,7 +3,7 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import { isVerified } from '../../contract/nightly.ts';
 import type { BackupRestore } from '../../contract/restore.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { restoreBackup } from '../../engine/features/tasks/restore.ts';
+import { restoreBackup } from '../../engine/features/test-and-restore/restore.ts';
 import { requireOneBackup, requireOneSeries } from '../../engine/backups/recognise/require-one.ts';
 import { parseTarget } from '../../engine/backups/restore/restore-target.ts';
 import type { RestoreRequest } from '../../engine/checks/restore-test/restore-to-target.ts';

@@ -15,7 +15,7 @@ import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
-import { currentAuthor, importDraft } from '../../engine/features/tasks/runbooks.ts';
+import { currentAuthor, importDraft } from '../../engine/features/editing/runbooks.ts';
 import { planImport } from '../../engine/features/system-plan/plan-import.ts';
 import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
 

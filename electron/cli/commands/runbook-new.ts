@@ -9,7 +9,7 @@ import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyTemplate, printTemplates } from '../templates.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
-import { composeRunbook } from '../../engine/features/tasks/runbooks.ts';
+import { composeRunbook } from '../../engine/features/editing/runbooks.ts';
 import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
 import { listExamples } from '../../engine/features/system-plan/templates/copy-example.ts';
 import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';

@@ -13,14 +13,14 @@ import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
 import { runbookNewCommand } from './runbook-new.ts';
 import { runbookImportCommand, runbookReviewCommand } from './runbook-import.ts';
-import { summariseRunbook } from '../../engine/features/tasks/runbooks.ts';
+import { summariseRunbook } from '../../engine/features/editing/runbooks.ts';
 import { printFindings } from '../runbook-file.ts';
 import { printCommands } from '../print-commands.ts';
 import type { Dependencies } from '../../contract/recovery-order.ts';
 import { attempt } from '../../engine/base/platform/attempt.ts';
 import { readDependencies } from '../../engine/data-folder/open/system-dependencies.ts';
 import { acceptedVersion } from '../../engine/data-folder/open/runbook-library.ts';
-import { listAdditionsOfFolder, signAddedRunbooks } from '../../engine/features/tasks/sign-added.ts';
+import { listAdditionsOfFolder, signAddedRunbooks } from '../../engine/features/editing/sign-added.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 
 export function runbookCommand(): CliCommand {

@@ -4,7 +4,7 @@ import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { incidentCorrectCommand } from './incident-correct.ts';
-import { markOutage, viewServiceStatus } from '../../engine/features/tasks/outage.ts';
+import { markOutage, viewServiceStatus } from '../../engine/features/status/service-status.ts';
 
 export function serviceStatusCommand(): CliCommand {
   return new CliCommand('service-status')

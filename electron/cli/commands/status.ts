@@ -1,6 +1,6 @@
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import type { RunView } from '../../contract/run.ts';
-import { readOwnOrImported } from '../../engine/features/tasks/own-or-imported.ts';
+import { readOwnOrImported } from '../../engine/features/after-incident/own-or-imported.ts';
 import { printStages, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';

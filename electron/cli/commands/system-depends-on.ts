@@ -2,7 +2,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import { joinWithAnd, systemName } from '../../contract/wording.ts';
 import { readDependencies } from '../../engine/data-folder/open/system-dependencies.ts';
-import { editSystem } from '../../engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../engine/features/editing/edit-system.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION } from '../option-values.ts';

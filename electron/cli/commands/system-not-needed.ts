@@ -2,7 +2,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../contract/prerequisites.ts';
 import { ExemptionReason } from '../../contract/system-settings.ts';
 import { systemName } from '../../contract/wording.ts';
-import { editSystem } from '../../engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../engine/features/editing/edit-system.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';

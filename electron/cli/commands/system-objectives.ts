@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { loadHome } from '../../engine/features/status/collect-home.ts';
-import { editSystem } from '../../engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../engine/features/editing/edit-system.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION } from '../option-values.ts';

@@ -18,7 +18,7 @@ import {
   resolveChannels,
   setNightlyTimer,
   type TimerRequest,
-} from '../../engine/features/tasks/timer.ts';
+} from '../../engine/features/nightly/schedule.ts';
 
 interface SetOptions extends TimerRequest {
   print?: boolean;

@@ -22,8 +22,8 @@ import { withNightlyOptions } from './nightly-options.ts';
 import { openBackup, refuseSeveral, sourceOf, type SourceOptions } from './open-backup.ts';
 import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from './print-night.ts';
 import { CLEAR_LINE, withProgressLine } from './print-restore-test.ts';
-import { findSinceWhen } from '../../engine/features/tasks/prove.ts';
-import { resolveChannels, type NightlyOptions } from '../../engine/features/tasks/timer.ts';
+import { findSinceWhen } from '../../engine/features/test-and-restore/prove.ts';
+import { resolveChannels, type NightlyOptions } from '../../engine/features/nightly/schedule.ts';
 import { wholeNumber } from '../option-values.ts';
 
 export interface KeepProvingOptions extends NightlyOptions, SourceOptions, SampleOptions {

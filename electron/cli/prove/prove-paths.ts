@@ -14,7 +14,7 @@ import type { Session } from '../session.ts';
 import { offerTemplates } from '../templates.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isVerified } from '../../contract/nightly.ts';
-import { otherSources, proveBackup, type ProveRequest } from '../../engine/features/tasks/prove.ts';
+import { otherSources, proveBackup, type ProveRequest } from '../../engine/features/test-and-restore/prove.ts';
 import { VerifiedSystem } from '../../engine/checks/restore-test/verified-system.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';

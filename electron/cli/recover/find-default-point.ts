@@ -12,7 +12,7 @@ import {
 } from '../../contract/restore-timeline.ts';
 import { listUntested, testUntilSettled } from '../../contract/timeline/test-points.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
-import { proveOfferedRestorePoint } from '../../engine/features/tasks/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/prove-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
 import { interruptible } from '../interruptible.ts';
 import type { RunOptions } from '../run-options.ts';

@@ -32,7 +32,7 @@ import { warnOfClock } from '../../contract/wrong-clock.ts';
 import { consentToPackages } from './ask-packages.ts';
 import { askImageSources } from './ask-image-source.ts';
 import { describeSearch } from '../../contract/copies.ts';
-import { locateBackups } from '../../engine/features/tasks/locate-backups.ts';
+import { locateBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';

@@ -7,7 +7,7 @@ import { describeFigures, describeOutage } from '../../contract/outage-words.ts'
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName, joinWithAnd } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../engine/features/tasks/close-outage.ts';
+import { closeOutage } from '../../engine/features/after-incident/close-incident.ts';
 import type { Session } from '../session.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from './questions.ts';

@@ -3,7 +3,7 @@ import type { PeriodRequest, YearReport } from '../../contract/year.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { signPaper } from '../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
-import { exportAuditPack } from '../features/tasks/export-audit-pack.ts';
+import { exportAuditPack } from '../features/audit-pack/export-audit-pack.ts';
 import { readSummary } from '../features/year/read-summary.ts';
 import { resolvePeriod } from '../features/year/report-period.ts';
 import { yearCsv } from '../features/year/year-csv.ts';

@@ -12,8 +12,8 @@ import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { readTextFile } from '../base/files/read-text-file.ts';
 import { writePlan } from '../features/system-plan/write-plan.ts';
 import type { Handlers } from './serve-page.ts';
-import { composeRunbook, importDraft } from '../features/tasks/runbooks.ts';
-import { addStep, listShellTargets } from '../features/tasks/add-step.ts';
+import { composeRunbook, importDraft } from '../features/editing/runbooks.ts';
+import { addStep, listShellTargets } from '../features/editing/add-step.ts';
 import { listTemplates } from '../features/system-plan/templates/templates.ts';
 
 export function authoringHandlers(folder: DataFolder, changed: () => void) {

@@ -19,7 +19,7 @@ import { findBackupsOfSet } from '../keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet, withSystemSets } from '../keys/register/backup-sets.ts';
 import { viewBackupSet } from '../keys/register/coverage-matrix.ts';
 import type { Handlers } from './serve-page.ts';
-import { enrollEscrowKey } from '../features/tasks/escrow.ts';
+import { enrollEscrowKey } from '../features/escrow/enroll-key.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { exportPaper } from '../reports/signed-pages/paper.ts';
 import type { Paper } from '../base/document/paper.ts';

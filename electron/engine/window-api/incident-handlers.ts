@@ -7,7 +7,7 @@ import type { Handlers } from './serve-page.ts';
 import { checkIncident } from '../features/start-incident/check-incident.ts';
 import type { IncidentConductor } from '../features/start-incident/conductor.ts';
 import { prepareIncident } from '../features/start-incident/prepare-incident.ts';
-import { closeOutage } from '../features/tasks/close-outage.ts';
+import { closeOutage } from '../features/after-incident/close-incident.ts';
 import { mergeHandovers } from '../../contract/cutover.ts';
 import { resolveRecord } from '../rebuild/resolve-record.ts';
 

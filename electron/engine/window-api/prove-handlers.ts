@@ -19,7 +19,7 @@ import { readTemplate, templateFor, takesBackup } from '../features/system-plan/
 import { BackupOpener } from './backup-opener.ts';
 import { ProveWorker } from './prove-worker.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
-import { findSinceWhen, proveBackup, requireTable } from '../features/tasks/prove.ts';
+import { findSinceWhen, proveBackup, requireTable } from '../features/test-and-restore/prove.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { accountName } from '../base/platform/account-name.ts';
 import { proposeNightly } from '../features/add-system/nightly-offer.ts';

@@ -10,7 +10,7 @@ import { signPaper } from '../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { readNamedFile } from '../base/files/read-text-file.ts';
 import type { Clock } from '../base/platform/clock.ts';
-import { exportReport } from '../features/tasks/export-report.ts';
+import { exportReport } from '../features/after-incident/export-report.ts';
 import type { Handlers } from './serve-page.ts';
 
 export interface RecordHandlerDeps {

@@ -5,7 +5,7 @@ import { readOrganisation } from '../features/recovery-plan/organisation.ts';
 import { listPlannedRunbooks } from '../features/recovery-plan/plan-content.ts';
 import { readPlanStatus } from '../features/recovery-plan/plan-status.ts';
 import { type PlanDigests, recordPrintedPlan } from '../features/recovery-plan/printed-plan.ts';
-import { savePlanForPrinting, signPlanForPrinting } from '../features/tasks/recovery-plan.ts';
+import { savePlanForPrinting, signPlanForPrinting } from '../features/recovery-plan/build-plan.ts';
 import type { Handlers } from './serve-page.ts';
 
 export function recoveryPlanHandlers(folder: DataFolder, onPrinted: () => void) {

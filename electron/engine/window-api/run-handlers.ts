@@ -5,14 +5,14 @@ import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
-import { proveOfferedRestorePoint } from '../features/tasks/prove-offered-restore-point.ts';
+import { proveOfferedRestorePoint } from '../features/test-and-restore/prove-offered-restore-point.ts';
 import { testTargets } from '../features/test-targets/test-targets.ts';
 import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
-import { offerSnapshots } from '../features/tasks/offer-snapshots.ts';
+import { offerSnapshots } from '../features/start-incident/offer-snapshots.ts';
 import { readRestoreTimeline } from '../features/start-incident/restore-timeline.ts';
-import { provideLoginKey } from '../features/tasks/login-key.ts';
-import { locateBackups } from '../features/tasks/locate-backups.ts';
+import { provideLoginKey } from '../features/server-login/login-key.ts';
+import { locateBackups } from '../features/test-and-restore/locate-backups.ts';
 import { setUpLogin } from '../features/server-login/set-up-login.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {

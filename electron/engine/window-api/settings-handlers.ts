@@ -56,7 +56,7 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
       return {};
     },
     'system.choose-sandbox': async (choice) => {
-      const { chooseSandbox } = await import('../features/tasks/choose-sandbox.ts');
+      const { chooseSandbox } = await import('../features/editing/choose-sandbox.ts');
       try {
         const { signed } = await chooseSandbox(folder, choice);
         changed();

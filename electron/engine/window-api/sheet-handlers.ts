@@ -10,8 +10,8 @@ import { SheetReadBack, verifySheet } from '../keys/register/read-back.ts';
 import { listPrinters } from '../keys/sheet/print-sheets.ts';
 import { requireSplitProgram } from '../keys/sheet/split-key.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey } from '../features/tasks/choose-escrow-key.ts';
-import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../features/tasks/escrow-draft.ts';
+import { chooseEscrowKey, type ChosenKey } from '../features/escrow/choose-escrow-key.ts';
+import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../features/escrow/escrow-draft.ts';
 import type { Handlers } from './serve-page.ts';
 
 export class SheetHandlers {

@@ -11,7 +11,7 @@ export function timerHandlers(folder: DataFolder, publisher: EventPublisher, clo
     'timer.view': () => viewNightly(folder),
     'timer.set': async (setup) => {
       // Imported lazily, because the readers of production would slow down startup.
-      const { setUpNightly } = await import('../features/tasks/set-up-nightly.ts');
+      const { setUpNightly } = await import('../features/nightly/set-up-nightly.ts');
       const prometheus = setup.prometheus && resolveTypedPath(setup.prometheus);
       return { problems: await setUpNightly(folder, { ...setup, prometheus }, closing).finally(changed) };
     },

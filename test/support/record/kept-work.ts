@@ -3,7 +3,7 @@ import { NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import { listKeepOffers } from '../../../electron/contract/keep-offers.ts';
 import type { SystemEdit } from '../../../electron/contract/system-settings.ts';
 import type { DataFolder } from '../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../electron/engine/features/tasks/close-outage.ts';
+import { closeOutage } from '../../../electron/engine/features/after-incident/close-incident.ts';
 
 export const BY = 'Kim Lee';
 export const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };

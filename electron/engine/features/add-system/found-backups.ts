@@ -26,7 +26,7 @@ import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
-import { otherSources, proveBackup } from '../tasks/prove.ts';
+import { otherSources, proveBackup } from '../test-and-restore/prove.ts';
 import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report } from './report-progress.ts';

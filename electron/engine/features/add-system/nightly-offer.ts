@@ -4,7 +4,7 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import type { Progress } from '../system-plan/try-checks.ts';
-import { setNightlyTimer, type TimerRequest } from '../tasks/timer.ts';
+import { setNightlyTimer, type TimerRequest } from '../nightly/schedule.ts';
 import { report } from './report-progress.ts';
 
 export function proposeNightly(folder: DataFolder): ServerProposal['nightly'] {

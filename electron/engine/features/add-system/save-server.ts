@@ -11,7 +11,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findCycle, refuseCycle } from '../../recovery/incident/recovery-order.ts';
 import { linkSystems } from '../../snapshots/links/link-systems.ts';
 import { rehearseSystems } from '../rehearsal/rehearse-systems.ts';
-import { editSystem } from '../tasks/edit-system.ts';
+import { editSystem } from '../editing/edit-system.ts';
 import type { BackupSearch } from './found-backups.ts';
 import { listStoredSystems } from './row-links.ts';
 import { report } from './report-progress.ts';

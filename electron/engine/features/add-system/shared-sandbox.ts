@@ -5,7 +5,7 @@ import type { SystemFile } from '../../../contract/system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withMap } from '../../runbooks/authoring/extend-text.ts';
 import { sandboxOf, withSandbox } from '../system-plan/sandbox-target.ts';
-import { editSystemFile, openEditor } from '../tasks/edit-system.ts';
+import { editSystemFile, openEditor } from '../editing/edit-system.ts';
 import { targetOfContext } from './cluster-targets.ts';
 import type { Row } from './server-rows.ts';
 

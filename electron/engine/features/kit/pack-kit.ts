@@ -56,8 +56,8 @@ import { addSnapshots } from './pack-snapshots.ts';
 import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
-import { signRecoveryPlan } from '../tasks/recovery-plan.ts';
-import { locatePackedBackups } from '../tasks/locate-backups.ts';
+import { signRecoveryPlan } from '../recovery-plan/build-plan.ts';
+import { locatePackedBackups } from '../test-and-restore/locate-backups.ts';
 import { formatBackupList } from '../printed-steps/script/site-scripts.ts';
 import { addScripts } from './pack-scripts.ts';
 

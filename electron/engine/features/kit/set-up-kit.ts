@@ -38,7 +38,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
 import { addKeySample, planKitTrials, recordSealedCopy } from './kit-trials.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
-import { locateKitBackups } from '../tasks/locate-backups.ts';
+import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
 import { checkImportedSigner } from './kit-signer.ts';
 
 export interface KitSetup {

@@ -4,7 +4,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { type ThrowawayHost, MissingPrerequisiteError, enterHost } from '../../sandbox/throwaway-host.ts';
 import type { TargetOf } from '../../../contract/system.ts';
-import { parseSandboxServer, loginCommandOf } from '../tasks/choose-sandbox.ts';
+import { parseSandboxServer, loginCommandOf } from '../editing/choose-sandbox.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import type { ToolInput } from '../../base/tool/tool.ts';

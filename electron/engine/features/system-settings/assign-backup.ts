@@ -18,7 +18,7 @@ import { listSettledRestores, planRestores, restoredFrom } from '../system-plan/
 import type { PlannedBackup } from '../system-plan/plan-backup.ts';
 import { requireValidPlan } from '../system-plan/save-plan.ts';
 import { writePlan } from '../system-plan/write-plan.ts';
-import { editSystemFile, setExemptions } from '../tasks/edit-system.ts';
+import { editSystemFile, setExemptions } from '../editing/edit-system.ts';
 import type { StoredScan } from './stored-system.ts';
 
 export interface Cover {

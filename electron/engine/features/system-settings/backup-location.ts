@@ -7,7 +7,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import { withTopField } from '../../runbooks/authoring/extend-text.ts';
-import { editSystemFile, invalid, readEditedSystem } from '../tasks/edit-system.ts';
+import { editSystemFile, invalid, readEditedSystem } from '../editing/edit-system.ts';
 import { locationsOf } from './view-settings.ts';
 import { isRepositoryAddress } from '../../../contract/repository-address.ts';
 

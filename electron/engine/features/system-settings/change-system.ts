@@ -21,7 +21,7 @@ import {
   noSystemFile,
   openEditor,
   readEditedSystem,
-} from '../tasks/edit-system.ts';
+} from '../editing/edit-system.ts';
 import { type Cover, findCover, setCover } from './assign-backup.ts';
 import { setLocation } from './backup-location.ts';
 import { findTextDoubt, setHealthCheck } from './health-check.ts';

@@ -17,7 +17,7 @@ import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { formatItem } from '../system-plan/format-stages.ts';
 import { checkSettingsOf, TOKEN_SECRET, tokenSpecOf } from '../system-plan/health-check/plan-health-check.ts';
 import { HEALTH_STEPS } from '../system-plan/plan-rebuild.ts';
-import { editSystemFile, readEditedSystem } from '../tasks/edit-system.ts';
+import { editSystemFile, readEditedSystem } from '../editing/edit-system.ts';
 import type { StoredSystem } from './stored-system.ts';
 
 /** Returns why the expected text of a page may not come from the data, or null. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { editSystem } from '../../../../electron/engine/features/tasks/edit-system.ts';
+import { editSystem } from '../../../../electron/engine/features/editing/edit-system.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { BY, SYSTEM_EDIT } from '../../../support/record/kept-work.ts';
 import {

@@ -8,8 +8,8 @@ import { runReadinessChecks } from '../../../../electron/engine/data-folder/open
 import { checkIncident } from '../../../../electron/engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { setUpKit } from '../../../../electron/engine/features/kit/set-up-kit.ts';
-import { locateBackups } from '../../../../electron/engine/features/tasks/locate-backups.ts';
-import { proveOfferedRestorePoint } from '../../../../electron/engine/features/tasks/prove-offered-restore-point.ts';
+import { locateBackups } from '../../../../electron/engine/features/test-and-restore/locate-backups.ts';
+import { proveOfferedRestorePoint } from '../../../../electron/engine/features/test-and-restore/prove-offered-restore-point.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { createCompany, START } from './company.ts';
 

@@ -14,7 +14,7 @@ import type { ProcessContext } from '../../../../electron/cli/terminal.ts';
 import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { judgePreflight } from '../../../../electron/contract/incident-check.ts';
 import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
-import { closeOutage } from '../../../../electron/engine/features/tasks/close-outage.ts';
+import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
 import { checkIncident } from '../../../../electron/engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../../../electron/engine/features/start-incident/prepare-incident.ts';
 import { formatStages } from '../../../../electron/engine/features/system-plan/format-stages.ts';

@@ -7,7 +7,7 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import type { DataFolderOptions } from '../../../../electron/engine/data-folder/open/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { readDataFolder } from '../../../../electron/engine/data-folder/open/read-data-folder.ts';
-import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
+import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import type { StartRequest } from '../../../../electron/engine/recovery/run/manager/start.ts';
 import { step } from '../../../support/run-lab.ts';
 import { IncidentView } from '../../../../electron/contract/incident-view.ts';

@@ -13,8 +13,8 @@ import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
 import type { RunCommand } from '../../../../electron/contract/run.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../../electron/engine/features/tasks/close-outage.ts';
-import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
+import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 

@@ -17,7 +17,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RunCommand } from '../../../../electron/contract/run.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
+import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import { gzipSync } from 'node:zlib';

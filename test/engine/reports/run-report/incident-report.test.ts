@@ -7,8 +7,8 @@ import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import { IncidentReport } from '../../../../electron/engine/recovery/incident/incident-schema.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
-import { closeOutage } from '../../../../electron/engine/features/tasks/close-outage.ts';
-import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
+import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 

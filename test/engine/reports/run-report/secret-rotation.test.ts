@@ -12,8 +12,8 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { confirmItem } from '../../../../electron/engine/features/return-to-normal/confirm-item.ts';
 import { findNormalList } from '../../../../electron/engine/features/return-to-normal/find-item.ts';
-import { closeOutage } from '../../../../electron/engine/features/tasks/close-outage.ts';
-import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
+import { closeOutage } from '../../../../electron/engine/features/after-incident/close-incident.ts';
+import { incidentReportText } from '../../../../electron/engine/features/after-incident/export-report.ts';
 import { IncidentConductor } from '../../../../electron/engine/features/start-incident/conductor.ts';
 import { listRestoredSecrets } from '../../../../electron/engine/rebuild/restored-secrets.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';

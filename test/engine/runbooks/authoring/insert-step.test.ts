@@ -1,7 +1,7 @@
 // @integration
 import { expect, it } from 'vitest';
 import type { NewStep } from '../../../../electron/contract/authoring.ts';
-import { listShellTargets } from '../../../../electron/engine/features/tasks/add-step.ts';
+import { listShellTargets } from '../../../../electron/engine/features/editing/add-step.ts';
 import { insertStep } from '../../../../electron/engine/runbooks/authoring/insert-step.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';

@@ -12,13 +12,13 @@ import { partsOfCredential } from '../../base/secrets/keychain.ts';
 import { unlockCredentialFile } from '../../data-folder/open/one-passphrase.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readTimer, type Timer, valuesOfFlag } from '../../data-folder/open/read-timer.ts';
-import { requireChannels } from '../nightly/deliver-result.ts';
-import { runSystemProgram } from '../nightly/run-system-program.ts';
-import { previewTimer, removeUnusedSecrets, saveTimerSecret, secretsFolder } from '../nightly/timer.ts';
-import { listUncopied, listWithoutAccess } from '../nightly/view-nightly.ts';
-import { parseWebhookUrl } from '../nightly/webhook.ts';
+import { requireChannels } from './deliver-result.ts';
+import { runSystemProgram } from './run-system-program.ts';
+import { previewTimer, removeUnusedSecrets, saveTimerSecret, secretsFolder } from './timer.ts';
+import { listUncopied, listWithoutAccess } from './view-nightly.ts';
+import { parseWebhookUrl } from './webhook.ts';
 import { installReadOnlyAccess } from '../servers/install-access.ts';
-import { composeTimer, setNightlyTimer, type TimerRequest } from './timer.ts';
+import { composeTimer, setNightlyTimer, type TimerRequest } from './schedule.ts';
 
 /**
  * Invalid input is refused before anything changes in production. The secrets of `setup` are zeroed.

@@ -18,7 +18,7 @@ import { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { raiseRotation } from '../../data-folder/open/raise-rotation.ts';
 import { databaseOf } from '../../databases/registry.ts';
-import { setParameterDefault } from './edit-system.ts';
+import { setParameterDefault } from '../editing/edit-system.ts';
 
 export interface IncidentClosing {
   id: string;

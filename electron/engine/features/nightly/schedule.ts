@@ -4,12 +4,12 @@ import type { TimerSystem } from '../../../contract/nightly.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts';
-import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
-import { saveNetworkFile } from '../nightly/network-file.ts';
-import { previewTimer, removeUnusedSecrets, setTimer, detectTimerSystem } from '../nightly/timer.ts';
+import { requireChannels, type ResultChannels } from './deliver-result.ts';
+import { saveNetworkFile } from './network-file.ts';
+import { previewTimer, removeUnusedSecrets, setTimer, detectTimerSystem } from './timer.ts';
 import type { Timer } from '../../data-folder/open/read-timer.ts';
-import { NIGHTLY_RUN_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
-import { dryRunSchedule } from '../nightly/try-night.ts';
+import { NIGHTLY_RUN_LIMIT_S, type TimerPlan } from './timer-files.ts';
+import { dryRunSchedule } from './try-night.ts';
 
 export interface NightlyOptions extends ResultChannels {
   olderEvery?: number;

@@ -6,14 +6,14 @@ import { signPaper } from '../../reports/signed-pages/paper.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
-import { digestPlan } from '../recovery-plan/compare-plans.ts';
-import { saveOrganisation } from '../recovery-plan/organisation.ts';
-import { listPlannedRunbooks, type PlanSources } from '../recovery-plan/plan-content.ts';
-import { readPlanFacts } from '../recovery-plan/plan-facts.ts';
-import { listGaps } from '../recovery-plan/plan-gaps.ts';
-import type { PlanKit } from '../recovery-plan/plan-kit.ts';
-import { planPaper } from '../recovery-plan/plan-paper.ts';
-import { type PlanDigests, recordPrintedPlan } from '../recovery-plan/printed-plan.ts';
+import { digestPlan } from './compare-plans.ts';
+import { saveOrganisation } from './organisation.ts';
+import { listPlannedRunbooks, type PlanSources } from './plan-content.ts';
+import { readPlanFacts } from './plan-facts.ts';
+import { listGaps } from './plan-gaps.ts';
+import type { PlanKit } from './plan-kit.ts';
+import { planPaper } from './plan-paper.ts';
+import { type PlanDigests, recordPrintedPlan } from './printed-plan.ts';
 import { viewPaperAlone } from './paper-alone.ts';
 
 interface PlanOptions {
