@@ -20,7 +20,7 @@ import {
   type Prerequisites,
   type PrerequisiteState,
   STATE_LABELS,
-  type Verdict,
+  type SystemVerdict,
 } from '../contract/prerequisites.ts';
 import { expectedSeconds, formatRecoveryTime, isComplete, isWithinRto } from '../contract/recovery-time.ts';
 import { toSinglePoints } from '../contract/single-points.ts';
@@ -35,7 +35,7 @@ import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.
 import { formatColumns } from './format-columns.ts';
 import { printStorage } from './print-storage.ts';
 
-const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
+const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
   'not-ready': 'red',
   failed: 'red',
@@ -49,7 +49,7 @@ const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   ok: 'green',
 };
 
-export function paintState(terminal: Terminal, state: Verdict | PrerequisiteState, text: string): string {
+export function paintState(terminal: Terminal, state: SystemVerdict | PrerequisiteState, text: string): string {
   const colour = COLOURS[state];
   return colour === null ? text : terminal.paint(colour, text);
 }

@@ -5,7 +5,7 @@ import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { ExerciseKind, ActionItemStatus, ProofLevel } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
-import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
+import { Fix, Prerequisites, SystemVerdict } from './prerequisites.ts';
 import { PlanStatus } from './recovery-plan.ts';
 import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
@@ -41,7 +41,7 @@ export const SystemRow = z.object({
   rehearsed_at: z.string().nullable(),
   /** Worst first. The verdict and the prerequisites follow from them. */
   findings: z.array(Finding),
-  verdict: Verdict,
+  verdict: SystemVerdict,
   prerequisites: Prerequisites,
   /** Null if the system is ready or down. */
   fix: Fix.nullable(),

@@ -5,7 +5,7 @@ import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';
 import { RansomwareAlarm } from './comparison.ts';
-import { Prerequisites, Verdict } from './prerequisites.ts';
+import { Prerequisites, SystemVerdict } from './prerequisites.ts';
 import { RefreshResult } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
 import { ServerStatus } from './not-protected.ts';
@@ -40,7 +40,7 @@ export type NightlyItem = z.infer<typeof NightlyItem>;
 
 export const NightlySystem = z.object({
   system: z.string(),
-  verdict: Verdict,
+  verdict: SystemVerdict,
   because: z.string(),
   prerequisites: Prerequisites,
   /** Null if the system has no snapshots, or was skipped. */

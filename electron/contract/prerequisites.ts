@@ -55,10 +55,18 @@ export function forEachPrerequisite<T>(make: (prerequisite: Prerequisite) => T):
 }
 
 /** Worst first. `not-checked` means that the backups, or a required check of another kind, have no current result. */
-export const Verdict = z.enum(['down', 'not-ready', 'at-risk', 'not-checked', 'data-only', 'not-rehearsed', 'ready']);
-export type Verdict = z.infer<typeof Verdict>;
+export const SystemVerdict = z.enum([
+  'down',
+  'not-ready',
+  'at-risk',
+  'not-checked',
+  'data-only',
+  'not-rehearsed',
+  'ready',
+]);
+export type SystemVerdict = z.infer<typeof SystemVerdict>;
 
-export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
+export const VERDICT_LABELS: Readonly<Record<SystemVerdict, string>> = {
   down: 'Down',
   'not-ready': 'Not ready',
   'at-risk': 'At risk',

@@ -27,7 +27,7 @@ export type WaitingFor = z.infer<typeof WaitingFor>;
 export const ProofLevel = z.enum(['seen', 'listed', 'intact', 'restored', 'asserted', 'key-proven']);
 export type ProofLevel = z.infer<typeof ProofLevel>;
 
-/** Whether the checks of one runbook allow a run to start. A system has a `Verdict` instead. */
+/** Whether the checks of one runbook allow a run to start. A system has a `SystemVerdict` instead. */
 export const ReadinessState = z.enum(['READY', 'READY_WITH_OVERRIDES', 'NOT_READY', 'NEEDS_VERIFICATION']);
 export type ReadinessState = z.infer<typeof ReadinessState>;
 

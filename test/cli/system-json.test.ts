@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { toSystemJson } from '../../electron/cli/system-json.ts';
 import type { SystemRow } from '../../electron/contract/home.ts';
-import type { Verdict } from '../../electron/contract/prerequisites.ts';
+import type { SystemVerdict } from '../../electron/contract/prerequisites.ts';
 import type { JudgedSystem } from '../../electron/engine/features/status/system-row.ts';
 import { RESTORED, sampleRow } from '../support/system-row.ts';
 
@@ -22,7 +22,7 @@ function write(row: Partial<SystemRow>, state: CheckState = 'ok', backupProblem:
   });
 }
 
-it.each<[Verdict, CheckState, string, string, string]>([
+it.each<[SystemVerdict, CheckState, string, string, string]>([
   ['ready', 'ok', 'yes', 'READY', OF_CHECKS],
   ['not-rehearsed', 'ok', 'yes', 'READY', OF_CHECKS],
   ['data-only', 'ok', 'yes', 'READY', OF_CHECKS],

@@ -7,7 +7,7 @@ import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
 import { systemName } from '../../../electron/contract/wording.ts';
-import type { Fix, Verdict } from '../../../electron/contract/prerequisites.ts';
+import type { Fix, SystemVerdict } from '../../../electron/contract/prerequisites.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -197,7 +197,7 @@ export const PUBLIC_KEY = {
     ].join(' '),
 };
 
-export const VERDICT_LOOKS: Readonly<Record<Verdict, Omit<StatusLabel, 'word'>>> = {
+export const VERDICT_LOOKS: Readonly<Record<SystemVerdict, Omit<StatusLabel, 'word'>>> = {
   down: { shape: 'failed', tone: 'red' },
   'not-ready': { shape: 'failed', tone: 'red' },
   'at-risk': { shape: 'needs', tone: 'amber' },

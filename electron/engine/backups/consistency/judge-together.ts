@@ -12,7 +12,7 @@ import { backupFailed } from '../core/fault.ts';
 import type { Inventory } from './inventory.ts';
 import { findMissingFiles, type JudgedRows } from './missing-files.ts';
 import { trySettingsKeys } from './settings-key.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 
 export interface Judged {
   node: RestoreTestNode;
@@ -69,7 +69,7 @@ function located(finding: Finding, { root }: FoundLayout, all: readonly FoundLay
 }
 
 /** A backup that has already failed keeps its original reason. */
-export function withProblems(result: Verdict, problems: readonly Finding[]): Verdict {
+export function withProblems(result: CheckVerdict, problems: readonly Finding[]): CheckVerdict {
   if (problems.length === 0 || result.outcome === 'fail') return result;
   const text = [...new Set([...problems.map((one) => one.text), ...problems.flatMap((one) => one.advice ?? [])])].join(
     ' ',

@@ -4,7 +4,7 @@
  */
 import type { CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
 import { backupName } from '../names/series.ts';
-import { warn, pass, type Verdict } from '../core/outcome.ts';
+import { warn, pass, type CheckVerdict } from '../core/outcome.ts';
 
 const ROLES = /globals|roles/iu;
 /** Must match the whole name, because "shop-postgres" is an application dump. */
@@ -36,7 +36,7 @@ export function hasOnlySystemData(tables: readonly CountedTable[], name: string)
  * Downgrades the failure of an empty dump if another dump of the same server type has data. On its own, an empty dump
  * means that the wrong database was dumped.
  */
-export function excuseEmptyDump(result: Verdict, name: string, tables: readonly CountedTable[]): Verdict {
+export function excuseEmptyDump(result: CheckVerdict, name: string, tables: readonly CountedTable[]): CheckVerdict {
   const { fault, ...evidence } = result.evidence;
   const hasNoData = result.outcome === 'warn' || (result.outcome === 'fail' && fault === 'empty');
   if (hasNoData && hasSystemDumpName(name)) return pass(ONLY_SYSTEM_DATA, evidence);

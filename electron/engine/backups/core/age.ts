@@ -1,7 +1,7 @@
 /** Checks an age against a limit, allowing for clock skew. */
 import { durationSeconds, addPeriod } from '../../../contract/scalars.ts';
 import { formatDuration, iso } from '../../../contract/wording.ts';
-import { fail, unknown, type Verdict } from './outcome.ts';
+import { fail, unknown, type CheckVerdict } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** Tolerance for timestamps in the future, to allow for coarse resolution and clock drift. */
@@ -40,7 +40,7 @@ export function formatPeriod(period: string): string {
 }
 
 /** A future date may be caused by this laptop's clock, so the outcome is unknown rather than a failure. */
-export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: BackupFacts): Verdict {
+export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: BackupFacts): CheckVerdict {
   return reason === 'too-old' ? fail(summary, evidence) : unknown('clock', summary, evidence);
 }
 

@@ -22,7 +22,7 @@ import type { StreamIn } from './backup-stream.ts';
 import type { DumpSummary } from './dump-summary.ts';
 import type { BackupInspection, SentDump } from './inspection.ts';
 import type { DatedRestorePoint } from '../../../contract/prove.ts';
-import type { Verdict } from './outcome.ts';
+import type { CheckVerdict } from './outcome.ts';
 import type { ProductionWitness } from './production-witness.ts';
 import type { RestoreScope } from './restore-scope.ts';
 
@@ -105,7 +105,7 @@ export interface BackupContext {
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Returns why a step must not read the restore point that it has found, or null. */
-  refuseCopy?: ((copy: DatedRestorePoint) => Verdict | null) | undefined;
+  refuseCopy?: ((copy: DatedRestorePoint) => CheckVerdict | null) | undefined;
   /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
   /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */

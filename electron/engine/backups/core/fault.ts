@@ -4,7 +4,7 @@
  */
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { fail, type Verdict } from './outcome.ts';
+import { fail, type CheckVerdict } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FoundFault {
@@ -53,6 +53,6 @@ export class FaultError extends Error implements FoundFault {
 export const describeFault = (name: string | null, detail: string): string =>
   name === null ? toSentence(detail) : `${name}: ${toSentence(detail)}`;
 
-export function backupFailed(fault: BackupFault, summary: string, evidence: BackupFacts): Verdict {
+export function backupFailed(fault: BackupFault, summary: string, evidence: BackupFacts): CheckVerdict {
   return fail(summary, { ...evidence, fault });
 }

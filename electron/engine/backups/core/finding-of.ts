@@ -6,12 +6,12 @@ import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
-import { InconclusiveError, unknown, type Verdict } from './outcome.ts';
+import { InconclusiveError, unknown, type CheckVerdict } from './outcome.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import { ScratchDiskFull } from './laptop-faults.ts';
 import type { BackupContext } from './context.ts';
 
-export function verdictFromError(thrown: unknown, signal: AbortSignal): Verdict {
+export function verdictFromError(thrown: unknown, signal: AbortSignal): CheckVerdict {
   if (signal.aborted) return unknown('cancelled', 'The check was cancelled.');
   if (thrown instanceof InconclusiveError) return unknown(thrown.reason, thrown.message, thrown.evidence);
   if (thrown instanceof EngineError)
@@ -31,7 +31,7 @@ export function verdictFromError(thrown: unknown, signal: AbortSignal): Verdict 
  * A restore to a folder keeps its temporary files inside the target, which may be on a different disk than the data
  * folder.
  */
-export function verdictFromReadError(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): Verdict {
+export function verdictFromReadError(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): CheckVerdict {
   const isFull = thrown instanceof ScratchDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
   if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return verdictFromError(thrown, signal);
   return unknown(

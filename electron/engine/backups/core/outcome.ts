@@ -3,14 +3,14 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
 
-export interface Verdict<Facts extends Evidence = BackupFacts> {
+export interface CheckVerdict<Facts extends Evidence = BackupFacts> {
   outcome: ProbeResult['outcome'];
   summary: string;
   evidence: Facts;
 }
 
-interface VerdictOf<Outcome extends Verdict['outcome']> {
-  (summary: string, evidence?: BackupFacts): Verdict & { outcome: Outcome };
+interface VerdictOf<Outcome extends CheckVerdict['outcome']> {
+  (summary: string, evidence?: BackupFacts): CheckVerdict & { outcome: Outcome };
   (summary: string, evidence: Evidence): ProbeResult & { outcome: Outcome };
 }
 
@@ -19,7 +19,7 @@ export const warn: VerdictOf<'warn'> = (summary: string, evidence = {}) => ({ ou
 export const fail: VerdictOf<'fail'> = (summary: string, evidence = {}) => ({ outcome: 'fail', summary, evidence });
 
 /** @param reason a code such as unreachable, tool-missing, no-space, cancelled or unsupported */
-export function unknown(reason: string, summary: string, evidence?: BackupFacts): Verdict;
+export function unknown(reason: string, summary: string, evidence?: BackupFacts): CheckVerdict;
 export function unknown(reason: string, summary: string, evidence: Evidence): ProbeResult;
 export function unknown(reason: string, summary: string, evidence: Evidence = {}): ProbeResult {
   return { outcome: 'unknown', summary, evidence: { ...evidence, reason } };
@@ -47,7 +47,7 @@ export function isNotTheBackupsFault(kind: string, { reason }: Evidence): boolea
 }
 
 /** Appends a sentence that clarifies whether the backup is at fault. */
-export function withBlame(verdict: Verdict): Verdict {
+export function withBlame(verdict: CheckVerdict): CheckVerdict {
   if (!isNotTheBackupsFault('backup', verdict.evidence)) return verdict;
   const meaning =
     verdict.evidence.reason === 'unsupported'

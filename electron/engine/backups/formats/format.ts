@@ -14,7 +14,7 @@ import type { ServerVersion } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Chain, ChainSource } from './chain.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { BackupInput } from '../core/backup-input.ts';
 import type { BackupInspection, InspectedRestore } from '../core/inspection.ts';
@@ -219,9 +219,9 @@ export interface RepositoryFormat extends FormatDescriptor {
       context: BackupContext,
     ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
     /** Lists the backups of `stanza`, or all backups. Returns a verdict with the reason if listing fails. */
-    copies(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict>;
+    copies(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | CheckVerdict>;
     /** Reads the latest backup, or the one in `restore.set`. Returns a verdict if there is nothing to read. */
-    read(task: ReadTask): Promise<Verdict | null>;
+    read(task: ReadTask): Promise<CheckVerdict | null>;
   };
 }
 

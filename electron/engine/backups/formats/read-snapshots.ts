@@ -15,7 +15,7 @@ import { isStreamedRestore, shouldStream, withStreamedFiles, useStreamed } from 
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { isRoot, ownersOnDisk } from '../streamed/file-owners.ts';
-import { InconclusiveError, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 import { type SelectedSeries, selectSeries } from './select-series.ts';
@@ -77,7 +77,10 @@ async function chooseSnapshots(
   return { copies: wanted.toSorted((a, b) => a.madeMs - b.madeMs).reverse(), hostNote };
 }
 
-export async function listSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryListing | Verdict> {
+export async function listSnapshots(
+  spec: BackupSpec,
+  reader: SnapshotReader,
+): Promise<RepositoryListing | CheckVerdict> {
   try {
     const { copies, hostNote } = await chooseSnapshots(spec, reader);
     const [newest, ...older] = copies;
@@ -94,7 +97,7 @@ export async function listSnapshots(spec: BackupSpec, reader: SnapshotReader): P
   }
 }
 
-export const notListable = ({ at }: BackupSpec, { fault, detail }: FoundFault): Verdict =>
+export const notListable = ({ at }: BackupSpec, { fault, detail }: FoundFault): CheckVerdict =>
   backupFailed(fault, `The repository ${basename(at)}: ${toSentence(detail)}`, {});
 
 export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Promise<null> {

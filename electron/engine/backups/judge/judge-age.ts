@@ -3,7 +3,7 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { ageSeconds, formatPeriod, judgeAge } from '../core/age.ts';
 import { backupFailed } from '../core/fault.ts';
-import { unknown, type Verdict, warn } from '../core/outcome.ts';
+import { unknown, type CheckVerdict, warn } from '../core/outcome.ts';
 import type { BackupTiming } from '../core/reading.ts';
 import { judgeBackupSchedule } from '../core/schedule.ts';
 import type { BackupSpec } from '../core/spec.ts';
@@ -16,7 +16,12 @@ export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'wal_rpo' | 'max_ag
 }
 
 /** The evidence retains the verified levels, even if the backup is too old. */
-export function withAge(verdict: Verdict, label: string, timing: BackupTiming | null, demands: AgeDemands): Verdict {
+export function withAge(
+  verdict: CheckVerdict,
+  label: string,
+  timing: BackupTiming | null,
+  demands: AgeDemands,
+): CheckVerdict {
   if (timing === null || !isVerified(verdict.outcome)) return verdict;
   const { rpo, max_age: maxAge, schedule, now } = demands;
   const source =
@@ -37,11 +42,11 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
 
 /** With an RPO and a WAL archive, the age is measured from the end of the archive, not from the base backup. */
 export function findTooOld(
-  { evidence }: Verdict,
+  { evidence }: CheckVerdict,
   label: string,
   timing: BackupTiming,
   demands: AgeDemands,
-): Verdict | null {
+): CheckVerdict | null {
   const { rpo, max_age: maxAge, now, outageMs = now } = demands;
   const { recoverable } = timing;
   const limits = [

@@ -7,7 +7,7 @@ import { toDisplayName } from '../contents/count-tables.ts';
 import { ONLY_SYSTEM_DATA } from '../contents/system-dumps.ts';
 import { faultEmpty } from '../core/fault.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
-import { type Verdict, warn } from '../core/outcome.ts';
+import { type CheckVerdict, warn } from '../core/outcome.ts';
 import type { ContentCounts, NodeContent } from '../tree/node.ts';
 import type { Wording } from './judge-levels.ts';
 
@@ -60,7 +60,7 @@ export function factsOfAnswers({ answers }: NodeContent): BackupFacts {
 }
 
 /** Appends the content summary and any skipped queries to the verdict of a restore test. */
-export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: string[]): Verdict {
+export function withCounts(verdict: CheckVerdict, counts: JudgedCounts, leftOut: string[]): CheckVerdict {
   const { amount, isOnlyRoles, databases, roots } = counts;
   const { outcome } = verdict;
   if (outcome === 'unknown') return verdict;

@@ -4,7 +4,7 @@ import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { backupFailed, describeFault } from '../core/fault.ts';
 import { firstFailed, isAtLeast, type Levels, PROOF_LEVELS } from '../core/ladder.ts';
-import { pass, type Verdict, warn } from '../core/outcome.ts';
+import { pass, type CheckVerdict, warn } from '../core/outcome.ts';
 import type { OpenedNode } from '../tree/node.ts';
 
 export interface Wording {
@@ -42,7 +42,7 @@ export function factsWithLevels({ wanted, levels, facts }: LevelResults): Backup
 }
 
 /** Passes, possibly with a warning, if the requested level was reached and no level failed. */
-export function judgeLevels(climb: LevelResults, wording: Wording): Verdict {
+export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict {
   const { label, wanted, levels, facts } = climb;
   const evidence = factsWithLevels(climb);
   const failed = firstFailed(levels);

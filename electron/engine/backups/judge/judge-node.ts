@@ -4,7 +4,7 @@ import { toSentence } from '../../../contract/wording.ts';
 import { hasOnlySystemData } from '../contents/system-dumps.ts';
 import { backupFailed } from '../core/fault.ts';
 import { firstFailed, levelFailed, type LevelResult, levelUnverified } from '../core/ladder.ts';
-import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
+import { unknown, type CheckVerdict, withBlame } from '../core/outcome.ts';
 import { FORMATS } from '../formats/formats.ts';
 import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
 import { type AgeDemands, withAge } from './judge-age.ts';
@@ -58,12 +58,12 @@ function judgeRestored(
   counts: JudgedCounts,
   parts: JudgedParts,
   wording: Wording,
-): Verdict {
+): CheckVerdict {
   const { content } = node;
   const ofParts = parts.verdict;
   const { unproven, key } = content;
   const climb = { ...node, levels: { ...node.levels }, facts: { ...node.facts } };
-  const inconclusive = (reason: string, message: string, facts = {}): Verdict =>
+  const inconclusive = (reason: string, message: string, facts = {}): CheckVerdict =>
     withBlame(unknown(reason, message, { ...factsWithLevels(climb), ...facts }));
   const setRestored = (result: LevelResult): void => {
     climb.levels.restored = { ...result, ms: node.levels.restored?.ms ?? 0 };
@@ -120,7 +120,7 @@ function withWarnings(level: LevelResult, more: readonly (string | undefined)[])
 }
 
 /** The age is checked last, so that the result still shows how far an old backup was verified. */
-function withSeries(verdict: Verdict, node: OpenedNode, age: AgeDemands | undefined): Verdict {
+function withSeries(verdict: CheckVerdict, node: OpenedNode, age: AgeDemands | undefined): CheckVerdict {
   const aged = age === undefined ? verdict : withAge(verdict, node.label, node.timing, age);
   const warnings = isVerified(aged.outcome) ? node.seriesWarnings : [];
   const summary = [aged.summary, ...node.remarks, ...warnings].join(' ');

@@ -6,7 +6,7 @@ import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { ageSeconds } from '../core/age.ts';
 import { backupFailed } from '../core/fault.ts';
-import { unknown, type Verdict, warn } from '../core/outcome.ts';
+import { unknown, type CheckVerdict, warn } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { leadsInto, matchesPath } from '../names/selection.ts';
@@ -36,7 +36,7 @@ interface RestoredPart {
 
 type OpenedPart = PartNode & { node: OpenedNode };
 
-export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: PartDemands): Verdict {
+export function withRestoredParts(verdict: CheckVerdict, tree: BackupNode, demands: PartDemands): CheckVerdict {
   if (tree.state !== 'opened' || tree.timing === null) return verdict;
   const whole = { path: '', node: tree, time: tree.timing, successor: undefined };
   const parts = (demands.restores ?? []).flatMap((restore) => findRestored(whole, restore, demands.database));
@@ -68,7 +68,7 @@ export function describeSuccessor(path: string): string {
 }
 
 /** A step whose `only` selects nothing would stop the recovery. */
-function findUnmatched(verdict: Verdict, whole: RestoredPart, demands: PartDemands): Verdict | null {
+function findUnmatched(verdict: CheckVerdict, whole: RestoredPart, demands: PartDemands): CheckVerdict | null {
   const { restores = [], unmatchedPaths = [], database } = demands;
   if (whole.node.content === null) return null;
   const verdicts = restores.flatMap((restore) => {
@@ -102,7 +102,11 @@ function listUnopened({ content }: OpenedNode, above: string): { path: string; i
   });
 }
 
-function findProblem(verdict: Verdict, { path, node, time }: RestoredPart, demands: PartDemands): Verdict | null {
+function findProblem(
+  verdict: CheckVerdict,
+  { path, node, time }: RestoredPart,
+  demands: PartDemands,
+): CheckVerdict | null {
   const label = `${path}, which a recovery restores from this backup,`;
   // Among other files, a corrupt dump only causes a warning.
   const own = judgeNode(node, { isCheck: true });

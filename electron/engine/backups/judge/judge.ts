@@ -1,7 +1,7 @@
 /** Computes the verdict for an opened backup. Pure, and shared by `prove`, runbook checks and the nightly run. */
 import { isVerified } from '../../../contract/nightly.ts';
 import { backupFailed } from '../core/fault.ts';
-import { unknown, type Verdict } from '../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type Judged, withProblems } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -48,7 +48,7 @@ function findFirstFault(tree: BackupNode, demands: Demands): NodeVerdict {
 }
 
 /** An item that appears to be missing may be in a part that this laptop could not open. */
-function withMissing(verdict: Verdict, missing: readonly (string | null)[]): Verdict {
+function withMissing(verdict: CheckVerdict, missing: readonly (string | null)[]): CheckVerdict {
   const sentences = missing.filter((one) => one !== null);
   if (sentences.length === 0 || !isVerified(verdict.outcome)) return verdict;
   const summary = [

@@ -1,9 +1,9 @@
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 
 /** The verdict for a backup, with the counts for the backup and its parts. */
-export interface NodeVerdict extends Verdict, Pick<BackupProof, 'tables' | 'checks'> {
+export interface NodeVerdict extends CheckVerdict, Pick<BackupProof, 'tables' | 'checks'> {
   /** For example "3 tables with 1,204 rows". */
   amount: string;
   /** True if the backup is, or contains, a database with rows. */
@@ -13,6 +13,6 @@ export interface NodeVerdict extends Verdict, Pick<BackupProof, 'tables' | 'chec
   database: string | undefined;
 }
 
-export function withoutContent(verdict: Verdict): NodeVerdict {
+export function withoutContent(verdict: CheckVerdict): NodeVerdict {
   return { ...verdict, amount: '', hasRows: false, parts: [], tables: [], checks: [], database: undefined };
 }

@@ -8,7 +8,7 @@ import type { BackupContext } from '../core/context.ts';
 import { backupFailed, describeFault, faultCorrupt } from '../core/fault.ts';
 import { verdictFromError } from '../core/finding-of.ts';
 import { firstFailed } from '../core/ladder.ts';
-import { unknown, type Verdict } from '../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { BACKUP_SECRET, type BackupSpec, specFor } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
@@ -168,7 +168,7 @@ async function identifyPart(
     return [withoutFormat(found, await checkUnopened(kind, found, { place: THIS_LAPTOP, context, isPart: true }))];
   const format = FORMATS[engine];
   const source = { at: found.at };
-  const specs: BackupSpec[] | Verdict =
+  const specs: BackupSpec[] | CheckVerdict =
     'repository' in format
       ? await specsOfRepository({ source, engine, format, marks: found.folder?.marks ?? [] }, context, secret)
       : [
@@ -209,7 +209,7 @@ function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
   );
 }
 
-function closedPart(found: FoundPart, why: Verdict, title = 'Not opened', isDatabase = false): PartNode {
+function closedPart(found: FoundPart, why: CheckVerdict, title = 'Not opened', isDatabase = false): PartNode {
   const looksLikeDatabase = isDatabase || found.named === 'dump' || found.named === 'database';
   return { found, name: toDisplayName(found.name), title, looksLikeDatabase, node: closedNode(why) };
 }

@@ -2,11 +2,11 @@
 import type { BackupContext } from '../core/context.ts';
 import { type FoundRepository, listRepository } from '../restore-points/list-repository.ts';
 import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
-import { unknown, type Verdict } from '../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
 /** A part may use a different key than the outer backup, so a decryption failure is not reported as corruption. */
-export const hasOwnKey = (): Verdict =>
+export const hasOwnKey = (): CheckVerdict =>
   unknown(
     'secret-missing',
     'This part is encrypted with a separate key. Restore the backup, then test the part with that key.',
@@ -17,7 +17,7 @@ export async function specsOfRepository(
   found: FoundRepository,
   context: BackupContext,
   secret: string,
-): Promise<BackupSpec[] | Verdict> {
+): Promise<BackupSpec[] | CheckVerdict> {
   const listed = await listRepository(found, THIS_LAPTOP, { ...context, tracker: undefined }, secret);
   if (listed.state === 'locked') return hasOwnKey();
   if (listed.state === 'failed') return listed.result;

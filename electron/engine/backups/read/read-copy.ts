@@ -6,7 +6,7 @@ import { findRestorePoints } from '../restore-points/find-restore-points.ts';
 import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { mapTexts } from '../core/map-texts.ts';
-import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
+import { unknown, type CheckVerdict, withBlame } from '../core/outcome.ts';
 import { Reading, type ReadTask, type OpenCopy } from '../core/reading.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
@@ -38,7 +38,7 @@ export async function readCopy({ isPart, read: readBackup = readOnce, ...request
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
   const reading = new Reading(spec, context);
-  let interruption: Verdict | null = null;
+  let interruption: CheckVerdict | null = null;
   try {
     context.signal.throwIfAborted();
     const use = async (copy: OpenCopy): Promise<void> => {
@@ -62,14 +62,14 @@ export async function readCopy({ isPart, read: readBackup = readOnce, ...request
   return { state: 'opened', engine: spec.engine, wanted: spec.level, timing, content: null, ...read };
 }
 
-function readOnce(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
+function readOnce(task: ReadTask, isPart: boolean): Promise<CheckVerdict | null> {
   // A file is shared once it has been selected from its series.
   if (isPart || !('repository' in FORMATS[task.spec.engine])) return readByLocation(task, isPart);
   return readShared(task, (shared) => readByLocation(shared, false));
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
-async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
+async function readByLocation(task: ReadTask, isPart: boolean): Promise<CheckVerdict | null> {
   const { spec, context } = task;
   if (spec.stored !== undefined) return readNested(task, spec.stored);
   const format = FORMATS[spec.engine];
@@ -107,7 +107,7 @@ async function readNested(task: ReadTask, stored: StoredBytes): Promise<null> {
 }
 
 /** Rejects a request that cannot be verified, because it would pass trivially. */
-function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpec): Verdict | null {
+function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpec): CheckVerdict | null {
   if ((restore?.target ?? '') !== '' && !hasWalArchive(engine, wal))
     return unknown(
       'refused',
@@ -120,7 +120,7 @@ function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpe
   return findAddressRefusal(at, engine);
 }
 
-function findAddressRefusal(at: string, engine: BackupSpec['engine']): Verdict | null {
+function findAddressRefusal(at: string, engine: BackupSpec['engine']): CheckVerdict | null {
   const problem = findAddressProblem(at);
   if (problem !== null) return unknown('refused', problem);
   if (isS3Address(at) || isReadAsRemote(at)) return null;

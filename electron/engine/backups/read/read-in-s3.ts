@@ -25,7 +25,7 @@ import type { S3Store } from '../sources/s3/s3-store.ts';
 import { withS3 } from '../sources/s3/with-s3.ts';
 import { emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { factsOfFetch, type StoredFile } from '../sources/stored-file.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
@@ -40,7 +40,7 @@ interface Taking {
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
-export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verdict | null> {
+export async function readInS3(task: ReadTask, format: FileFormat): Promise<CheckVerdict | null> {
   const { spec, context, reading } = task;
   const address = readS3Address(spec.at);
   const unproven = emptyBackupFacts(spec);
@@ -50,7 +50,7 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verd
     const gone = await deletedSince(store, address, found.copies[0], format.marks);
     if (gone !== null) return backupFailed('deleted', gone, unproven);
     const taking = { store, unproven, context };
-    const take = (copy: FoundRestorePoint): Promise<TakenCopy | Verdict> =>
+    const take = (copy: FoundRestorePoint): Promise<TakenCopy | CheckVerdict> =>
       (copy.folder ?? copy.split) === undefined
         ? takeObject(copy, format.beside ?? [], taking)
         : takeObjects(copy, taking);
@@ -84,7 +84,7 @@ async function takeObject(
   { at }: FoundRestorePoint,
   beside: readonly string[],
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | Verdict> {
+): Promise<TakenCopy | CheckVerdict> {
   const head = await store.head(readS3Address(at).key);
   if (head === null) return backupFailed('missing', `No backup found at ${at}.`, unproven);
   const archived = archiveStateNow(head, context.clock.now());
@@ -126,7 +126,7 @@ async function fetchCompanion(
 async function takeObjects(
   { at, split }: FoundRestorePoint,
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | Verdict> {
+): Promise<TakenCopy | CheckVerdict> {
   const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;
   const pieces = new Set(split?.pieces.map((piece) => readS3Address(piece.at).key));
   const objects = (await listObjectsBelow(store, prefix, context)).filter(({ key }) => !split || pieces.has(key));

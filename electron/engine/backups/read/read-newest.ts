@@ -10,7 +10,7 @@ import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
 import { warnOfUnreadable } from '../restore-points/passed-over.ts';
 import { backupFailed } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
-import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { Reading, ReadTask } from '../core/reading.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupReader } from '../formats/format.ts';
@@ -23,7 +23,11 @@ export interface CopySource extends Pick<CopyLocation, 'place' | 'take'> {
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
-export async function readLatest(task: ReadTask, source: CopySource, reader: BackupReader): Promise<Verdict | null> {
+export async function readLatest(
+  task: ReadTask,
+  source: CopySource,
+  reader: BackupReader,
+): Promise<CheckVerdict | null> {
   const { spec, reading } = task;
   const { at, copies, unfinished, others, isNamedAlone } = source.found;
   const [newest] = copies;
@@ -48,7 +52,11 @@ export async function readLatest(task: ReadTask, source: CopySource, reader: Bac
   return null;
 }
 
-async function readFirstComplete(task: ReadTask, source: CopySource, reader: BackupReader): Promise<Verdict | null> {
+async function readFirstComplete(
+  task: ReadTask,
+  source: CopySource,
+  reader: BackupReader,
+): Promise<CheckVerdict | null> {
   const { spec, reading } = task;
   const { place, found } = source;
   const placeFacts = reading.facts;
@@ -89,7 +97,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
   }
 }
 
-function refuseSpannedZip({ at, split }: FoundRestorePoint, spec: BackupSpec): Verdict {
+function refuseSpannedZip({ at, split }: FoundRestorePoint, spec: BackupSpec): CheckVerdict {
   const facts = emptyBackupFacts(spec, at);
   return split?.fault == null
     ? unknown('unsupported', SPANNED_ZIP.advice, facts)
@@ -102,7 +110,7 @@ function isStillWritten(copy: FoundRestorePoint, { levels }: Reading): boolean {
   return (fault === 'cut-off' || fault === 'empty') && isBeingWritten(copy.at, copy, Date.now());
 }
 
-function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundRestorePoint[]): Verdict {
+function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundRestorePoint[]): CheckVerdict {
   const why =
     unfinished === undefined
       ? ''

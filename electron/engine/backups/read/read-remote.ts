@@ -12,14 +12,14 @@ import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './
 import { openRemote } from '../sources/remote/open-remote.ts';
 import type { RemoteFiles } from '../sources/stored-folder.ts';
 import { emptyBackupFacts } from '../core/spec.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { StoredFile } from '../sources/stored-file.ts';
 import type { ListedFile } from '../sources/location.ts';
 import { folderOnRemote } from '../sources/remote/remote-folder.ts';
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
-export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
+export async function readRemote(task: ReadTask, format: Format): Promise<CheckVerdict | null> {
   const { spec, context, reading } = task;
   const place = openRemote(spec.at, spec.credentials, context);
   const found = await findRestorePoints(spec.at, place, spec);

@@ -1,7 +1,7 @@
 /** Decides which tests can share one read of a file repository's restore point, an archive or a dump. */
 import { createHmac, randomBytes } from 'node:crypto';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { KeptRead, SharedReads } from '../core/shared-reads.ts';
 import { BACKUP_SECRET, isListed } from '../core/spec.ts';
@@ -84,7 +84,7 @@ export function findSharedCount(task: ReadTask, location: CopyLocation): SharedC
  * Returns a verdict if there is nothing to read, or null otherwise.
  * @param location The file that the test has selected from its series. A repository has none.
  */
-export async function readShared(task: ReadTask, read: Read, location?: CopyLocation): Promise<Verdict | null> {
+export async function readShared(task: ReadTask, read: Read, location?: CopyLocation): Promise<CheckVerdict | null> {
   const { reads } = task.context;
   if (reads === undefined || location?.isPart === true) return read(task);
   const key = keyOf(task, reads, location);

@@ -3,12 +3,12 @@ import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import { copySecrets } from '../../base/secrets/secret-store.ts';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import { type OpenCopy, Reading, type ReadTask } from '../core/reading.ts';
 import type { KeptRead } from '../core/shared-reads.ts';
 import type { StreamedAccess } from '../core/restored-files.ts';
 
-export type Read = (task: ReadTask) => Promise<Verdict | null>;
+export type Read = (task: ReadTask) => Promise<CheckVerdict | null>;
 
 /** A format removes its files when `use` returns, so `use` waits here until the read is released. */
 export class SuspendedRead implements KeptRead {
@@ -17,7 +17,7 @@ export class SuspendedRead implements KeptRead {
   readonly #stop = new AbortController();
   readonly #released = Promise.withResolvers<null>();
   readonly #opened = Promise.withResolvers<OpenCopy>();
-  readonly #ended: Promise<Verdict | null>;
+  readonly #ended: Promise<CheckVerdict | null>;
   readonly #isDownloadedFirst: boolean;
   #streamed: StreamedAccess | undefined;
 
@@ -42,7 +42,7 @@ export class SuspendedRead implements KeptRead {
   }
 
   /** A streamed backup fetches files on demand, so the read needs secrets that outlive the test that started it. */
-  async #run(task: ReadTask, read: Read): Promise<Verdict | null> {
+  async #run(task: ReadTask, read: Read): Promise<CheckVerdict | null> {
     const secrets = copySecrets(task.context.secrets);
     const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(task.context.env)]);
     const context = { ...task.context, secrets, redactor, signal: this.#stop.signal };
@@ -62,7 +62,7 @@ export class SuspendedRead implements KeptRead {
   }
 
   /** A fault of the backup is the same for every test. After any other error, the next test reads again. */
-  async serve(task: ReadTask): Promise<Verdict | null> {
+  async serve(task: ReadTask): Promise<CheckVerdict | null> {
     const { signal } = task.context;
     const cancel = (): void => this.#stop.abort(signal.reason);
     if (signal.aborted) cancel();
@@ -80,7 +80,7 @@ export class SuspendedRead implements KeptRead {
     }
   }
 
-  async #wait(reading: Reading): Promise<OpenCopy | Verdict | null> {
+  async #wait(reading: Reading): Promise<OpenCopy | CheckVerdict | null> {
     try {
       const result = await Promise.race([this.#ended, this.#opened.promise]);
       if (result !== null && 'outcome' in result) this.#stop.abort();

@@ -4,7 +4,7 @@ import type { BackupContext } from '../core/context.ts';
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import type { SplitFile } from '../restore-points/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { BackupLocation } from '../sources/location.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { localFile, type StoredFile } from '../sources/stored-file.ts';
@@ -47,7 +47,7 @@ export interface CopyLocation {
   /** True if the backup is nested in another backup. */
   isPart: boolean;
   /** Returns a verdict if the location cannot provide this backup. */
-  take(copy: FoundRestorePoint): TakenCopy | Promise<TakenCopy | Verdict>;
+  take(copy: FoundRestorePoint): TakenCopy | Promise<TakenCopy | CheckVerdict>;
 }
 
 export function takeLocalCopy({ at, size, folder, split }: FoundRestorePoint): TakenCopy {

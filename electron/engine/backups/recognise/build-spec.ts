@@ -10,7 +10,7 @@ import { backupFailed } from '../core/fault.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
 import { withPlace } from '../restore-points/with-place.ts';
-import { unknown, type Verdict } from '../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 export interface SpecRequest {
@@ -47,7 +47,7 @@ export async function buildSpec(
   request: SpecRequest,
   copy: DatedRestorePoint,
   context: BackupContext,
-): Promise<BackupSpec | Verdict> {
+): Promise<BackupSpec | CheckVerdict> {
   const { backup, key, fullSize, check, time } = request;
   const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
   const restore = isReplayed ? { ...check?.restore, target: time } : check?.restore;

@@ -11,7 +11,7 @@ import { seriesPattern } from '../names/series.ts';
 import { backupFailed } from '../core/fault.ts';
 import { sealedFolderOf } from '../sources/kit/copy-index.ts';
 import { recogniseBackup } from './recognise.ts';
-import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { isRemoteLocation, withoutLocalScheme } from '../../../contract/repository-address.ts';
 
@@ -48,7 +48,7 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
 export const NO_SOURCE = unknown('refused', 'The backup address is empty. Specify an address.');
 
 /** Returns true if this location provided no backup to evaluate, so the fallback is worth trying. */
-export function gaveNoCopy({ outcome, evidence }: Verdict | ProbeResult): boolean {
+export function gaveNoCopy({ outcome, evidence }: CheckVerdict | ProbeResult): boolean {
   if (outcome === 'fail') return evidence.fault === 'missing';
   const { reason } = evidence;
   return outcome === 'unknown' && typeof reason === 'string' && NOT_REACHED.test(reason);
@@ -61,7 +61,10 @@ const NOT_REACHED =
  * @param context must have the decryption secret in `passwordSecret`
  * @returns a verdict if there is no backup that can be opened
  */
-export async function recogniseNamed(named: NamedBackup, context: BackupContext): Promise<RecognisedBackup | Verdict> {
+export async function recogniseNamed(
+  named: NamedBackup,
+  context: BackupContext,
+): Promise<RecognisedBackup | CheckVerdict> {
   const { ca, wal, database } = named;
   const absolute = (path: string): string => (isRemoteLocation(path) ? path : context.resolve(path));
   const at = absolute(withoutLocalScheme(named.at));
@@ -101,7 +104,7 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
 }
 
 /** Rejects an ambiguous address, because the latest backup of the wrong database would also restore without errors. */
-function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): Verdict | null {
+function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): CheckVerdict | null {
   const { source, copies, pattern, others, other_stanzas: stanzas = [] } = backup;
   if (stanza === undefined && stanzas.length > 0)
     return unknown(

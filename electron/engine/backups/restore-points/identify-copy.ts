@@ -22,7 +22,7 @@ import { faultTruncated, faultEmpty, backupFailed, faultCorrupt, describeFault }
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import { KINDS_READ } from '../formats/formats.ts';
 import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
-import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, unknown, type CheckVerdict } from '../core/outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** Enough for most backups. These bytes are fetched again when the backup is read. */
@@ -151,7 +151,7 @@ export function resultOfUnopened(
   kind: IdentifiedCopy,
   copy: Pick<FoundRestorePoint, 'at' | 'size'> & { name: string | null },
   isLikeOthers = false,
-): Verdict {
+): CheckVerdict {
   const seen: BackupFacts = { path: copy.at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
     return unknown(

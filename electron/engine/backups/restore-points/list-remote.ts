@@ -6,19 +6,19 @@ import type { BackupContext } from '../core/context.ts';
 import type { RepositoryFormat, RepositoryListing } from '../formats/format.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { openRemote } from '../sources/remote/open-remote.ts';
-import { InconclusiveError, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
 export async function listRemoteRestorePoints(
   spec: BackupSpec,
   { repository }: RepositoryFormat,
   context: BackupContext,
-): Promise<RepositoryListing | Verdict> {
+): Promise<RepositoryListing | CheckVerdict> {
   if (repository.readsRemotes === true) return repository.copies(spec, context);
   const files = await openRemote(spec.at, spec.credentials, context).list(spec.at);
   const all = files.map(({ at }) => at);
   const nameOf = (at: string): string => at.slice(spec.at.length + 1);
-  const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | Verdict> =>
+  const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | CheckVerdict> =>
     removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       const to = join(folder, posix.basename(spec.at));
       const bytes = files.reduce((sum, { at, size }) => sum + (wanted.has(at) ? size : 0), 0);

@@ -9,7 +9,7 @@ import type { BackupLocation } from '../sources/location.ts';
 import { listRemoteRestorePoints } from './list-remote.ts';
 import { isReadAsRemote } from '../sources/remote/open-remote.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
-import { InconclusiveError, type Verdict } from '../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../core/outcome.ts';
 
 export interface FoundRepository {
   source: BackupSource;
@@ -25,7 +25,7 @@ export type ListedRepository = {
   spec: BackupSpec;
 } & (
   | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
-  | { state: 'failed'; result: Verdict }
+  | { state: 'failed'; result: CheckVerdict }
   /** `copies` belong to the series with the latest backup. If there are several series, `stanzas` names all of them. */
   | {
       state: 'listed';

@@ -20,7 +20,7 @@ import { DumpStaging, stagePlain } from './stage-dump.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 import type { BackupSpec } from '../core/spec.ts';
-import { isNotTheBackupsFault, type Verdict } from '../core/outcome.ts';
+import { isNotTheBackupsFault, type CheckVerdict } from '../core/outcome.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -31,7 +31,7 @@ import { kindOfEnding } from '../names/endings.ts';
 import { folderOfInput } from '../core/backup-input.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
-export interface LevelFinding extends Verdict {
+export interface LevelFinding extends CheckVerdict {
   part: string;
 }
 
@@ -43,7 +43,7 @@ export interface Staging {
   archivesLeft: number;
 }
 
-const judge = (node: BackupNode): Verdict => judgeNode(node, { isCheck: true });
+const judge = (node: BackupNode): CheckVerdict => judgeNode(node, { isCheck: true });
 
 /** Each node is evaluated separately, because a corrupt dump does not make the surrounding files unusable. */
 export function judgeStaging({ nodes }: Staging): LevelFinding[] {
@@ -178,7 +178,7 @@ function deliveryOf({ order, context }: Work, way: readonly Level[], folder: str
  * A data folder is copied before it is checked. Like a dump, it is still delivered if this laptop cannot run the checks,
  * unless they had to confirm a point in time.
  */
-function mayDeliverDataFolder({ outcome, evidence }: Verdict, { restore }: BackupSpec): boolean {
+function mayDeliverDataFolder({ outcome, evidence }: CheckVerdict, { restore }: BackupSpec): boolean {
   return outcome !== 'unknown' || (restore?.target === undefined && isNotTheBackupsFault('backup', evidence));
 }
 

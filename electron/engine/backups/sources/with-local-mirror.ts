@@ -20,11 +20,11 @@ import { backupFailed } from '../core/fault.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { mapTexts } from '../core/map-texts.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import type { Reading } from '../core/reading.ts';
 
-type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | Verdict>;
+type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | CheckVerdict>;
 
 interface Mirroring<T> {
   /**
@@ -40,7 +40,7 @@ export async function withLocalMirror<T>(
   spec: BackupSpec,
   context: BackupContext,
   mirroring: Mirroring<T>,
-): Promise<T | Verdict> {
+): Promise<T | CheckVerdict> {
   const address = readS3Address(spec.at);
   return withS3<T>(spec, address, context, emptyBackupFacts(spec), (store) =>
     mirror(store, address.key, spec, context, mirroring),
@@ -53,7 +53,7 @@ async function mirror<T>(
   spec: BackupSpec,
   context: BackupContext,
   { index, reading, work }: Mirroring<T>,
-): Promise<T | Verdict> {
+): Promise<T | CheckVerdict> {
   const place: BackupFacts = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
   if (objects.length === 0)
@@ -126,7 +126,7 @@ export function withReadableRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: WorkHere<T>,
-): Promise<T | Verdict> {
+): Promise<T | CheckVerdict> {
   const path = context.resolve(spec.at);
   const isPrivate = [context.scratchDir, context.dataDir].some((folder) => path.startsWith(join(folder, sep)));
   const account = isPrivate ? serverAccount() : null;

@@ -8,7 +8,7 @@ import type { BackupFault } from '../../../contract/readiness.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { LevelResult, Levels } from '../core/ladder.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { BackupTiming } from '../core/reading.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
@@ -40,7 +40,7 @@ export interface OpenedNode {
   /** Warnings that a newer backup may be missing. */
   seriesWarnings: string[];
   /** Why this laptop could not finish reading the backup. */
-  interruption: Verdict | null;
+  interruption: CheckVerdict | null;
   /** Null if the backup was not restored. */
   content: NodeContent | null;
 }
@@ -100,7 +100,7 @@ export interface PartNode {
 }
 
 /** @param verdict a `fail` or `unknown` verdict from backup discovery or format detection */
-export function closedNode({ outcome, summary: message, evidence }: Verdict): ClosedNode {
+export function closedNode({ outcome, summary: message, evidence }: CheckVerdict): ClosedNode {
   const { fault = 'damaged', reason = 'unsupported', ...facts } = evidence;
   return outcome === 'fail'
     ? { state: 'broken', fault, message, facts }

@@ -9,16 +9,16 @@ import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { buildSpec } from '../recognise/build-spec.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed } from '../recognise/recognise-named.ts';
 import type { BackupSpec } from '../core/spec.ts';
-import type { Verdict } from '../core/outcome.ts';
+import type { CheckVerdict } from '../core/outcome.ts';
 import type { VerifyRequest } from './verify-backup.ts';
 import { isFileRepository } from '../formats/formats.ts';
 import { locationsOf } from '../recognise/backup-locations.ts';
 
-type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) => Promise<Verdict>;
+type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) => Promise<CheckVerdict>;
 
-export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<Verdict> {
+export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<CheckVerdict> {
   const context = { ...given, passwordSecret: named.cipher?.secret, hidesData: named.assert === undefined };
-  const proveAt = (source: NamedBackup): Promise<Verdict> =>
+  const proveAt = (source: NamedBackup): Promise<CheckVerdict> =>
     proveSource(source, context, prove).catch((thrown: unknown) => verdictFromError(thrown, context.signal));
   const [source, ...others] = locationsOf(named, context);
   const first = source === undefined ? NO_SOURCE : await proveAt(source);
@@ -32,7 +32,7 @@ export async function proveNamedBackup(named: NamedBackup, given: BackupContext,
   return { ...first, summary };
 }
 
-async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<Verdict> {
+async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<CheckVerdict> {
   const backup = await recogniseNamed(named, context);
   if ('outcome' in backup) return backup;
   const [copy] = backup.copies;
@@ -59,14 +59,18 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   return withHostNote(withNewerMatch(verdict, copy, backup.other_copies ?? []), backup);
 }
 
-function withHostNote(verdict: Verdict, { host_note: note, earlier_host }: RecognisedBackup): Verdict {
+function withHostNote(verdict: CheckVerdict, { host_note: note, earlier_host }: RecognisedBackup): CheckVerdict {
   if (note === undefined) return verdict;
   const evidence = earlier_host === undefined ? verdict.evidence : { earlier_host, ...verdict.evidence };
   return { ...verdict, evidence, summary: `${verdict.summary} ${note}` };
 }
 
 /** A recovery also offers a newer backup that matches the pattern, so the check must say that it did not test it. */
-function withNewerMatch(verdict: Verdict, tested: DatedRestorePoint, others: readonly DatedRestorePoint[]): Verdict {
+function withNewerMatch(
+  verdict: CheckVerdict,
+  tested: DatedRestorePoint,
+  others: readonly DatedRestorePoint[],
+): CheckVerdict {
   const isNewer = ({ made_at }: DatedRestorePoint): boolean => Date.parse(made_at) > Date.parse(tested.made_at);
   // A series that the job has always written alongside, such as a dump of the roles, is no reason for a warning.
   const usual = others.filter((one) => !isNewer(one)).map(({ name }) => seriesPattern(name));

@@ -8,10 +8,10 @@ import { type Cells, different, expected, matching, notCompared } from '../rows.
 import { judgeAbsence, latestRestoredOrder } from './judge-missing.ts';
 import type { MeasuredServer } from './measured.ts';
 import type { DatabasePair } from './timeline.ts';
-import { LOST, rowOf, type Verdict } from './verdict.ts';
+import { LOST, rowOf, type LossVerdict } from './loss-verdict.ts';
 
 const NO_ACCESS = 'The administrator could not log in locally, so they were not read.';
-const STAND_IN_LOCALE: Verdict = {
+const STAND_IN_LOCALE: LossVerdict = {
   is: 'undecided',
   reason: "The rehearsal's stand-in server has only this laptop's locales.",
 };

@@ -18,13 +18,13 @@ import {
 } from './judge-rows.ts';
 import type { MeasuredDatabase } from './measured.ts';
 import type { DatabasePair } from './timeline.ts';
-import { LOST, MAY_BE_DELETED, MAY_BE_NEWER, rowOf, type Verdict } from './verdict.ts';
+import { LOST, MAY_BE_DELETED, MAY_BE_NEWER, rowOf, type LossVerdict } from './loss-verdict.ts';
 
-const NOT_COUNTED: Verdict = {
+const NOT_COUNTED: LossVerdict = {
   is: 'undecided',
   reason: 'It was locked, was not readable or took too long to count. Try again when the server is less busy.',
 };
-const OTHER_ROWS: Verdict = { is: 'lost', note: "none of the sampled rows is production's" };
+const OTHER_ROWS: LossVerdict = { is: 'lost', note: "none of the sampled rows is production's" };
 
 function describeRows(tables: readonly MeasuredTable[], unit: string): string {
   if (tables.length > 0 && tables.every(({ rows }) => rows === null)) return 'not counted';
@@ -41,7 +41,7 @@ export function describeDatabase({ engine, tables }: MeasuredDatabase): string {
 export const describeMissing = ({ subject }: Occasion): string =>
   subject === 'backup' ? 'Missing: not in the backup' : 'Missing';
 
-function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: DatabasePair): Verdict | null {
+function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: DatabasePair): LossVerdict | null {
   const { found, timeline, occasion } = pair;
   if (table.rows === null || restored.rows === null) return NOT_COUNTED;
   if (occasion.subject === 'backup' && hasOtherTexts(table, restored, timeline)) return OTHER_ROWS;
@@ -58,7 +58,7 @@ function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: Datab
   return isEmpty && !hasExpiringRows && table.rows.min > 0 ? LOST : verdict;
 }
 
-function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair): (table: MeasuredTable) => Verdict {
+function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair): (table: MeasuredTable) => LossVerdict {
   const renamed = findRenamed(wanted, found);
   const restoredOrder = latestRestoredOrder(wanted, found);
   const sharesTable = wanted.tables.some(({ name }) => found.byName.has(name));

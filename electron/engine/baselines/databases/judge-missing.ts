@@ -1,7 +1,14 @@
 /** Decides whether a table or an object that is absent should be there. No side effects. */
 import type { Created, MeasuredTable } from '../../databases/core/measured-content.ts';
 import type { IndexedDatabase, Timeline } from './timeline.ts';
-import { explained, LOST, LOST_UNLESS_DELETED, MAY_BE_DELETED, MAY_BE_NEWER, type Verdict } from './verdict.ts';
+import {
+  explained,
+  LOST,
+  LOST_UNLESS_DELETED,
+  MAY_BE_DELETED,
+  MAY_BE_NEWER,
+  type LossVerdict,
+} from './loss-verdict.ts';
 
 export interface Absence {
   missing: Created;
@@ -33,7 +40,10 @@ export function findRenamed(wanted: IndexedDatabase, found: IndexedDatabase): Se
   return renamed;
 }
 
-export function judgeAbsence({ missing, earlier, mayBeRenamed, restoredOrder }: Absence, timeline: Timeline): Verdict {
+export function judgeAbsence(
+  { missing, earlier, mayBeRenamed, restoredOrder }: Absence,
+  timeline: Timeline,
+): LossVerdict {
   if (timeline.after === undefined) return mayBeRenamed ? MAY_BE_DELETED : LOST_UNLESS_DELETED;
   if (earlier !== undefined && earlier.order === missing.order) return LOST;
   const isNew = timeline.before !== undefined && earlier === undefined;
@@ -45,7 +55,7 @@ export function judgeAbsence({ missing, earlier, mayBeRenamed, restoredOrder }: 
 }
 
 /** A rebuilt application that is newer than its backup repeats production's migration. */
-export function judgeUnrestored(name: string, mayBeRenamed: boolean, { all, cutoff }: Timeline): Verdict {
+export function judgeUnrestored(name: string, mayBeRenamed: boolean, { all, cutoff }: Timeline): LossVerdict {
   const later = all.filter(({ at }) => at >= cutoff);
   if (later.some(({ byName }) => !byName.has(name))) return explained('production no longer has it');
   if (later.length > 0 || !mayBeRenamed) return LOST;

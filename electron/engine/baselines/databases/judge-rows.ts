@@ -4,7 +4,14 @@ import { DAY_MS } from '../../../contract/wording.ts';
 import type { MeasuredTable } from '../../databases/core/measured-content.ts';
 import { hadDates, hasNewerRows, listSkippedDates } from './judge-dates.ts';
 import { type DatabasePair, existedAt, fewest, most, type Timeline } from './timeline.ts';
-import { explained, LOST, LOST_UNLESS_DELETED, MAY_BE_DELETED, MAY_BE_NEWER, type Verdict } from './verdict.ts';
+import {
+  explained,
+  LOST,
+  LOST_UNLESS_DELETED,
+  MAY_BE_DELETED,
+  MAY_BE_NEWER,
+  type LossVerdict,
+} from './loss-verdict.ts';
 
 /** Neither a sample nor the time of a backup is exact enough to prove a smaller loss. */
 const FAR_FEWER = 0.8;
@@ -13,12 +20,12 @@ const IN_FLIGHT = { steady: 1, volatile: 10 };
 /** A smaller sample could differ entirely by chance. */
 const MIN_MARKS = 8;
 
-const TOO_LARGE: Verdict = {
+const TOO_LARGE: LossVerdict = {
   is: 'undecided',
   reason: 'It is too large to count, and the server has no reliable estimate. Run ANALYZE on it.',
 };
 
-export const WITHOUT_LOG: Verdict = {
+export const WITHOUT_LOG: LossVerdict = {
   is: 'lost',
   note: 'it lacks the rows in production’s -wal file. Create the backup with: sqlite3 FILE ".backup COPY"',
 };
@@ -126,7 +133,7 @@ function lacksLog(table: MeasuredTable, found: MeasuredTable, timeline: Timeline
 }
 
 /** This evidence needs no tolerance. */
-function findCertainLoss(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
+function findCertainLoss(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): LossVerdict | null {
   if (lacksLog(table, found, timeline)) return WITHOUT_LOG;
   if (isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
   return lacksUnchangedRows(table, found, timeline) || lacksOldRows(table, found, timeline) ? LOST : null;
@@ -160,7 +167,11 @@ export function hasOtherTexts(table: MeasuredTable, found: MeasuredTable, { afte
  * @param table Production's first measurement after the backup, or else its last one before.
  * @returns null if the rows agree.
  */
-export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
+export function judgeAgainstProduction(
+  table: MeasuredTable,
+  found: MeasuredTable,
+  timeline: Timeline,
+): LossVerdict | null {
   const isBusy = isVolatile(table.name, timeline);
   const certain = isBusy ? null : findCertainLoss(table, found, timeline);
   if (certain !== null) return certain;
@@ -180,7 +191,7 @@ export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTabl
 }
 
 /** Returns null if the rows agree. */
-export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): Verdict | null {
+export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): LossVerdict | null {
   if (!looksSmaller(found, table)) return null;
   if (lacksRows(most(found), fewest(table))) return LOST;
   return TOO_LARGE;
@@ -192,7 +203,7 @@ export function excuseDrained(
   found: MeasuredTable,
   timeline: Timeline,
   hasOtherRows: boolean,
-): Verdict | null {
+): LossVerdict | null {
   if (found.lifetime !== undefined) return explained('the server removes its rows by itself');
   if (!isVolatile(found.name, timeline)) return null;
   const deleted = found.deleted?.rows ?? 0;

@@ -13,18 +13,18 @@ import { familyOf, fullImageName } from '../../snapshots/inventory/recognise.ts'
 import { withoutWrapping } from '../../backups/names/endings.ts';
 import { rotationOf } from '../../backups/names/rotation.ts';
 
-type Verdict = Pick<CoverItem, 'state' | 'reason'>;
+type CoverVerdict = Pick<CoverItem, 'state' | 'reason'>;
 
-const covered = (reason: string): Verdict => ({ state: 'covered', reason: capitalize(reason) });
-const unproven = (reason: string): Verdict => ({ state: 'unproven', reason: capitalize(reason) });
-const declared = (what: string): Verdict => ({ state: 'declared', reason: `Declared as covered by ${what}.` });
+const covered = (reason: string): CoverVerdict => ({ state: 'covered', reason: capitalize(reason) });
+const unproven = (reason: string): CoverVerdict => ({ state: 'unproven', reason: capitalize(reason) });
+const declared = (what: string): CoverVerdict => ({ state: 'declared', reason: `Declared as covered by ${what}.` });
 
 /** Matches only `date` output, so `shop-*.sql` does not match `shop-staging-20260101.sql`. */
 const DATE = String.raw`(?:[\d_:.+TZh-]|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*)+`;
 
 export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: CoverFile): Coverage {
   const assets = [...inventory.assets.values()];
-  const judge = (asset: ListedAsset): Verdict => {
+  const judge = (asset: ListedAsset): CoverVerdict => {
     const inBackup = byContent(asset, inventory, evidence) ?? byJobs(asset, inventory, evidence);
     const found = best(
       [inBackup, bySnapshot(asset, inventory.snapshots, evidence.checks)].filter((one) => one !== null),
@@ -87,7 +87,7 @@ function byContent(
   { kind, name, path, veleroMember }: ListedAsset,
   inventory: Inventory,
   { images, listings, local }: CoverEvidence,
-): Verdict | null {
+): CoverVerdict | null {
   if (kind === 'image') {
     const [, pinned] = name.split('@sha256:');
     // An OCI layout may record only a tag such as "latest", which does not identify an image.
@@ -107,12 +107,12 @@ function byContent(
   return best(verdicts);
 }
 
-function best(verdicts: readonly Verdict[]): Verdict | null {
+function best(verdicts: readonly CoverVerdict[]): CoverVerdict | null {
   return verdicts.find(({ state }) => state === 'covered') ?? verdicts[0] ?? null;
 }
 
 /** A dump does not record its source server, so match it through the job that wrote it. */
-function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }: CoverEvidence): Verdict | null {
+function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }: CoverEvidence): CoverVerdict | null {
   const verdicts = inventory.jobs.flatMap(({ where, source, target }) => {
     if (
       'database' in source
@@ -143,7 +143,7 @@ function byStatement(
   { backup, check, kit, elsewhere, ignore }: CoverFile[string],
   inventory: Inventory,
   evidence: CoverEvidence,
-): Verdict {
+): CoverVerdict {
   if (ignore !== undefined) return { state: 'ignored', reason: ignore };
   if (elsewhere !== undefined) return declared(`"${elsewhere}", which Blackstart cannot verify`);
   if (kit !== undefined)

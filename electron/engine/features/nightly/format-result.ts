@@ -15,7 +15,7 @@ import {
   forEachPrerequisite,
   Prerequisite,
   PrerequisiteState,
-  Verdict,
+  SystemVerdict,
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
@@ -217,7 +217,7 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
     [
       'system_verdict',
       '1 for the current verdict of the system, and 0 for the others.',
-      eachSystem(({ verdict }) => Verdict.options.map((one) => [`,verdict="${one}"`, Number(one === verdict)])),
+      eachSystem(({ verdict }) => SystemVerdict.options.map((one) => [`,verdict="${one}"`, Number(one === verdict)])),
     ],
     [
       'system_prerequisite',

@@ -8,7 +8,7 @@ import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
 import { DEMO_ID, isDemoId } from '../../../contract/demo.ts';
 import { mostUrgentWork, type HomeView, type SystemRow, type UnloadedRunbooks } from '../../../contract/home.ts';
 import { type IncidentView, isOutage } from '../../../contract/incident-view.ts';
-import { Verdict } from '../../../contract/prerequisites.ts';
+import { SystemVerdict } from '../../../contract/prerequisites.ts';
 import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -127,7 +127,7 @@ function systemRows(facts: HomeFacts): JudgedSystem[] {
       (a, b) =>
         Number(b.ransomware !== undefined) - Number(a.ransomware !== undefined) ||
         Number(b.suspicion !== undefined) - Number(a.suspicion !== undefined) ||
-        Verdict.options.indexOf(a.verdict) - Verdict.options.indexOf(b.verdict) ||
+        SystemVerdict.options.indexOf(a.verdict) - SystemVerdict.options.indexOf(b.verdict) ||
         compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()),
     );
 }

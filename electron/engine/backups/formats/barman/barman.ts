@@ -35,7 +35,7 @@ import {
   listWal,
 } from './barman-catalog.ts';
 import { barmanCommands, isCloudBucket } from './barman-commands.ts';
-import type { Verdict } from '../../core/outcome.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { noteRecoverableTime, type Replay } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
@@ -64,7 +64,7 @@ export const barman: RepositoryFormat = {
         : listServer(spec, context),
     read(task) {
       const { spec, context, reading } = task;
-      const work = (local: BackupSpec, here: BackupContext): Promise<Verdict | null> =>
+      const work = (local: BackupSpec, here: BackupContext): Promise<CheckVerdict | null> =>
         readServer({ ...task, spec: local, context: here });
       return isS3Address(spec.at)
         ? withLocalMirror(spec, context, { index: INDEX, reading, work })
@@ -102,7 +102,7 @@ async function listServer(spec: BackupSpec, context: BackupContext): Promise<Rep
   };
 }
 
-async function readServer(given: ReadTask): Promise<Verdict | null> {
+async function readServer(given: ReadTask): Promise<CheckVerdict | null> {
   const { spec, context, reading } = given;
   const path = context.resolve(spec.at);
   const all = listBackups(path, context.placeholderSizes);

@@ -25,7 +25,7 @@ import { RecentResult } from '../recent-result.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
-import type { Verdict } from '../../core/outcome.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 import { openSelectable } from './selected-pass.ts';
 import { type BorgListing, listArchive } from './list-archive.ts';
@@ -78,7 +78,7 @@ export const borg: RepositoryFormat = {
   },
 };
 
-async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | Verdict> {
+async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | CheckVerdict> {
   const at = localRepositoryPath(spec, 'Borg repository', context);
   const address = parseRepositoryAddress(spec.at);
   if (address === null && !isFile(join(at, 'config')))

@@ -23,7 +23,7 @@ import {
 } from '../read-snapshots.ts';
 import { BACKUP_SECRET, type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { chainOf, findBackupSets, timeOfSet, volumeMissing } from './backup-sets.ts';
-import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 
 type Chain = ReturnType<typeof chainOf>;
 
@@ -68,7 +68,11 @@ export const duplicity: RepositoryFormat = {
   },
 };
 
-async function withDuplicity<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | Verdict> {
+async function withDuplicity<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: SnapshotWork<T>,
+): Promise<T | CheckVerdict> {
   const at = localRepositoryPath(spec, 'Duplicity chain', context);
   const sets = findBackupSets(at);
   if (sets.length === 0)

@@ -16,7 +16,7 @@ import { listPgBackRest, readPgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { canReadBucket, pgBackRestCommands } from './pgbackrest-commands.ts';
-import type { Verdict } from '../../core/outcome.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
 const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
@@ -44,7 +44,7 @@ export const pgbackrest: RepositoryFormat = {
         : withReadableRepository(spec, context, listPgBackRest),
     read(task) {
       const { spec, context, reading } = task;
-      const work = (local: BackupSpec, here: BackupContext): Promise<Verdict | null> =>
+      const work = (local: BackupSpec, here: BackupContext): Promise<CheckVerdict | null> =>
         readPgBackRest({ ...task, spec: local, context: here });
       return isS3Address(spec.at)
         ? withLocalMirror(spec, context, { index: INDEX, reading, work })

@@ -35,7 +35,7 @@ import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-vers
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { backupFailed, faultCorrupt, type FoundFault } from '../../core/fault.ts';
-import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
@@ -53,10 +53,10 @@ interface Repository extends ScratchWorkspace {
   call: CallPgBackRest;
 }
 
-export const readPgBackRest = (task: ReadTask): Promise<Verdict | null> =>
+export const readPgBackRest = (task: ReadTask): Promise<CheckVerdict | null> =>
   withRepository(task.spec, task.context, (repository) => readRepository(repository, task));
 
-export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict> =>
+export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | CheckVerdict> =>
   withRepository(spec, context, async (repository) => {
     const info = await askInfo(repository);
     if (!('fault' in info)) {
@@ -72,7 +72,7 @@ async function withRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: (repository: Repository) => Promise<T>,
-): Promise<T | Verdict> {
+): Promise<T | CheckVerdict> {
   const path = context.resolve(spec.at);
   if (!isFolder(path))
     return backupFailed('missing', `No pgBackRest repository was found at ${path}.`, emptyBackupFacts(spec, path));

@@ -9,7 +9,7 @@ import { listWalFolder, openWalFolder, type WalPaths } from '../../contents/post
 import type { WalReader } from '../../contents/postgres-files/wal-reader.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
-import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import type { BackupLocation } from '../../sources/location.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
@@ -27,9 +27,9 @@ export async function withSeparateArchive<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: (paths: WalPaths, context: BackupContext) => Promise<T>,
-): Promise<T | Verdict> {
+): Promise<T | CheckVerdict> {
   const archive: BackupSpec = { ...spec, at: spec.wal ?? '', level: 'listed' };
-  const open = async ({ at }: BackupSpec, here: BackupContext): Promise<T | Verdict> => {
+  const open = async ({ at }: BackupSpec, here: BackupContext): Promise<T | CheckVerdict> => {
     const paths = listWalFolder(here.resolve(at));
     return paths.size > 0 ? work(paths, here) : backupFailed('missing', `No WAL was found at ${archive.at}.`, {});
   };
@@ -57,7 +57,7 @@ export function readSeriesCoverage(
   copies: readonly DatedRestorePoint[],
   place: BackupLocation,
   context: BackupContext,
-): Promise<CoveredRange[] | Verdict> {
+): Promise<CoveredRange[] | CheckVerdict> {
   return withSeparateArchive(spec, context, async (paths, here) => {
     const wal = openWalFolder(paths, here);
     const backups: BaseBackup[] = [];

@@ -16,7 +16,7 @@ import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
 import { backupFailed } from '../../core/fault.ts';
-import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { ReadTask } from '../../core/reading.ts';
@@ -48,7 +48,11 @@ type Work<T> = (repository: Repository) => Promise<T>;
  * `cipher.secret` is the password. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
  * selects a single snapshot.
  */
-export async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
+export async function withRestic<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: Work<T>,
+): Promise<T | CheckVerdict> {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',
@@ -79,7 +83,7 @@ export async function withRestic<T>(spec: BackupSpec, context: BackupContext, wo
   });
 }
 
-async function withRemoteRestic<T>(spec: BackupSpec, backend: Backend, work: Work<T>): Promise<T | Verdict> {
+async function withRemoteRestic<T>(spec: BackupSpec, backend: Backend, work: Work<T>): Promise<T | CheckVerdict> {
   const place = await locateRemote(spec, backend);
   const ask = (): Promise<boolean> => hasRepository(place, backend);
   if (!(await ask()))
@@ -114,7 +118,7 @@ async function withStoreHeartbeat<T>(
   }
 }
 
-async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
+async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | CheckVerdict> {
   const path = context.resolve(withoutLocalScheme(spec.at));
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)

@@ -12,7 +12,7 @@ import { FILES } from '../../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
 import { resticRestore } from './restic-commands.ts';
-import type { Verdict } from '../../core/outcome.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
 import { classifyResticError, outputOf } from './restic-errors.ts';
@@ -50,7 +50,7 @@ export const restic: RepositoryFormat = {
   },
 };
 
-async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
+async function listRepository(repository: Repository): Promise<RepositoryListing | CheckVerdict> {
   const listed = await fetchSnapshots(repository);
   if ('ok' in listed) return notListable(repository.spec, listed);
   const [latest] = listed.copies;

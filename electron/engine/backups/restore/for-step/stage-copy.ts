@@ -34,7 +34,7 @@ import { prepareDatabase } from '../prepare-database.ts';
 import { destinationOfStep, finishFiles } from './send-files.ts';
 import { stageOnTarget } from './fetch-on-target.ts';
 import type { PreparedInput } from '../prepared-input.ts';
-import { unknown, type Verdict } from '../../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeRecovery } from '../../contents/postgres-files/recovery-target.ts';
 import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
@@ -65,7 +65,7 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): B
 }
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
-export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | Verdict> {
+export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | CheckVerdict> {
   const { order, backup, copy, time } = choice;
   const spec = await buildSpec({ backup, time }, copy, context);
   if ('outcome' in spec) return spec;
@@ -134,7 +134,7 @@ function deliveryOf({ order, time }: Choice, folder: string): DumpDelivery {
   };
 }
 
-function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): Verdict | null {
+function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): CheckVerdict | null {
   const { content } = FORMATS[engine];
   if (content === FILES || target.kind === 'folder' || takes({ target }, content)) return null;
   const place = programOfTarget(target);
@@ -146,7 +146,7 @@ function chooseStaged(
   staged: readonly Staged[],
   findings: readonly LevelFinding[],
   order: BackupRestoreRequest,
-): Staged | Verdict {
+): Staged | CheckVerdict {
   const [first, ...more] = staged;
   const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
     findings.filter((one) => one.outcome === outcome),

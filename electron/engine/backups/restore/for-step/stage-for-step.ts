@@ -12,7 +12,7 @@ import { backupFailed } from '../../core/fault.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
-import { unknown, type Verdict } from '../../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import { hasWalArchive } from '../../../../contract/point-in-time.ts';
 import {
   describeNearest,
@@ -40,14 +40,14 @@ export async function stageForStep(
   asked: StageRequest,
   isFirstDown: boolean,
   given: BackupContext,
-): Promise<PreparedInput | Verdict> {
+): Promise<PreparedInput | CheckVerdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const problem = context.rootGuard?.findProblem([]);
   if (problem != null) return unknown('refused', problem);
   const request = atNamedLocation(asked, context) ?? (isFirstDown ? asked : await withNameForPath(asked, context));
   const limit = readTimeLimit(request, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);
-  const stageAt = (source: NamedBackup): Promise<PreparedInput | Verdict> =>
+  const stageAt = (source: NamedBackup): Promise<PreparedInput | CheckVerdict> =>
     stageSource({ ...request, backup: source }, limit, context).catch((thrown: unknown) => explain(thrown, context));
   const [source, ...others] = listSources(request, context);
   if (source === undefined) return NO_SOURCE;
@@ -84,7 +84,7 @@ export async function findRestorePointTime(
   asked: StageRequest,
   isFirstDown: boolean,
   given: BackupContext,
-): Promise<number | Verdict> {
+): Promise<number | CheckVerdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const limit = readTimeLimit(asked, context.clock.now());
   if (typeof limit === 'string') return unknown('refused', limit);
@@ -123,7 +123,7 @@ function isMeant({ name }: DatedRestorePoint, { copy = '' }: StageRequest): bool
 }
 
 /** Replaces the hint of an error, because the original refers to command-line options. */
-function explain(thrown: unknown, { signal }: BackupContext): Verdict {
+function explain(thrown: unknown, { signal }: BackupContext): CheckVerdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
     return verdictFromError(thrown, signal);
   return unknown(
@@ -143,7 +143,7 @@ async function select(
   request: StageRequest,
   limit: TimeLimit | null,
   context: BackupContext,
-): Promise<Selection | Verdict> {
+): Promise<Selection | CheckVerdict> {
   const backup = await recogniseNamed(request.backup, context);
   if ('outcome' in backup) return backup;
   const named = backup.copies.filter((copy) => isMeant(copy, request));
@@ -155,7 +155,7 @@ async function select(
 }
 
 /** The other location may have an older dump, so that case counts as a missing backup. */
-function refuseTime({ copy = '' }: StageRequest, { engine, source }: RecognisedBackup, problem: string): Verdict {
+function refuseTime({ copy = '' }: StageRequest, { engine, source }: RecognisedBackup, problem: string): CheckVerdict {
   if (!['', 'latest'].includes(copy)) return unknown('refused', problem);
   return hasWalArchive(engine, source.wal)
     ? unknown('time-not-covered', problem)
@@ -166,7 +166,7 @@ async function stageSource(
   request: StageRequest,
   limit: TimeLimit | null,
   context: BackupContext,
-): Promise<PreparedInput | Verdict> {
+): Promise<PreparedInput | CheckVerdict> {
   const selection = await select(request, limit, context);
   if ('outcome' in selection) return selection;
   const { backup, copies, time } = selection;

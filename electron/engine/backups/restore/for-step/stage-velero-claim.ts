@@ -10,7 +10,7 @@ import {
 } from '../../../../contract/velero.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
-import { unknown, type Verdict } from '../../core/outcome.ts';
+import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeMissingClaim, findVeleroClaim } from '../../formats/velero/list-claims.ts';
 import { judgeNode } from '../../judge/judge-node.ts';
@@ -23,7 +23,7 @@ export async function stageVeleroClaim(
   copy: DatedRestorePoint,
   only: string,
   context: BackupContext,
-): Promise<PreparedInput | Verdict> {
+): Promise<PreparedInput | CheckVerdict> {
   if (spec.engine !== 'velero') return unknown('refused', `${copy.name} is not a Velero backup. Fix the step.`);
   const listings: (VeleroListing | undefined)[] = [];
   const node = await withStoredCredentials(spec, context, (withKeys) =>

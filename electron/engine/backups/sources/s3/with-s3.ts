@@ -4,7 +4,7 @@ import type { S3Address } from './s3-address.ts';
 import { NoSuchBucket } from './s3-faults.ts';
 import { type S3Store, openS3 } from './s3-store.ts';
 import { backupFailed } from '../../core/fault.ts';
-import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type StoreSettings, storeSettingsOf } from '../../../../contract/prove.ts';
 
@@ -17,8 +17,8 @@ export async function withS3<T>(
   { bucket }: S3Address,
   context: BackupContext,
   evidence: BackupFacts,
-  work: (store: S3Store) => Promise<T | Verdict>,
-): Promise<T | Verdict> {
+  work: (store: S3Store) => Promise<T | CheckVerdict>,
+): Promise<T | CheckVerdict> {
   const store = await openS3({ bucket, ...storeSettingsOf(settings) }, context);
   Object.assign(evidence, { endpoint: store.endpoint, credentials: store.source });
   try {

@@ -8,7 +8,7 @@ import { isRecognisedByContent } from '../../../backups/recognise/recognise-name
 import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
 import type { BackupSpec } from '../../../backups/core/spec.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
-import type { Verdict } from '../../../backups/core/outcome.ts';
+import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 
 export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
   const { engine } = probe;
@@ -17,7 +17,7 @@ export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
     : proveKnown({ ...probe, engine }, context, { isCheck: true });
 };
 
-async function proveKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<Verdict> {
+async function proveKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<CheckVerdict> {
   const { outcome, evidence, parts, comparison, ...result } = await verifyBackup(probe, context, request);
   const isDoubted = comparison !== undefined && needsAccepting(comparison);
   const summary = isDoubted ? `${result.summary} ${howToAccept(comparison)}` : result.summary;

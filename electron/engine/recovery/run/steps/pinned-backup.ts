@@ -3,7 +3,7 @@ import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import type { DatedRestorePoint } from '../../../../contract/prove.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import type { StageFacts } from '../../../backups/core/data-receiver.ts';
-import { unknown, type Verdict } from '../../../backups/core/outcome.ts';
+import { unknown, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { withoutTest } from '../rules/stale-copies.ts';
 import { ANY_REVISION, type StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
@@ -26,7 +26,7 @@ export class PinnedBackup {
     this.#step = step;
   }
 
-  readonly checkListing = (copy: DatedRestorePoint): Verdict | null => {
+  readonly checkListing = (copy: DatedRestorePoint): CheckVerdict | null => {
     const all = copy.revision === undefined ? [] : [...this.#context.runState.chosenCopies.values()];
     this.#listed = copy;
     this.#chosen = all.filter(({ source }) => source === copy.at);
@@ -34,7 +34,7 @@ export class PinnedBackup {
   };
 
   /** Only the checksum reveals a file that has kept its size and time. An accepted change becomes the run's selection. */
-  async checkContent({ sha256 = '', made_at: madeAt }: StageFacts): Promise<Verdict | null> {
+  async checkContent({ sha256 = '', made_at: madeAt }: StageFacts): Promise<CheckVerdict | null> {
     const copy = this.#listed;
     if (copy?.revision === undefined) return null;
     const hasOtherContent = (chosen: ChosenRestorePoint): boolean =>
@@ -50,7 +50,7 @@ export class PinnedBackup {
   }
 
   /** Returns null if the operator has agreed. */
-  #refuse({ name, size, made_at: madeAt, revision = '' }: DatedRestorePoint): Verdict | null {
+  #refuse({ name, size, made_at: madeAt, revision = '' }: DatedRestorePoint): CheckVerdict | null {
     if ([ANY_REVISION, revision].some((one) => one === this.#step.acceptedRevision)) return null;
     const sentences = [
       `The backup ${name} has changed since this run selected it.`,

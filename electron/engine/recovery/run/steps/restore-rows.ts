@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
-import type { Verdict } from '../../../backups/core/outcome.ts';
+import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
@@ -71,7 +71,7 @@ async function runWithProgress({ runner, request, receiver, folder }: Restore, r
 }
 
 /** A cut link often takes the store away too. A store that has never answered fails the step at once. */
-function awaitsStore(restore: Restore, { outcome, evidence }: Verdict): boolean {
+function awaitsStore(restore: Restore, { outcome, evidence }: CheckVerdict): boolean {
   const step = stateOf(restore);
   const hasBegun = restore.receiver.opened !== null || step.isLinkLost;
   const mayRepeat = restore.runner.context.runState.mode === 'live' && step.automatic < MAX_TRANSFER_REPEATS;
@@ -103,7 +103,7 @@ async function stage(restore: Restore): Promise<ResultData> {
 }
 
 /** Describes the target after a backup could not be read to its end. */
-async function abandon(restore: Restore, { outcome, evidence }: Verdict): Promise<string> {
+async function abandon(restore: Restore, { outcome, evidence }: CheckVerdict): Promise<string> {
   const { opened } = restore.receiver;
   if (opened === null) return 'No changes were made.';
   const isInterrupted = outcome === 'unknown' && ['unreachable', 'timeout'].some((one) => one === evidence.reason);

@@ -19,7 +19,7 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { BackupContext, DumpToLoad, OpenedContent } from '../../../backups/core/context.ts';
 import type { DataReceiver, StageFacts } from '../../../backups/core/data-receiver.ts';
-import { fail, InconclusiveError, type Verdict } from '../../../backups/core/outcome.ts';
+import { fail, InconclusiveError, type CheckVerdict } from '../../../backups/core/outcome.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -76,7 +76,7 @@ export async function readBackup(
   { step, signal }: StepExecution,
   written: StageRequest,
   { attempt, folder, print, receiverFor }: Staging,
-): Promise<PreparedInput | Verdict> {
+): Promise<PreparedInput | CheckVerdict> {
   const order = fillOrder(context, step, written);
   const progress = printProgress(context.clock, print);
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
@@ -126,7 +126,7 @@ export async function verifyBackup(
   context: RunContext,
   { step, signal }: StepExecution,
   { folder, print }: Pick<Staging, 'folder' | 'print'>,
-): Promise<Verdict | null> {
+): Promise<CheckVerdict | null> {
   const written = stageRequestOf(step.plan.block);
   if (written === undefined) throw new Error(`${step.plan.path} restores no backup`);
   const read = await stagePinned(context, step, fillOrder(context, step, { ...written, new_ids: undefined }), {
@@ -145,7 +145,7 @@ async function stagePinned(
   step: StepState,
   order: StageRequest,
   reading: BackupContext,
-): Promise<PreparedInput | Verdict> {
+): Promise<PreparedInput | CheckVerdict> {
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const guarding = selectsRoot(order.backup.only) ? await import('./restore-reference.ts') : null;
   const pinned = new PinnedBackup(context, step);
@@ -160,7 +160,7 @@ async function stagePinned(
 }
 
 /** Returns what a step's failure records about its backup. */
-export const causeOf = (verdict: Verdict): Pick<ResultData, 'fault' | 'changed_backup'> =>
+export const causeOf = (verdict: CheckVerdict): Pick<ResultData, 'fault' | 'changed_backup'> =>
   verdict.evidence.reason === BACKUP_REPLACED ? { changed_backup: verdict.evidence.revision } : faultOf(verdict);
 
 /** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */

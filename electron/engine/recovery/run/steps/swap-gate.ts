@@ -5,7 +5,7 @@
 import { nullIfRefused } from '../../../../contract/errors.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import type { Verdict } from '../../../backups/core/outcome.ts';
+import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import {
   awaitsPreparation,
   findBlockingRestore,
@@ -146,7 +146,7 @@ export class SwapGate {
   }
 
   /** The failure belongs to the backup's own step, where the operator can retry, skip or select another restore point. */
-  async #reject(step: StepState, verdict: Verdict): Promise<void> {
+  async #reject(step: StepState, verdict: CheckVerdict): Promise<void> {
     const { context } = this.#runner;
     const summary = context.redactor().text(verdict.summary).slice(0, 1500);
     const cause = causeOf({ ...verdict, summary });
