@@ -1,4 +1,6 @@
 /** Signs and rehearses the systems that were added, schedules the nightly test, and prints their status. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { type AddedServer, listChanged } from '../../contract/add-server.ts';
 import type { AddedSystem } from '../../contract/add-system.ts';
 import { listComparisons, listDifferences } from '../../contract/comparison-view.ts';
@@ -11,15 +13,16 @@ import { planSigning, signFiles } from '../../engine/features/system-plan/save-p
 import { printComparisons } from '../comparison-text.ts';
 import { paintAnswer, printRow } from '../print-systems.ts';
 import { printFindings } from '../print-findings.ts';
-import { offerSigning } from './offer-signing.ts';
 import { toSystemJson } from '../system-json.ts';
+import { scheduleNightly } from '../../engine/features/add-system/nightly-offer.ts';
+import { findingsFor } from '../../contract/findings.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import type { Dialog } from '../prove/dialog.ts';
 import type { FinishContext } from './context.ts';
 import type { ServerDraft } from './draft.ts';
 import { hasStopped, printNextSteps } from './next-steps.ts';
-import { scheduleNightly } from '../../engine/features/add-system/nightly-offer.ts';
 import { offerSandbox } from './ask-sandbox.ts';
 import { sandboxServerOf } from './options.ts';
-import { findingsFor } from '../../contract/findings.ts';
 
 /** The confirmation of a whole server says that it signs. The three files of one system are shown first. */
 async function sign({ session, options, dialog }: FinishContext, systems: readonly AddedSystem[]): Promise<boolean> {
@@ -141,4 +144,40 @@ export async function finishAdding(
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
   const status: ExitStatus = isBad || !isPlaced || added.failed.length > 0 ? EXIT.bad : EXIT.good;
   return { json: { ...added, ...results, signed, servers }, status };
+}
+
+/**
+ * Shows the files and offers to sign them. The signature covers exactly the bytes that were shown.
+ * @returns whether the files were signed
+ */
+async function offerSigning(
+  dialog: Dialog,
+  { sign_paths: paths, files }: Pick<AddedSystem, 'sign_paths' | 'files'>,
+  by: string,
+): Promise<boolean> {
+  const { session } = dialog;
+  // Signing a folder would cover more files than are shown here.
+  if (!paths.every((path) => files.some((file) => file.path === path))) return false;
+  try {
+    const folder = await session.signing();
+    const plans = planSigning(folder, paths);
+    for (const file of files) {
+      session.terminal.line(`\n${session.terminal.paint('bold', file.path)}`, '');
+      for (const line of readFileSync(file.path, 'utf8').trimEnd().split(/\r?\n/u))
+        session.terminal.line(`  ${line}`.trimEnd());
+    }
+    const covered = new Set(plans.flatMap((plan) => plan.files.map(({ path }) => path)));
+    const others = [...covered].filter((name) => !files.some((one) => basename(one.path) === name));
+    if (others.length > 0) dialog.say(`\nThe signature also covers ${others.join(', ')}.`);
+    await dialog.discardTypedLines();
+    const these = files.length === 2 ? 'both files' : 'these files';
+    if (!(await dialog.agrees(`\nSign ${these} as ${by}, confirming that you have reviewed them?`, false)))
+      return false;
+    await signFiles(folder, plans, by);
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof EngineError) dialog.say(describeError(thrown));
+    else if (!(thrown instanceof QuestionCancelled)) throw thrown;
+    return false;
+  }
 }

@@ -1,5 +1,14 @@
 import { join } from 'node:path';
-import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID, demoIdOf, Example } from '../../contract/demo.ts';
+import {
+  DEMO_CARD,
+  DEMO_MISTAKE,
+  DEMO_OPERATOR,
+  DEMO_ID,
+  demoIdOf,
+  Example,
+  BREAKS,
+  type ExampleDemo,
+} from '../../contract/demo.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Prerequisite } from '../../contract/prerequisites.ts';
@@ -19,9 +28,12 @@ import { parseChoice } from '../option-values.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
-import { introduceExample } from './demo-example.ts';
-import { demoPrepareCommand } from './demo-prepare.ts';
 import { isInteractiveSession } from '../terminal.ts';
+import { systemName } from '../../contract/wording.ts';
+import { openExample, setBroken } from '../../engine/features/demo/examples/example-demo.ts';
+import { printPrerequisites } from '../print-systems.ts';
+import { chooseFrom } from '../run-in-terminal/choose-from.ts';
+import { demoPrepareCommand } from './demo-prepare.ts';
 
 interface Options {
   fresh?: boolean;
@@ -166,4 +178,43 @@ function printNextSteps(session: Session): void {
     'PATH',
   ]);
   printCommand(session, `Or try an example (${Example.options.join(', ')}):`, ['demo', 'kravn']);
+}
+
+interface ExampleRequest {
+  example: Example;
+  isInteractive: boolean;
+  fresh?: boolean | undefined;
+  break?: Prerequisite | undefined;
+}
+
+/** The first half of `demo NAME`: shows the prerequisites, and lets the user break and repair them. */
+async function introduceExample(session: Session, folder: DataFolder, request: ExampleRequest): Promise<void> {
+  const { terminal } = session;
+  const { example, isInteractive } = request;
+  const questions = new Questions(session.io);
+  // Standard output is reserved for the result of the run.
+  const show = (heading: string, { prerequisites }: ExampleDemo): void => {
+    terminal.progress('', heading);
+    printPrerequisites({ ...terminal, line: terminal.progress }, prerequisites);
+  };
+  const opened = await openExample(folder, example, request.fresh);
+  terminal.progress('', terminal.paint('bold', `${systemName(example)}: ${opened.title}`));
+  const facts = [{ label: 'Scenario', text: opened.scenario }, ...opened.facts];
+  for (const { label, text } of facts) terminal.progress(`  ${terminal.paint('bold', `${label}:`)} ${text}`);
+  show('Prerequisites:', opened);
+  const askNext = async (): Promise<Prerequisite | undefined> =>
+    isInteractive ? askWhatToBreak(questions) : undefined;
+  for (let next = request.break ?? (await askNext()); next !== undefined; next = await askNext()) {
+    show(`${BREAKS[next]}:`, await setBroken(folder, example, next, true));
+    if (isInteractive) await requireAnswer(questions.line('Press Enter to repair it: '));
+    show('After the repair:', await setBroken(folder, example, next, false));
+  }
+  terminal.progress('');
+}
+
+async function askWhatToBreak(questions: Questions): Promise<Prerequisite | undefined> {
+  const choices = Prerequisite.options.map((id) => ({ id, name: BREAKS[id] }));
+  questions.say('\nYou can break a prerequisite to see its check fail:');
+  const prompt = 'Type a number, or press Enter to start the recovery: ';
+  return (await requireAnswer(chooseFrom({ questions, empty: null }, choices, prompt)))?.id;
 }

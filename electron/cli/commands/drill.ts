@@ -5,13 +5,14 @@ import { renderExerciseCalendar } from '../../engine/data-folder/exercises/calen
 import { listDueExercises } from '../../engine/data-folder/exercises/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { drillFirstCommand } from './demo.ts';
-import { demoPrepareCommand } from './demo-prepare.ts';
-import { drillPrintCommand } from './drill-print.ts';
-import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
 import { DAY_MS, pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
+import { paperSourceOf } from '../../engine/recovery/tabletop/exercise-papers.ts';
+import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
+import { drillFirstCommand } from './demo.ts';
+import { demoPrepareCommand } from './demo-prepare.ts';
+import { drillScoreCommand } from './drill-score.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('exercises')
@@ -100,5 +101,17 @@ function toolCommand(): CliCommand {
     .example('blackstart drill tool query --database shop.sqlite --sql "SELECT count(*) FROM orders"')
     .action(async (argv: string[]) => {
       await runDemoTool(argv, (text) => void process.stdout.write(text));
+    });
+}
+
+function drillPrintCommand(): CliCommand {
+  return new CliCommand('print')
+    .description('export the facilitator guide and handout of a tabletop exercise for printing')
+    .runArgument()
+    .option(...SHEET_OPTION)
+    .option(...HANDOUT_OPTION)
+    .example('blackstart exercises print last --sheet sheet.html --handout handout.html')
+    .handle(async (session, run: string, options: PaperFiles) => {
+      session.terminal.document(await writePapers(session, options, paperSourceOf(session.reader().runs.view(run))));
     });
 }

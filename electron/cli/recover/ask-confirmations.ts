@@ -13,13 +13,15 @@ import {
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Questions } from '../run-in-terminal/questions.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
-import { runUnchecked } from './run-unchecked.ts';
-import type { StartDraft } from './start-draft.ts';
 import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { describeTransfer } from '../../contract/transfer-forecast.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { describeEstimate } from '../../contract/recovery-estimate.ts';
+import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
+import { interruptible } from '../interruptible.ts';
+import { withSharedReads } from '../../engine/backups/core/shared-reads.ts';
+import type { StartDraft } from './start-draft.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
@@ -173,4 +175,22 @@ export function describeOrder(outlook: IncidentOutlook): string[] {
     ...(transfer === undefined ? [] : [`Transfer: ${describeTransfer(transfer)}`]),
     `${duration}${rest}`,
   ];
+}
+
+/** Runs the readiness checks that have no result on this laptop, before a recovery starts. */
+async function runUnchecked(draft: StartDraft, systems: readonly SystemOutlook[]): Promise<void> {
+  const { folder, questions, request } = draft;
+  questions.say('Running the checks (Ctrl-C to skip them)…');
+  await interruptible(['SIGINT'], (signal) =>
+    withSharedReads(folder.dataDir, async (reads) => {
+      for (const { system, runbook } of selectSystems(folder, request)) {
+        const unchecked = systems.find((one) => one.system === system)?.run?.unchecked;
+        if (unchecked === undefined || signal.aborted) continue;
+        const { checks: only, params } = unchecked;
+        const { checks } = await runReadinessChecks(folder, runbook, { only, params, signal, reads });
+        for (const { title, summary } of checks.filter(({ id }) => only.includes(id)))
+          questions.say(`  ${draft.about(system, `${title}: ${summary}`)}`);
+      }
+    }),
+  );
 }

@@ -7,12 +7,11 @@ import type { RunCommand, RunView, StepView } from '../../contract/run.ts';
 import { sortValues } from '../../contract/run/sort-values.ts';
 import { describeDueAudiences, draftStatus } from '../../contract/run/status-text.ts';
 import { impliedRepeats, optionalRepeats, proposedRepeats } from '../../contract/run/repeated-steps.ts';
-import type { CommandTarget, ValueView } from '../../contract/run/unplanned.ts';
+import { type CommandTarget, type ValueView, terminalName } from '../../contract/run/unplanned.ts';
 import { parseTypedDuration } from '../../contract/typed-duration.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { iso, toSentence } from '../../contract/wording.ts';
 import { testTargets } from '../../engine/features/test-targets/test-targets.ts';
-import { attachTerminal } from './attach-terminal.ts';
 import { chooseRestorePoint } from './choose-restore-point.ts';
 import { printTargetTests } from './print-target-tests.ts';
 import { chooseFrom } from './choose-from.ts';
@@ -121,6 +120,43 @@ async function runOne(at: TerminalPrompt, { id }: RunView, step: StepView, targe
   questions.say(`  ${toSentence(end?.problem ?? 'The command succeeded')}`);
   await offerToKeep(at, id, 'Save this output to the audit log?');
   return true;
+}
+
+/** Ctrl-] closes the session, because Ctrl-C is forwarded to the program and a hung host does not respond to `exit`. */
+const CLOSE_KEY = '\u001d';
+/**
+ * Resets modes that a killed program may leave enabled: alternate screen, bracketed paste, hidden cursor and colours.
+ */
+const RESET_MODES = '\u001b[?1047l\u001b[?2004l\u001b[?25h\u001b[0m\r\n';
+
+/**
+ * Attaches the operator's terminal to an ad-hoc terminal session. Keystrokes are forwarded, and the masked output is
+ * written back unchanged.
+ * @param run starts the terminal session and resolves when it ends
+ */
+async function attachTerminal(
+  { folder: { runs }, questions }: TerminalPrompt,
+  id: string,
+  run: () => Promise<void>,
+): Promise<void> {
+  const step = terminalName(runs.view(id).commands.length + 1);
+  const { write, release } = questions.takeOver((text) => {
+    const command = text.includes(CLOSE_KEY)
+      ? ({ do: 'stop-command' } as const)
+      : ({ do: 'input', step, text } as const);
+    // Keystrokes before the session starts or after it ends are dropped.
+    runs.executeCommand(id, command).catch(() => undefined);
+  });
+  const unsubscribe = runs.subscribe((news) => {
+    if (news.kind === 'output' && news.run === id && news.step === step) write(Buffer.from(news.bytes));
+  });
+  try {
+    await run();
+  } finally {
+    unsubscribe();
+    write(RESET_MODES);
+    release();
+  }
 }
 
 export async function askTerminal(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {

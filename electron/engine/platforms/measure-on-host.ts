@@ -2,19 +2,22 @@
 import type { Deployment } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import type { Measurement } from '../baselines/measurement.ts';
-import type { HostAccess, SourceFolder } from '../snapshots/sources/host-access.ts';
+import { type HostAccess, type SourceFolder, sshLoginOf } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import type { Subject } from '../snapshots/sources/script/read-script.ts';
 import type { SourceRequest } from '../snapshots/sources/source-request.ts';
-import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';
 import { describeServices, measureServices } from '../snapshots/sources/measure/services/measure-services.ts';
 import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
-import { EarlyHealth } from './early-health.ts';
-import { listTcpSockets, probePorts } from './probe-ports.ts';
 import { CHECK_VERBS } from '../snapshots/sources/measure/databases/verbs.ts';
+import { findSshRoute } from '../base/tool/ssh/ssh-route.ts';
+import type { Reachability } from '../baselines/host/measured.ts';
+import { answers } from '../rebuild/old-site.ts';
+import { isLoopback, type SocketAddress } from '../snapshots/sources/socket-address.ts';
+import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';
+import { EarlyHealth } from './early-health.ts';
 
 interface HostMeasuring<Settings extends SnapshotSettings> {
   access(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
@@ -52,6 +55,55 @@ export function measureOnHost<Settings extends SnapshotSettings>(
       );
     },
   };
+}
+
+// Finds out which of a system's listening ports answer from this laptop. It connects to no other port, and sends nothing.
+
+const MAX_PORTS = 1_000;
+const AT_ONCE = 100;
+
+function listTcpSockets(instances: Instances): SocketAddress[] {
+  if ('unmeasured' in instances) return [];
+  return instances.flatMap<SocketAddress>(({ addresses, listeners, published }) =>
+    addresses === null ? (listeners ?? []).filter(({ protocol }) => protocol === 'tcp') : published,
+  );
+}
+
+async function probe(host: string, ports: readonly number[], signal: AbortSignal): Promise<Reachability> {
+  if (ports.length > MAX_PORTS) return { unmeasured: `it listens on more than ${MAX_PORTS} ports` };
+  const results: (boolean | null)[] = [];
+  while (results.length < ports.length) {
+    const batch = ports.slice(results.length, results.length + AT_ONCE);
+    results.push(...(await Promise.all(batch.map((port) => answers(host, port, signal)))));
+    signal.throwIfAborted();
+  }
+  if (results.includes(null)) return { unmeasured: 'this laptop has no route to it' };
+  return {
+    open: ports.filter((_, index) => results[index] === true),
+    closed: ports.filter((_, index) => results[index] === false),
+  };
+}
+
+/** Returns undefined if there is nothing to probe. */
+async function probePorts(
+  access: HostAccess,
+  sockets: readonly SocketAddress[],
+  signal: AbortSignal,
+): Promise<Reachability | undefined> {
+  const exposed = new Set(sockets.filter(({ address }) => !isLoopback(address)).map(({ port }) => port));
+  const login = sshLoginOf(access);
+  if (login === null || exposed.size === 0) return undefined;
+  const route = await findSshRoute(login, access.folder.options.env);
+  if ('obstacle' in route) return { unmeasured: route.obstacle };
+  // Behind a forwarded SSH port, the other ports are the laptop's own.
+  if (route.host === 'localhost' || isLoopback(route.host)) return undefined;
+  // The login has shown that this port answers, and a connection without a login can get the laptop banned.
+  exposed.delete(route.port);
+  return probe(
+    route.host,
+    [...exposed].toSorted((a, b) => a - b),
+    signal,
+  );
 }
 
 function readersOf<Settings extends SnapshotSettings>(

@@ -13,13 +13,15 @@ import { pausedServices } from '../rebuild/paused-workloads.ts';
 import type { ContextOf, RunComparison } from '../rebuild/task.ts';
 import { mergeRestores } from '../snapshots/checks/comparison/measured-restore.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
+import { describeError } from '../../contract/errors.ts';
+import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { compareReachability } from '../baselines/host/compare-reachability.ts';
 import { listBaselineGaps, measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
-import { describeError } from '../../contract/errors.ts';
 import { platformOf } from './registry.ts';
-import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
-import { compareHost } from './compare-host.ts';
 import { listPagesWithOldAddress } from './old-address.ts';
+import type { WithReaders } from './measuring.ts';
+import { compareServer } from './server/measure/compare-server.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,
@@ -30,6 +32,50 @@ export interface RebuildRows {
   rows: ComparisonRow[];
   uncompared: ComparisonRow['part'][];
   backup_at: string | null;
+}
+
+interface HostRows {
+  rows: ComparisonRow[];
+  uncompared: ComparisonRow['part'][];
+}
+
+const UNMEASURED = {
+  part: 'services',
+  item: 'Server settings and ports',
+  production: 'Unknown',
+  found: 'Not measured',
+} as const;
+
+/** Compares the rebuilt server itself, and which of a system's ports answer from this laptop. */
+async function compareHost(
+  withReaders: WithReaders,
+  request: MeasureRequest,
+  selected: SelectedBaseline,
+  occasion: Occasion,
+): Promise<HostRows> {
+  const { server: expected, reachability } = selected.baseline.measurement;
+  if (expected === undefined && (reachability === undefined || request.site !== 'live'))
+    return { rows: [], uncompared: [] };
+  try {
+    const measured = await withReaders(request.signal, async (readers) => readers.host?.(request));
+    const rows = compareReachability(reachability, measured?.reachability);
+    const found = measured?.server;
+    if (expected === undefined || found === undefined) return { rows, uncompared: [] };
+    const history = selected.history.flatMap(({ server }) => server ?? []);
+    // Every sandbox can provide these lists.
+    const isComplete = [expected, found].every(
+      ({ accounts, packages, units }) => ![accounts, packages, units].includes(null),
+    );
+    return {
+      rows: [...compareServer({ expected, found, history, occasion }), ...rows],
+      uncompared: isComplete ? [] : ['services'],
+    };
+  } catch (thrown) {
+    return {
+      rows: [notCompared(UNMEASURED, `The comparison failed: ${describeError(thrown)}`)],
+      uncompared: ['services'],
+    };
+  }
 }
 
 /** @throws EngineError if the site cannot be read */

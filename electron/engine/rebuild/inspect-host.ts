@@ -3,15 +3,15 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { describeUnacceptedKey } from '../../contract/host-key.ts';
 import type { RebuildFinding } from '../../contract/rebuild.ts';
+import { usesRootlessDocker } from '../../contract/system.ts';
+import { waitAtMost } from '../base/platform/answer-timeout.ts';
+import { adviseOnClock, describeWrongClock, MAX_CLOCK_SKEW_MS } from '../../contract/wrong-clock.ts';
 import { planAddresses } from './addresses.ts';
-import { failed, passed } from './findings.ts';
+import { failed, passed, warning } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
-import { judgeTargetClock } from './judge-target-clock.ts';
 import { offerPackages } from './offer-packages.ts';
-import { usesRootlessDocker } from '../../contract/system.ts';
-import { waitAtMost } from '../base/platform/answer-timeout.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
 import type { CommandResult } from './task.ts';
 
@@ -82,4 +82,13 @@ function explainLogin({ hostKey, refused, isStarted, error }: CommandResult, isR
     ? 'Install sudo on the target and allow it without a password, or log in as root.'
     : 'Log in as root, or as an account with passwordless sudo.';
   return failed('login', text, isRootless ? `${fix} ${ROOTLESS_LOGIN}` : fix);
+}
+
+/** Compares this laptop's clock with that of a rebuild's target. A difference never stops the rebuild. */
+function judgeTargetClock(facts: HostFacts, now: number): RebuildFinding[] {
+  const seconds = facts.text('time');
+  if (!/^\d+$/u.test(seconds)) return [];
+  const clock = { offsetMs: now - Number(seconds) * 1000, host: 'the target' };
+  if (Math.abs(clock.offsetMs) <= MAX_CLOCK_SKEW_MS) return [];
+  return [warning('clock', describeWrongClock(clock), adviseOnClock(clock))];
 }

@@ -1,20 +1,11 @@
 /** What all platforms on a host share. */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { proxiedUrlsOf } from '../../contract/links.ts';
-import type { SiteHandover } from '../../contract/rebuild.ts';
+import { proxiedUrlsOf, type Need, needsOf } from '../../contract/links.ts';
+import type { SiteHandover, PausedJob } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
-import { isPrivate, ownAddresses } from './addresses.ts';
-import { findEndpoint, requestPage } from './health-tasks.ts';
-import { inspectHost } from './inspect-host.ts';
-import { installTasks } from './install-tasks.ts';
-import { probeOldHost } from './old-site.ts';
-import type { HostPlatform, PlatformRebuild } from './platform.ts';
-import type { ContextOf, Runners, SiteMove, TaskContext } from './task.ts';
-import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
-import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { usesRootlessDocker } from '../../contract/system.ts';
 import {
@@ -26,8 +17,61 @@ import {
 } from '../runbooks/system-file/health-check-address.ts';
 import { isLoopback } from '../snapshots/sources/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
-import { markTunnels, startTunnels } from './start-tunnels.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
+import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';
+import { isProvidedBy } from '../snapshots/links/provides.ts';
+import { isPrivate, ownAddresses } from './addresses.ts';
+import { findEndpoint, requestPage } from './health-tasks.ts';
+import { inspectHost } from './inspect-host.ts';
+import { installTasks } from './install-tasks.ts';
+import { probeOldHost } from './old-site.ts';
+import type { HostPlatform, PlatformRebuild } from './platform.ts';
+import type { ContextOf, Runners, SiteMove, TaskContext, TaskResult } from './task.ts';
+import { listKeptFiles } from './kept-files.ts';
+import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
+
+// Starts the paused tunnels and VPNs of a live rebuild: after the cutover, or at the hand-over if another system needs them.
+
+const TIMEOUT_MS = 10 * 60_000;
+
+/** A system that only receives its users through a tunnel, or shares a network with it, starts without it. */
+function listUsedServices({ kind, found_by: foundBy, name, at }: Need): string[] {
+  if (kind === 'proxy' || foundBy === 'network') return [];
+  return 'container' in at ? [name, at.service] : [name];
+}
+
+function listTunnels({ snapshot: get, records, store }: TaskContext): Record<'needed' | 'others', string[]> {
+  const snapshot = get();
+  const tunnels = snapshot.workloads.filter(isPausedTunnel).map(({ name }) => name);
+  if (tunnels.length === 0 || records === null) return { needed: [], others: tunnels };
+  const clients = records.listOtherSystems().flatMap((system) => store.latest(system) ?? []);
+  const needs = clients.flatMap((client) => needsOf(client).filter((need) => isProvidedBy(need, client, snapshot)));
+  const used = needs.flatMap(listUsedServices);
+  return {
+    needed: tunnels.filter((name) => used.includes(name)),
+    others: tunnels.filter((name) => !used.includes(name)),
+  };
+}
+
+function markTunnels(context: TaskContext, paused: readonly PausedJob[]): PausedJob[] {
+  const { others } = listTunnels(context);
+  return paused.map((job) => (others.includes(job.name) ? { ...job, effect: 'tunnel' } : job));
+}
+
+async function startTunnels(context: ContextOf<'start-tunnels'>, paused: readonly PausedJob[]): Promise<TaskResult> {
+  const { args, records, run, print } = context;
+  if (records === null) return {};
+  const { needed, others } = listTunnels(context);
+  const due = args.at === 'cutover' && records.isCutOver() ? [...needed, ...others] : needed;
+  for (const { name, release } of paused.filter((job) => due.includes(job.name))) {
+    const start = async (): Promise<boolean> => (await run({ bytes: Buffer.from(`${release}\n`) }, TIMEOUT_MS)).ok;
+    // The command's output can quote the tunnel's token.
+    if (!(await records.release(name, start)))
+      return { problem: `The tunnel ${name} did not start. To see the cause, run this on the new server: ${release}` };
+    print(`The tunnel ${name} was started.`);
+  }
+  return {};
+}
 
 export function onHost(
   platform: HostPlatform,

@@ -1,20 +1,33 @@
 /** Starts the throwaway host for the systems of one server, and makes sure that a failure on it is not due to the machine. */
+import { existsSync } from 'node:fs';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { lastWords } from '../base/tool/last-words.ts';
-import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { isSameHost } from '../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
+import { formatBytes } from '../../contract/wording.ts';
+import { howToChooseSandbox } from '../../contract/setup-commands.ts';
+import { shellCommand } from '../../contract/quoting.ts';
+import { readChunks } from '../base/files/file-access.ts';
+import { attempt } from '../base/platform/attempt.ts';
+import type { ProgramAnswer } from '../base/tool/start-attached.ts';
+import { ImageStore } from '../snapshots/store/images.ts';
+import { listStoredLayers } from '../snapshots/store/layer-images.ts';
 import type { ConnectToHost } from './connect-to-host.ts';
 import { Machine } from './machine.ts';
 import { findMemoryShortage, FREE_MEMORY, planStorage, storedByServer } from './plan-storage.ts';
 import type { Laptop } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
-import { bootStoredSoftware } from './stored-software.ts';
-import { type HostPlan, type HostSpec, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
-import { formatBytes } from '../../contract/wording.ts';
-import { howToChooseSandbox } from '../../contract/setup-commands.ts';
+import {
+  type HostPlan,
+  type HostSpec,
+  MissingPrerequisiteError,
+  type ThrowawayHost,
+  type HostMount,
+} from './throwaway-host.ts';
+import { START_SERVICES, UNPACK } from './scripts/host-scripts.ts';
 
 export interface SystemHost extends ThrowawayHost {
   connect: ConnectToHost;
@@ -211,4 +224,45 @@ async function findShortage(machine: Machine, host: ThrowawayHost, guests: reado
   const storage = storageOf(machine, guests);
   if (storage.inMemory.length === 0) return null;
   return findMemoryShortage(storage, (await machine.shell(host, FREE_MEMORY)).stdout);
+}
+
+function listBaseLayers(dataDir: string, snapshot: Snapshot): string[] {
+  const { storedPackages = [] } = runtimeFacts(snapshot);
+  const base = new Set(storedPackages.flatMap(({ name, is_base }) => (is_base === true ? name : [])));
+  const layers = attempt(() => listStoredLayers(new ImageStore(dataDir), snapshot)) ?? [];
+  return layers.flatMap(({ kind, name, path }) => (kind === 'package' && base.has(name) ? path : []));
+}
+
+async function* concatenate(paths: readonly string[]): AsyncGenerator<Uint8Array> {
+  for (const path of paths) yield* readChunks(path);
+}
+
+function requireSuccess({ name }: Machine, { status, stdout, stderr }: ProgramAnswer): void {
+  if (status === 0) return;
+  const need = /^needs (.{1,400})/mu.exec(stdout)?.[1]?.replace('HERE', () => name);
+  throw new MissingPrerequisiteError(
+    need ?? `A sandbox on ${name} that boots production's software. Error: ${lastWords(stderr)}.`,
+  );
+}
+
+/**
+ * Boots a throwaway host from the base packages of a server's snapshot. The rebuild's steps add everything else.
+ * @param host It was started with the kind `server`, so it waits for its software.
+ * @throws MissingPrerequisiteError
+ */
+async function bootStoredSoftware(
+  machine: Machine,
+  host: ThrowawayHost,
+  snapshot: Snapshot | undefined,
+  mounts: readonly HostMount[],
+): Promise<void> {
+  const layers = snapshot === undefined ? [] : listBaseLayers(machine.laptop.dataDir, snapshot);
+  if (layers.length === 0 || !layers.every((path) => existsSync(path)))
+    throw new MissingPrerequisiteError("A snapshot with the server's software. Run: blackstart system refresh");
+  const storage = machine.server === null ? 'memory' : 'disk';
+  const archive = { stream: concatenate(layers) };
+  requireSuccess(machine, await machine.feed(host, ['-c', UNPACK, 'sh', storage], archive));
+  // A server can have more folders than fit on a command line.
+  const script = `${shellCommand(['set', '--', 'server', ...mounts.flat()])}\n${START_SERVICES}`;
+  requireSuccess(machine, await machine.feed(host, ['-s'], { bytes: Buffer.from(script) }));
 }

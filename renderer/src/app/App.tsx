@@ -1,12 +1,13 @@
 /** Root component. Renders the current screen, any dialogs above it, and the engine status notices. */
-import { Suspense, useEffect, useMemo, useState, type ComponentType } from 'react';
+import { Suspense, useEffect, useMemo, useState, type ComponentType, Component, type ReactNode } from 'react';
 import type { EngineEvent, RunbookRow } from '../../../electron/contract/methods.ts';
 import { GlyphSprite } from '../components/Glyph.tsx';
 import { useEngineEvents, useEngineState, useQuery, useReloadOnHomeChange } from '../engine-context.ts';
 import { ShortcutProvider, useShortcuts } from '../shortcuts/use-shortcuts.tsx';
-import { Boundary } from './Boundary.tsx';
-import { TopBar, Brand, NetworkBadge, Today } from './TopBar.tsx';
 import { useReloadOnReturn } from '../use-reload-on-return.ts';
+import { PrimaryButton } from '../components/Buttons.tsx';
+import { Notice } from '../components/StatusLabels.tsx';
+import { TopBar, Brand, NetworkBadge, Today } from './TopBar.tsx';
 import type { GreetingHome } from './greeting-home.ts';
 import { NavigationContext } from './navigation.ts';
 import { type NoticeLine, Notices } from './Notices.tsx';
@@ -17,9 +18,10 @@ import { listEntries, partAt } from './entries.ts';
 import { TabsContext } from './EntryTabs.tsx';
 import { openingRoute } from './route-to-work.ts';
 import { entryOf, SCREENS } from './screens.tsx';
-import { SHORTCUTS } from './texts.ts';
+import { SHORTCUTS, FAILED_SCREEN } from './texts.ts';
 import { ImageServerContext } from './ImageServerButton.tsx';
 import { HomeContext } from './home-context.ts';
+import { Page, PageHead } from './Page.tsx';
 
 const KeysOverlay = lazyScreen(async () => (await import('./ShortcutsOverlay.tsx')).ShortcutsOverlay);
 const Palette = lazyScreen(async () => (await import('./CommandPalette.tsx')).CommandPalette);
@@ -50,6 +52,43 @@ function useNotices(): { lines: NoticeLine[]; dismiss(id: number): void } {
 function routeBack(route: Route | null): Route {
   if (route?.screen === 'system') return { ...route, fix: undefined };
   return route?.screen === 'start' ? route.from : (route ?? { screen: 'home' });
+}
+
+interface BoundaryState {
+  why: string | null;
+}
+
+/**
+ * Error boundary. A render error replaces only the affected screen with a notice; the rest of the window keeps working.
+ * React supports error boundaries only as class components. Key it by route so that navigating clears the error.
+ */
+class Boundary extends Component<{ children: ReactNode }, BoundaryState> {
+  override state: BoundaryState = { why: null };
+
+  static getDerivedStateFromError(thrown: unknown): BoundaryState {
+    return { why: thrown instanceof Error ? thrown.message : String(thrown) };
+  }
+
+  override render(): ReactNode {
+    return this.state.why === null ? (
+      this.props.children
+    ) : (
+      <RenderErrorNotice why={this.state.why} onAgain={() => this.setState({ why: null })} />
+    );
+  }
+}
+
+function RenderErrorNotice({ why, onAgain }: { why: string; onAgain(): void }) {
+  return (
+    <Page>
+      <PageHead {...FAILED_SCREEN.head}>
+        <PrimaryButton id="draw-again" label={FAILED_SCREEN.reloadScreen} onPress={onAgain} />
+      </PageHead>
+      <Notice tone="red">
+        <b className="med">{why}</b> {FAILED_SCREEN.advice}
+      </Notice>
+    </Page>
+  );
 }
 
 function Window({ firstHome }: { firstHome: GreetingHome | null }) {

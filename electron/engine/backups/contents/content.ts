@@ -1,11 +1,12 @@
 /** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
+import { z } from 'zod';
 import type { CountedTable, Units } from '../../../contract/prove.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
-import { countCollections } from './count-collections.ts';
-import { countFiles } from './count-files.ts';
-import { countTables, type RestoredQuery } from './count-tables.ts';
+import { type RestoredFiles, type RestoredFile, commonFolder } from '../core/restored-files.ts';
+import { WRITTEN } from '../../databases/core/row-dates.ts';
+import { escapePattern } from '../names/series.ts';
+import { countTables, type RestoredQuery, isScanned, toDisplayName } from './count-tables.ts';
 import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from './sql-dialects.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
 
 export interface RestoredCopy {
   query: RestoredQuery;
@@ -80,9 +81,73 @@ export const POSTGRES_TABLES = sqlContent(POSTGRES);
 export const MYSQL_TABLES = sqlContent(MYSQL);
 export const SQLITE_TABLES = sqlContent(SQLITE);
 
+/** Other date fields may hold appointments, which look recent regardless of the backup's age. */
+const isWritingTime = (field: string): boolean =>
+  /^\w+$/u.test(field) && (WRITTEN.test(field) || /^(?:_id|at|ts|timestamp)$/iu.test(field));
+
+/** Lists the collections of a restored MongoDB with their document counts and latest timestamps. */
+async function countCollections(query: RestoredQuery, onCounted: (table: CountedTable) => void): Promise<void> {
+  const list = async (question: string): Promise<string[]> =>
+    z.array(z.string()).parse(JSON.parse(await query(question)));
+  for (const name of await list('collections')) {
+    const word = /^[\w.-]+$/u.test(name) ? name : JSON.stringify(name);
+    const fields = (await list(`dates ${word}`)).filter(isWritingTime);
+    const named = fields.filter((field) => field !== '_id').filter(isScanned);
+    let newest: CountedTable['newest'] = null;
+    for (const column of named.length > 0 ? named : fields) {
+      const question = `newest ${word} ${column}`;
+      const at = await query(question);
+      if (Date.parse(at) > (newest === null ? 0 : Date.parse(newest.at))) newest = { at, column, query: question };
+    }
+    onCounted({
+      name: toDisplayName(name),
+      rows: Number(await query(`count ${word}`)),
+      query: `count ${word}`,
+      newest,
+    });
+  }
+}
+
 export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'document' }, ({ query }, onCounted) =>
   countCollections(query, onCounted),
 );
+
+/** Above this count, folders are probably per customer or per upload rather than components of the system. */
+const MAX_FOLDERS = 40;
+
+interface CountedFiles {
+  folders: CountedTable[];
+  count: number;
+  bytes: number;
+}
+
+/** Counts restored files by top-level folder. */
+function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
+  const common = commonFolder(files);
+  const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
+  const isWhole = new Set(files.map(topOf)).size > MAX_FOLDERS;
+  const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
+    const path = `${common}${top}`;
+    const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
+    // Skip hidden files to match the query, whose glob does not include them.
+    const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
+    const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
+    return {
+      name: toDisplayName(path.slice(0, -1)) || '.',
+      rows: found.length,
+      query: `count ${pattern}`,
+      newest:
+        newestMs === 0 || newestMs > now
+          ? null
+          : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
+    };
+  });
+  return {
+    folders: folders.filter(({ rows }) => rows > 0),
+    count: files.length,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+  };
+}
 
 export const FILES: Content = {
   units: { group: 'folder', item: 'file' },

@@ -1,11 +1,12 @@
 /**
  * Backup formats that Blackstart detects but cannot open. They are reported with advice and never count as verified.
  */
+import { posix } from 'node:path';
 import { findStoredTables, TABLE_FILE } from '../contents/mariadb/table-files.ts';
 import type { FoundFault } from '../core/fault.ts';
-import type { Marks } from './format.ts';
-import { findWalGFault } from './wal-g.ts';
 import type { BackupLocation } from '../sources/location.ts';
+import { findWalGap, segmentOf } from '../contents/postgres-files/wal-names.ts';
+import type { Marks } from './format.ts';
 import { type CopiedDirectory, MONGODB_DIRECTORY, MYSQL_DIRECTORY } from './copied-directory.ts';
 
 export interface UnopenedKind {
@@ -77,6 +78,20 @@ const PBS_FILE = String.raw`(?:/ns/[^/]+)*${PBS_SNAPSHOT}/[^/]+\.(?:[df]idx|blob
 const LONGHORN_FILE =
   /(?<=\/backupstore)\/volumes\/[\da-f]{2}(?:\/[\da-f]{2}(?:\/.*)?)?$|\/backups\/backup_backup-[\da-f]{16}\.cfg$/u;
 const EACH_STREAM = 'Decompress the full stream and each incremental one, and run for each in order:';
+
+/** A completed backup has a sentinel file, named after its first WAL segment. */
+const FINISHED = /\/base_([0-9A-F]{24})\w*_backup_stop_sentinel\.json$/u;
+
+/** WAL-G backups are not opened, but their file names can show that the latest backup is unrecoverable. */
+async function findWalGFault(at: string, marks: readonly string[], place: BackupLocation): Promise<FoundFault | null> {
+  const first = marks
+    .flatMap((mark) => FINISHED.exec(mark)?.[1] ?? [])
+    .toSorted()
+    .at(-1);
+  if (first === undefined) return null;
+  const segments = (await place.list(`${at}/wal_005`)).flatMap((file) => segmentOf(posix.basename(file.at)) ?? []);
+  return findWalGap(segments, { first, last: first }, true);
+}
 
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
   ofOtherTool(

@@ -6,12 +6,12 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
 import { SQLITE_TABLES } from '../contents/content.ts';
-import { toDisplayName } from '../contents/count-tables.ts';
+import { toDisplayName, type RestoredQuery } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
 import type { BackupContext } from '../core/context.ts';
 import { isAtLeast } from '../core/ladder.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
-import type { RestoredContent } from '../core/restored.ts';
+import { type RestoredContent, QueryFailed, NoSuchFile } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
@@ -24,17 +24,17 @@ import { readCopy } from '../read/read-copy.ts';
 import { InventoryTaker } from '../consistency/inventory-taker.ts';
 import type { Inventory } from '../consistency/inventory.ts';
 import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../tree/node.ts';
+import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-scope.ts';
+import type { ContentOrigin } from '../core/content-origin.ts';
+import { matchesPath } from '../names/selection.ts';
+import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
+import { isNoSuchObject } from '../core/without-values.ts';
 import { askQuery } from './ask-queries.ts';
 import { chooseDatabase } from './choose-database.ts';
 import { countContent } from './count-content.ts';
-import { isSubjectAbsent } from './later-checks.ts';
 import { openParts, type PartOpener } from './open-parts.ts';
 import { tryKey } from './try-key.ts';
-import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-scope.ts';
-import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
-import { matchesPath } from '../names/selection.ts';
-import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
 import { countUnloaded, unloadedContent } from './unloaded-content.ts';
 
 const BLOCK_BYTES = 4096;
@@ -180,6 +180,24 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
   const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
   return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, mainFiles, parts, unproven, ms };
+}
+
+/**
+ * Matches a count of a folder, a collection or a single value. An SQL table that exists but is empty is always a fault.
+ */
+const COUNTS_PRESENCE = /^count |\bWHERE\s+(?:[\w.]|"[^"]*"|`[^`]*`)+\s*=\s*(?:'(?:[^']|'')*'|\d+)[\s;]*$/iu;
+
+/** A backup that predates a check may lack the table or canary that the check queries, and still be valid. */
+async function isSubjectAbsent({ query, number, stdout }: QueryAssertion, ask: RestoredQuery): Promise<boolean> {
+  try {
+    const answer = await ask(query);
+    if (query.startsWith('read ')) return !answer.includes(stdout?.contains ?? '');
+    if (answer === '') return COUNTS_PRESENCE.test(query) && stdout?.equals !== '';
+    return answer === '0' && (number?.min ?? number?.equals ?? 0) > 0 && COUNTS_PRESENCE.test(query);
+  } catch (thrown) {
+    if (thrown instanceof QueryFailed) return thrown instanceof NoSuchFile || isNoSuchObject(thrown);
+    throw thrown;
+  }
 }
 
 async function askQueries(

@@ -14,11 +14,11 @@ import { BACKUP_SECRET, type BackupSpec, specFor } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { findParts, type FoundPart } from '../parts/find-parts.ts';
 import { type BackupNode, closedNode, type PartNode } from '../tree/node.ts';
-import { hasOwnKey, specsOfRepository } from './open-repository.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { MAX_SHARE } from '../parts/role-of-part.ts';
+import { type FoundRepository, listRepository } from '../restore-points/list-repository.ts';
 import { selectAffordable, type StreamedPart, supplyParts } from './supply-parts.ts';
 import { describeDirectory, isDirectoryOfSystem, orUnstarted } from './unstarted-directory.ts';
 
@@ -126,6 +126,29 @@ function listOnly(all: readonly FoundPart[]): PartNode[] {
     const rest = more === 0 ? '' : ` The same applies to ${pluralize(more, 'smaller file', 'smaller files')}.`;
     return closedPart(found, unknown('incidental', why + rest), 'Dump');
   });
+}
+
+// Opens a repository nested in a backup, using the outer backup's key. Each backup series in it becomes a part.
+
+/** A part may use a different key than the outer backup, so a decryption failure is not reported as corruption. */
+const hasOwnKey = (): CheckVerdict =>
+  unknown(
+    'secret-missing',
+    'This part is encrypted with a separate key. Restore the backup, then test the part with that key.',
+  );
+
+/** Returns a spec for the latest backup of each series, or a verdict that explains why there is none. */
+async function specsOfRepository(
+  found: FoundRepository,
+  context: BackupContext,
+  secret: string,
+): Promise<BackupSpec[] | CheckVerdict> {
+  const listed = await listRepository(found, THIS_LAPTOP, { ...context, tracker: undefined }, secret);
+  if (listed.state === 'locked') return hasOwnKey();
+  if (listed.state === 'failed') return listed.result;
+  const stanzas =
+    listed.stanzas.length > 0 ? listed.stanzas : [listed.spec.stanza, ...(listed.known.other_stanzas ?? [])];
+  return stanzas.map((stanza) => ({ ...listed.spec, level: 'restored', stanza }));
 }
 
 async function openPart(part: IdentifiedPart, opener: PartOpener, context: BackupContext): Promise<PartNode> {

@@ -5,15 +5,14 @@ import { posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { DEEPEST, type BackupLocation } from '../sources/location.ts';
+import { DEEPEST, type BackupLocation, type ListedFile } from '../sources/location.ts';
+import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
+import { isPattern, seriesPattern, isDated } from '../names/series.ts';
+import type { BackupSpec } from '../core/spec.ts';
 import { findDatedFolders, findFoldersOfCheck } from './dated-folders.ts';
 import { type JoinedItem, joinFolders } from './join-folders.ts';
-import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
-import { isPattern, seriesPattern } from '../names/series.ts';
 import { listBesidePieces } from './split-file.ts';
-import type { BackupSpec } from '../core/spec.ts';
 import { findAliases } from './duplicates.ts';
-import { findRemoteFolders } from './remote-folders.ts';
 
 export interface FoundRestorePoint extends JoinedItem {
   /** Path relative to the requested location. */
@@ -80,6 +79,34 @@ export async function findRestorePoints(
   const aliases = new Set(named === undefined ? findAliases(copies, place) : []);
   const distinct = copies.filter((copy) => !aliases.has(copy));
   return { at, base, isNamedAlone: named !== undefined, copies: distinct, aliases: [...aliases], unfinished, others };
+}
+
+const ANY_DEPTH = 1000;
+
+/**
+ * Finds the backups of a check with the `folder` engine in a bucket or on a remote.
+ * Returns the dated subfolders of the address, or else the folders that it matches.
+ * @param isOneCopy do not look for dated subfolders
+ */
+async function findRemoteFolders(at: string, place: BackupLocation, isOneCopy: boolean): Promise<ListedFile[]> {
+  const listed = await place.list(at, { depth: ANY_DEPTH });
+  const files = listed.filter((file) => isPattern(at) || file.at.startsWith(`${at}/`));
+  const depth = at.split('/').length;
+  const isSeries = !isOneCopy && !isPattern(at) && !isDated(posix.basename(at));
+  const dated = isSeries ? foldersAt(depth + 1, files).filter((folder) => isDated(posix.basename(folder.at))) : [];
+  return dated.length > 0 ? dated : foldersAt(depth, files);
+}
+
+/** A bucket has no folder times, so a folder is as recent as its latest file. */
+function foldersAt(depth: number, files: readonly ListedFile[]): ListedFile[] {
+  const inside = files.filter(({ at }) => at.split('/').length > depth);
+  const groups = Map.groupBy(inside, ({ at }) => at.split('/', depth).join('/'));
+  const now = Date.now();
+  return [...groups].map(([at, own]) => ({
+    at,
+    size: own.reduce((sum, { size }) => sum + size, 0),
+    mtimeMs: own.reduce((latest, { mtimeMs }) => Math.max(latest, Math.min(mtimeMs, now)), 0),
+  }));
 }
 
 async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {

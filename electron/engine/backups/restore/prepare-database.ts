@@ -3,7 +3,7 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mysqlName, sqlName } from '../../../contract/quoting.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
-import { STAGED } from '../../databases/core/load-target.ts';
+import { STAGED, ALL_COUNTED } from '../../databases/core/load-target.ts';
 import { engineOf } from '../../databases/registry.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -12,11 +12,12 @@ import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { BackupContext } from '../core/context.ts';
 import { hashWithProgress } from '../core/hash-with-progress.ts';
 import { type OwnedDump, WITHOUT_OWNERS } from '../formats/dump-pass.ts';
-import { countScript } from './count-script.ts';
+import { createdEntry, roleScript } from '../formats/postgres-dump/role-script.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
+import type { ServerClient } from '../contents/server-client.ts';
 import type { PreparedInput } from './prepared-input.ts';
 import type { DumpDelivery, Staged, StagedDatabase } from './staged.ts';
 import { writeTar } from './write-tar.ts';
-import { createdEntry, roleScript } from '../formats/postgres-dump/role-script.ts';
 
 /** Captures are size-limited. */
 const MAX_NOTED_ROLES = 25;
@@ -118,4 +119,24 @@ function definerScript({ roles, databases = [] }: OwnedDump): string {
       ...databases.map((name) => `GRANT ${privileges} ON ${mysqlName(name)}.* TO ${account};\n`),
     ])
     .join('');
+}
+
+/**
+ * Generates SQL that compares a loaded database with its backup. It prints one line per table that has too few rows,
+ * followed by an end marker.
+ * @param tables a table with a `part` is counted in the database of that name
+ */
+function countScript(
+  client: ServerClient,
+  tables: readonly Pick<CountedTable, 'name' | 'rows' | 'query' | 'part'>[],
+): string {
+  const lines = [...Map.groupBy(tables, ({ part }) => part)].flatMap(([database, own]) => [
+    ...(database === undefined ? [] : [client.useDatabase(database)]),
+    client.beforeCounting,
+    ...own.map(({ name, rows, query }) => {
+      const label = `${database === undefined ? '' : `${database}.`}${name}`.replace(/['\\\p{Cc}]/gu, '_');
+      return `SELECT '${label}' FROM (SELECT 1) one WHERE (${query}) < ${rows};`;
+    }),
+  ]);
+  return [...lines, `SELECT '${ALL_COUNTED}';`, ''].join('\n');
 }

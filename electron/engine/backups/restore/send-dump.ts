@@ -5,11 +5,11 @@ import { engineOfFormat } from '../../databases/registry.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { DataReceiver } from '../core/data-receiver.ts';
 import { filledDatabases, UNNAMED } from '../core/dump-summary.ts';
-import type { BackupInspection, SentDump } from '../core/inspection.ts';
+import { type BackupInspection, type SentDump, DumpRejected } from '../core/inspection.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import { drain, type DumpFindings, type DumpPass, ExportNeeded, type PassOpener } from '../formats/dump-pass.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { BufferedPass } from './buffered-pass.ts';
+import type { RestoredQuery } from '../contents/count-tables.ts';
 import { askLatestRow } from './latest-row.ts';
 import { LoadedDump } from './loaded-dump.ts';
 import { prepareLoad } from './prepare-database.ts';
@@ -43,6 +43,62 @@ export async function sendDump(transfer: DumpTransfer): Promise<Result> {
     if (!(thrown instanceof OtherDatabase)) throw thrown;
     return sendSelected(transfer, thrown.message);
   });
+}
+
+/** A dump up to this size is verified before anything is sent. */
+const HEAD_BYTES = 4 * 1024 * 1024;
+/** The limit while the definitions, which name the owners and extensions, have not ended. */
+const MAX_HEAD_BYTES = 64 * 1024 * 1024;
+
+/** Reads the start of a dump before the target is touched, and then sends all of it. */
+class BufferedPass {
+  readonly pass: DumpPass;
+  hasEnded = false;
+  readonly #head: Buffer[] = [];
+  #failure: { thrown: unknown } | null = null;
+
+  constructor(pass: DumpPass) {
+    this.pass = pass;
+  }
+
+  async readHead(): Promise<void> {
+    for (let size = 0; !this.hasEnded && size < (this.pass.hasReachedRows() ? HEAD_BYTES : MAX_HEAD_BYTES);) {
+      const next = await this.pass.data.next();
+      if (next.done === true) this.hasEnded = true;
+      else if (next.value.length > 0) {
+        this.#head.push(next.value);
+        size += next.value.length;
+      }
+    }
+  }
+
+  /** @param complaint Extracts the error from the client's output, without row values. */
+  async send(receiver: DataReceiver, query: RestoredQuery, complaint: (printed: string) => string): Promise<void> {
+    const all = this.#all();
+    const explain = async (printed: string): Promise<void> => {
+      const blamed = this.pass.blame(printed);
+      if (blamed === 'dump') throw new DumpRejected(`the server rejected the dump: ${complaint(printed)}`);
+      if (blamed === 'unclear') await drain(all);
+      // A read that the client had requested may have received the error.
+      if (this.#failure !== null) throw this.#failure.thrown;
+    };
+    await receiver.send({ stream: (await this.pass.adapt?.(all, query)) ?? all, explain });
+  }
+
+  /** Does not wait, because the source may be stalled. */
+  close(): void {
+    this.pass.data.return(undefined).catch(() => {});
+  }
+
+  async *#all(): AsyncGenerator<Buffer> {
+    try {
+      yield* this.#head.splice(0);
+      for await (const chunk of this.pass.data) if (chunk.length > 0) yield chunk;
+    } catch (thrown) {
+      this.#failure = { thrown };
+      throw thrown;
+    }
+  }
 }
 
 /** @param database Null for all databases. */

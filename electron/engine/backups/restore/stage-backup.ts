@@ -3,22 +3,18 @@
  * modified.
  */
 import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
 import { isFolder } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
-import { listWholeBackup, type RestoredFiles } from '../core/restored-files.ts';
+import { listWholeBackup, type RestoredFiles, type FileOwner } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
-import { chooseParts, contentOf, type InnerBackup, listParts, needsCheck } from './choose-parts.ts';
-import { FileDelivery } from './file-delivery.ts';
-import { localDestination } from './local-destination.ts';
 import { pathPattern } from '../names/selection.ts';
-import { DumpStaging, stagePlain } from './stage-dump.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
-import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { isNotTheBackupsFault, type CheckVerdict } from '../core/outcome.ts';
 import { judgeNode } from '../judge/judge-node.ts';
@@ -29,6 +25,15 @@ import type { ContentOrigin } from '../core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
 import { kindOfEnding } from '../names/endings.ts';
 import { folderOfInput } from '../core/backup-input.ts';
+import { moveTree } from '../contents/copy-tree.ts';
+import { isRoot } from '../streamed/file-owners.ts';
+import type { ListedPath } from '../transfer/file-listing.ts';
+import { FileTransfer } from '../transfer/file-transfer.ts';
+import { LocalFolder, OWN_ID, planLocalFolder } from '../transfer/local-folder.ts';
+import { chooseParts, contentOf, type InnerBackup, listParts, needsCheck } from './choose-parts.ts';
+import { FileDelivery, type CreateDestination } from './file-delivery.ts';
+import { DumpStaging, stagePlain } from './stage-dump.ts';
+import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends CheckVerdict {
@@ -165,6 +170,32 @@ async function stageLevel(
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
   return node;
 }
+
+const ownerOf = ({ recorded, mode }: ListedPath): FileOwner =>
+  recorded !== undefined && isRoot() ? recorded : { uid: OWN_ID, gid: OWN_ID, mode };
+
+/** The `restore` command stages files on the target's own disk, under their paths in the backup. */
+const localDestination: CreateDestination = ({ folder, isWanted }, context) => {
+  const staging = new LocalFolder(folder);
+  return {
+    start(pass) {
+      const transfer = new FileTransfer(pass, staging, (path, file) => (isWanted(path) ? ownerOf(file) : null));
+      return {
+        transfer,
+        async settle(paths) {
+          await transfer.settle(planLocalFolder(transfer.listing, ownerOf, isWanted), context);
+          return { paths };
+        },
+      };
+    },
+    async takeExtracted(files) {
+      // A pass may have been given up halfway.
+      staging.remove(readdirSync(folder));
+      const extracted = await files.onDisk(files.list.map(({ name }) => name));
+      return { paths: moveTree(extracted, folder, isWanted) };
+    },
+  };
+};
 
 function deliveryOf({ order, context }: Work, way: readonly Level[], folder: string): FileDelivery | null {
   if (order.target.kind !== 'folder') return null;

@@ -1,17 +1,19 @@
 /** Stages the level of a backup that is a database. */
 import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import type { BackupContext } from '../core/context.ts';
 import type { OpenCopy } from '../core/reading.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { tableAskedOf } from '../names/selection.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
+import { pathOfInput, type BackupInput, folderOfInput } from '../core/backup-input.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { ExportNeeded } from '../formats/dump-pass.ts';
+import { copyTree } from '../contents/copy-tree.ts';
+import { readCompressed } from '../layers/read-compressed.ts';
 import { isWholePart } from './choose-parts.ts';
 import { stageDatabase } from './stage-database.ts';
 import type { BackupRestoreRequest, DumpDelivery, StagedContent, StagedDatabase } from './staged.ts';
-import { writePlainCopy } from './write-plain.ts';
-import { pathOfInput } from '../core/backup-input.ts';
-import { EngineError } from '../../../contract/errors.ts';
-import { ExportNeeded } from '../formats/dump-pass.ts';
 import { sendDump } from './send-dump.ts';
 
 interface DumpLevel {
@@ -120,4 +122,16 @@ export class DumpStaging {
     const staged = this.#sent ?? (await stageDatabase({ ...work, format, copy, folder }, this.#table));
     if (staged !== null) this.#at.keep(staged);
   }
+}
+
+/**
+ * Writes a database backup in a form that standard tools accept: decrypted, decompressed, and with any server log
+ * replayed.
+ * @param input an already decrypted file or folder
+ */
+async function writePlainCopy(input: BackupInput, copy: string, context: BackupContext): Promise<void> {
+  const folder = folderOfInput(input);
+  if (folder === null) return void (await readCompressed(input, { unpackTo: copy }, context));
+  mkdirSync(copy, { mode: 0o700 });
+  await copyTree(folder, copy, context.signal);
 }

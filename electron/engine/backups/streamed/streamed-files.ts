@@ -4,21 +4,77 @@ import { dirname, join } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
 import { type Outline, readHead, type RestoredFiles, type StreamedAccess } from '../core/restored-files.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
-import { EntryTree, foldersAround, parentOf, type StreamedFile } from './entry-tree.ts';
 import type { ContentSink, EntryVisitor, FilePass, PassedEntry } from '../core/file-pass.ts';
-import type { FileWriter } from './file-writer.ts';
-import { PassScans } from './pass-scans.ts';
-import { PassDigests } from './pass-digests.ts';
-import { KeptHeads } from './kept-heads.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { predictPart } from '../names/part-names.ts';
 import type { SampledFile } from '../core/file-sample.ts';
+import type { FileScan } from '../core/file-scan.ts';
+import { StreamScan } from '../file-types/run-scan.ts';
+import { ScanSample } from '../file-types/scan-sample.ts';
+import { ContentDigest } from '../core/content-digest.ts';
+import type { BackupContext } from '../core/context.ts';
+import { EntryTree, foldersAround, parentOf, type StreamedFile, plainPath } from './entry-tree.ts';
+import type { FileWriter } from './file-writer.ts';
+import { KeptHeads } from './kept-heads.ts';
 import { KeptFiles } from './kept-files.ts';
 import { beginningBytesOf, LargeParts } from './large-parts.ts';
 import { PassDecompression } from './pass-decompression.ts';
 import { EnoughRead, type FileReader, readAgain } from './read-again.ts';
 
 const bytesOf = (files: readonly StreamedFile[]): number => files.reduce((sum, { stored }) => sum + stored, 0);
+
+/** Runs the checks in `file-types/` while a backup is streamed, to avoid a second pass. */
+class PassScans {
+  readonly results = new Map<string, FileScan>();
+  readonly #sample = new ScanSample();
+  #running: { name: string; scan: StreamScan } | null = null;
+
+  /** Returns the scan to feed the content to, or null if the entry is not scanned. */
+  begin(name: string, { type, size, target }: PassedEntry): StreamScan | null {
+    this.finish();
+    const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
+    if (linked === undefined) this.results.delete(name);
+    else this.results.set(name, linked);
+    if (type !== 'file' || !this.#sample.takes(name, size)) return null;
+    this.#running = { name, scan: new StreamScan(name, size) };
+    return this.#running.scan;
+  }
+
+  /** Call this once all content of the current entry has been received. */
+  finish(): void {
+    if (this.#running !== null) this.results.set(this.#running.name, this.#running.scan.finish());
+    this.#running = null;
+  }
+}
+
+/** Computes the digests of selected files while a backup is streamed, to avoid a second pass. */
+class PassDigests {
+  readonly results = new Map<string, string>();
+  #running: { name: string; digest: ContentDigest } | null = null;
+
+  /** Returns the digest to feed the content to, or null if the entry is not selected. */
+  begin(
+    name: string,
+    { type, size, target }: PassedEntry,
+    { digestsFile, reads }: BackupContext,
+  ): ContentDigest | null {
+    if (digestsFile === undefined) return null;
+    this.finish();
+    const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
+    if (linked === undefined) this.results.delete(name);
+    else this.results.set(name, linked);
+    // The other tests of a shared read have their own samples.
+    if (type !== 'file' || (reads === undefined && !digestsFile(name, size))) return null;
+    this.#running = { name, digest: new ContentDigest(size) };
+    return this.#running.digest;
+  }
+
+  /** Call this once all content of the current entry has been received. */
+  finish(): void {
+    if (this.#running !== null) this.results.set(this.#running.name, this.#running.digest.finish());
+    this.#running = null;
+  }
+}
 
 export class StreamedFiles implements RestoredFiles {
   list: readonly StreamedFile[] = [];

@@ -1,15 +1,26 @@
 /** Evaluates a step's assertions. Exit code 0 alone does not show that a step worked. */
+import { createHash } from 'node:crypto';
+import { createReadStream, type Stats } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import type { Assertion, AssertionResult, QueryAssertion } from '../../../contract/assertion.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Redactor } from '../secrets/redactor.ts';
 import { plainText } from '../tool/terminal-text.ts';
 import type { CapturedText, ToolOutcome } from '../tool/tool.ts';
-import { describeExpectation, describeQuery, type RunAssertion } from '../../../contract/describe-assertion.ts';
-import { durationSeconds } from '../../../contract/scalars.ts';
+import {
+  describeExpectation,
+  describeQuery,
+  type RunAssertion,
+  type FileAssertion,
+} from '../../../contract/describe-assertion.ts';
+import { durationSeconds, sizeBytes } from '../../../contract/scalars.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { errorMessage } from '../../../contract/error-message.ts';
+import { errorCode } from '../platform/attempt.ts';
 import { parseStoredTime } from './stored-time.ts';
-import { judgeFileAssertion } from './judge-file.ts';
 import { judgeJsonAssertion, judgeNumberTest, judgeTextTest } from './judge-text.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
 
@@ -106,4 +117,47 @@ function resultOf(
 function shown(text: string, redactor: Redactor): string {
   const plain = plainText(redactor.text(text));
   return plain.length > SHOWN ? `${plain.slice(0, SHOWN)}… (${plain.length} characters)` : plain;
+}
+
+/**
+ * Evaluates file assertions.
+ * @param folder base for relative paths
+ * @param now Unix time in milliseconds
+ */
+async function judgeFileAssertion(assertion: FileAssertion, folder: string, now: number): Promise<TestVerdict> {
+  const path = resolve(folder, assertion.file);
+  const found = await tryStat(path);
+  if (typeof found === 'string') return fails(found);
+  if (found === null) return assertion.exists === false ? holds('no such file') : fails('no such file');
+  if (assertion.exists === false) return fails(`an existing path, ${found.size} bytes`);
+  const age = Math.round((now - found.mtimeMs) / 1000);
+  if (assertion.min_size !== undefined && found.size < sizeBytes(assertion.min_size))
+    return fails(`${found.size} bytes`);
+  if (assertion.max_age !== undefined && age > durationSeconds(assertion.max_age))
+    return fails(`an age of ${age} s (modified ${found.mtime.toISOString()})`);
+  if (assertion.sha256 === undefined) return holds(`an existing path, ${found.size} bytes`);
+  if (!found.isFile()) return fails('a path that is not a regular file (no SHA-256)');
+  return judgeDigest(path, assertion.sha256);
+}
+
+async function judgeDigest(path: string, expected: string): Promise<TestVerdict> {
+  try {
+    const hash = createHash('sha256');
+    await pipeline(createReadStream(path, { highWaterMark: 1024 * 1024 }), hash);
+    const actual = hash.digest('hex');
+    return { ok: actual === expected.replace(/^sha256:/u, '').toLowerCase(), actual: `SHA-256 ${actual}` };
+  } catch (error) {
+    return fails(`an unreadable file: ${errorMessage(error)}`);
+  }
+}
+
+/** Returns null if the path does not exist, or an error message if that cannot be determined. */
+async function tryStat(path: string): Promise<Stats | string | null> {
+  try {
+    return await stat(path);
+  } catch (error) {
+    const code = errorCode(error);
+    if (code === 'ENOENT' || code === 'ENOTDIR') return null;
+    return `an inaccessible path: ${errorMessage(error)}`;
+  }
 }

@@ -4,16 +4,17 @@ import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts'
 import { detectApplications } from '../../applications/detect.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, matching, notCompared } from '../rows.ts';
+import { countOf } from '../../../contract/wording.ts';
 import { backupRules, isMeasuredAfter } from './backup-rules.ts';
 import { compareAccess, compareMount, comparePipes } from './compare-access.ts';
 import { compareLayer } from './container-layer.ts';
 import { contentRows } from './content-rows.ts';
 import { traceFiles } from './findings.ts';
-import { describeAmount, nameOfItem, titleOfItem } from './labels.ts';
-import { type MeasuredFiles, type MeasuredTree, treesOf } from './measured.ts';
+import { describeAmount, nameOfItem, titleOfItem, listSome } from './labels.ts';
+import { type MeasuredFiles, type MeasuredTree, treesOf, type TreeEntry } from './measured.ts';
 import { rebuildRules } from './rebuild-rules.ts';
 import { TreeIndex } from './tree-index.ts';
-import { reportSurplus } from './surplus.ts';
+import { isWithin, lineageOf } from './paths.ts';
 
 type Entry = MeasuredFiles[number];
 
@@ -60,6 +61,41 @@ function compareEntry(
 function cellsOf(expected: Entry, found: Entry | undefined): Cells {
   const describe = (entry?: Entry): string => (entry?.kind === 'tree' ? describeAmount(entry) : 'Not measured');
   return { part: 'files', item: titleOfItem(expected.item), production: describe(expected), found: describe(found) };
+}
+
+/** A job that never deletes keeps some old files, so only many count, and only if they outnumber production's. */
+const MIN_FILES = 100;
+
+/**
+ * Finds the files that a restore would add to a volume or folder, although production never had them. No side effects.
+ * @param production It was measured after the backup.
+ */
+function reportSurplus(
+  production: TreeIndex,
+  backup: TreeIndex,
+  history: readonly MeasuredTree[],
+  unneeded: readonly string[],
+): ComparisonRow | null {
+  const { item, files, groups, incomplete, host, hidden = [] } = production.tree;
+  const limit = Math.max(MIN_FILES, files);
+  if (backup.tree.files - files < limit || groups.length > 0 || incomplete !== undefined) return null;
+  const startedMs = (backup.tree.backup?.started ?? backup.tree.at) - (host?.lag_ms ?? 0);
+  const mayBeDeletedSince = ({ path }: TreeEntry): boolean => {
+    const folders = ['', ...lineageOf(path)].flatMap((above) => production.get(above) ?? []);
+    return (folders.at(-1)?.ctime ?? Infinity) >= startedMs;
+  };
+  const known = [production, ...history.map((tree) => new TreeIndex(tree))];
+  const ignored = [...unneeded, ...hidden];
+  const surplus = backup.files
+    .filter((file) => !known.some((index) => index.has(file)) && !mayBeDeletedSince(file))
+    .filter(({ path }) => !ignored.some((folder) => isWithin(path, folder)));
+  if (surplus.length < limit) return null;
+  const tops = new Set(surplus.flatMap(({ path }) => path.split('/', 1)));
+  const found = `${countOf(surplus.length, 'file', 'files')} that production lacks (${listSome([...tops].sort())})`;
+  return different(
+    { part: 'files', item: titleOfItem(item), production: describeAmount(production.tree), found },
+    { identity: [item, 'surplus'], effect: 'at-risk', data_item: item },
+  );
 }
 
 function compareTree(

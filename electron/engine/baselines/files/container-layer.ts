@@ -5,11 +5,10 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { claimedType } from '../../backups/file-types/file-types.ts';
 import { foldersAround } from '../../backups/streamed/entry-tree.ts';
-import { type Cells, different } from '../rows.ts';
+import { type Cells, different, notCompared } from '../rows.ts';
 import { describeAmount } from './labels.ts';
 import { FILE_LIMITS, type MeasuredLayer } from './measured.ts';
 import { isDatabaseFile, isRuntimeFile, isWithin } from './paths.ts';
-import { compareConfig } from './container-config.ts';
 
 export interface WrittenFile {
   path: string;
@@ -151,6 +150,35 @@ function findEvidence(files: readonly WrittenFile[], listing: LayerListing): Lay
   const isSettled = (file: WrittenFile): boolean =>
     file.size > 0 && !isFromStartup(file, listing) && listing.now - file.modifiedMs > SETTLED_MS;
   return late.length >= SEVERAL || late.some(isSettled) ? 'age' : null;
+}
+
+const NAMED = 5;
+
+function cellsOf(service: string, paths: readonly string[], found: string): Cells {
+  const more = paths.length > NAMED ? ` and ${paths.length - NAMED} more` : '';
+  const production = `Written after the start: ${paths.slice(0, NAMED).join(', ')}${more}`;
+  return { part: 'files', item: `Config files in the container ${service}`, production, found };
+}
+
+/**
+ * Reports the files that were written to a container's /etc after its start. No side effects.
+ * A container may regenerate its config while it runs, so a file only differs if the rebuilt one has not written it.
+ */
+function compareConfig(
+  { item, service, config = [] }: MeasuredLayer,
+  rebuilt: MeasuredLayer | undefined,
+): ComparisonRow[] {
+  const late = config.filter((file) => file.is_late);
+  const sizes = new Map(rebuilt?.config?.map(({ path, size }) => [path, size]));
+  const unlike = late.filter(({ path, size }) => sizes.get(path) !== size).map(({ path }) => path);
+  const lost = unlike.filter((path) => !sizes.has(path));
+  if (rebuilt !== undefined && lost.length > 0) {
+    const found = `Missing. Mount these files, or add "${item}${posix.dirname(lost[0] ?? '')}" to Exclusions in the system’s settings`;
+    return [different(cellsOf(service, lost, found), { identity: [item, 'config', ...lost], effect: 'at-risk' })];
+  }
+  if (unlike.length === 0) return [];
+  const cells = cellsOf(service, unlike, rebuilt === undefined ? 'Not stored' : 'Written with another size');
+  return [notCompared(cells, 'Manual changes to these files are lost in a rebuild. To keep them, mount the files.')];
 }
 
 /** @param rebuilt The same container after a rebuild, if it has run there. */

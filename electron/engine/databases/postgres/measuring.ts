@@ -8,7 +8,6 @@ import { READ_SESSION } from './connect.ts';
 import { POSTGRES_KEPT } from './packaged.ts';
 import { parseMeasurement } from './parse-measurement.ts';
 import { HELD_BACK, LAUNCH_JOBS } from './server-settings.ts';
-import { TEXT_SAMPLE_QUERY } from './text-sample.ts';
 
 const TABLE_NAME = "concat(nullif(nspname, 'public') || '.', c.relname)";
 const IS_OWN_SCHEMA = "nspname !~ '^(pg_|_timescaledb_|information_schema$)'";
@@ -22,6 +21,21 @@ const FROM_GENERATED_KEY = `from pg_index join pg_attribute on attrelid = indrel
   join pg_sequence on seqrelid = objid
   where indrelid = c.oid and indisprimary and indnatts = 1 and atttypid in ('int2'::regtype, 'int4'::regtype, 'int8'::regtype)
     and seqincrement = 1 and seqcache = 1 and not seqcycle and has_sequence_privilege(seqrelid, 'select') limit 1`;
+
+/** Hashes the text columns of a small table. Other types are printed differently by versions and settings. */
+const MAX_ROWS = 10_000;
+
+/**
+ * An expression for the row `c` of pg_class. Its value is the query for `parseTextSample`, or null if the table has no text.
+ * Only the start of a value is read, so a large one is not fetched.
+ */
+const TEXT_SAMPLE_QUERY = `(select format('select %L || array_to_string((array_agg(distinct h order by h))[1:16], '' '')
+      from (select (''x'' || left(md5(concat(%s)), 8))::bit(32)::bigint as h from only %s limit ${MAX_ROWS + 1}) hashed
+      having count(*) between 1 and ${MAX_ROWS}',
+    hashtext(string_agg(attname, ',' order by attnum)) || ' ', string_agg(format('left(%I, 64)', attname), ',' order by attnum), c.oid::regclass)
+  from (select attname::text, attnum from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped
+    and atttypid in ('text'::regtype, 'varchar'::regtype) and current_setting('server_encoding') = 'UTF8' order by attnum limit 50) texts
+  having count(*) > 0)`;
 
 const LIST_RESTORED = `select to_json(${TABLE_NAME})::text, to_json(c.oid::regclass::text)::text,
   (select coalesce(pg_sequence_last_value(seqrelid), 0) ${FROM_GENERATED_KEY}), to_json(coalesce(${TEXT_SAMPLE_QUERY}, ''))::text

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { h } from 'hastscript';
 import type { ExportedPack } from '../../../contract/audit-pack.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { iso, pluralize } from '../../../contract/wording.ts';
@@ -10,23 +11,28 @@ import type { Paper } from '../../base/document/paper.ts';
 import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import { batchSigner } from '../../reports/signed-pages/paper.ts';
-import { actionItemsPaper, countOpenItems } from './action-items-page.ts';
-import { selectEvidence } from './evidence.ts';
-import { indexPaper, listAbsent, type IndexedEvidence, type PackIndex } from './index-page.ts';
-import { listEvidence } from './list-evidence.ts';
-import { PackFiles } from './pack-files.ts';
-import { createReportAdder } from './add-report.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readOrganisation } from '../recovery-plan/organisation.ts';
-import { listOpenItems } from '../year/open-items.ts';
+import { listOpenItems, type OpenItem } from '../year/open-items.ts';
 import { readSummary } from '../year/read-summary.ts';
 import type { ReportPeriod } from '../year/report-period.ts';
 import { yearCsv } from '../year/year-csv.ts';
-import { summariseYear, yearPaper } from '../year/year-page.ts';
+import { summariseYear, yearPaper, nameSystems } from '../year/year-page.ts';
 import { withYearSources, type YearSources } from '../year/year-sources.ts';
 import { buildRecoveryPlan } from '../recovery-plan/build-plan.ts';
-import { comparisonsPage, findingsPage } from './status-pages.ts';
 import { loadHome } from '../status/collect-home.ts';
+import { statusMark } from '../../base/document/block.ts';
+import { renderTable } from '../../base/document/render-part.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+import { verificationPaper } from '../../keys/register/escrow-documents.ts';
+import { unstartedIncidentPaper } from '../../reports/run-report/html.ts';
+import { restoreTestPaper } from '../../reports/signed-pages/proof-page.ts';
+import { selectEvidence, type Evidence, type EvidenceReport } from './evidence.ts';
+import { indexPaper, listAbsent, type IndexedEvidence, type PackIndex, type Included } from './index-page.ts';
+import { listEvidence } from './list-evidence.ts';
+import { PackFiles } from './pack-files.ts';
+import { comparisonsPage, findingsPage } from './status-pages.ts';
+import { backupCheckPaper } from './backup-check-page.ts';
 
 const VERIFIER = new URL('../../../../build/engine/verifier.html', import.meta.url);
 const VERIFIER_NAME = 'blackstart-verifier.html';
@@ -53,6 +59,52 @@ export async function exportAuditPack(folder: DataFolder, period: ReportPeriod, 
   writeReport(path, zip);
   const fingerprint = keyFingerprint(journal.device.vkey);
   return { path, ...period, files: files.count, size: zip.length, verifier, fingerprint, absent: listAbsent(index) };
+}
+
+const LOST = { reason: 'Its stored copy in the audit log is missing or corrupt.' };
+
+/** Adds the signed report of one piece of evidence to the pack, or says why it has none. */
+function createReportAdder(
+  folder: DataFolder,
+  files: PackFiles,
+  sign: (paper: Paper) => string,
+): (evidence: Evidence) => Included {
+  const { reports, escrow } = folder;
+  const runbooks = folder.library.runbooks();
+  const library = { runbooks: () => runbooks };
+  const render = (report: EvidenceReport): string | { reason: string } => {
+    switch (report.kind) {
+      case 'restore-test':
+        return sign(restoreTestPaper({ library }, report.proof));
+      case 'backup-check': {
+        const paper = backupCheckPaper(folder.journal, report.test, report.entry);
+        return paper === null ? LOST : sign(paper);
+      }
+      case 'incident':
+        return sign(unstartedIncidentPaper(reports.summaryOfIncident(report.id)));
+      case 'verification':
+        return sign(verificationPaper(escrow.host, report.id));
+      case 'run': {
+        const draft = reports.draftOfRun(report.id, report.revision);
+        if (draft !== null) return sign(draft);
+        const { text, unsigned } = reports.fileOfRun(report.id, 'html', report.revision);
+        return unsigned === null ? text : LOST;
+      }
+      case 'none':
+        return { reason: report.reason };
+    }
+  };
+  return ({ section, at, system, result, report }) => {
+    try {
+      const html = render(report);
+      if (typeof html !== 'string') return html;
+      return files.add(files.pathFor(section, `${at.slice(0, 10)} ${result} ${system}`), html);
+    } catch (thrown) {
+      // One corrupt record must not prevent the pack, but a locked key or a failing disk affects every page.
+      if (!(thrown instanceof EngineError) || thrown.code === 'waiting' || thrown.code === 'disk') throw thrown;
+      return LOST;
+    }
+  };
 }
 
 async function collect(draft: PackDraft, sources: YearSources, period: ReportPeriod): Promise<PackIndex> {
@@ -95,6 +147,36 @@ async function addStatus({ files, sign }: PackDraft, { folder, clock }: YearSour
   return [findingsPage(findings), comparisonsPage(systems)]
     .filter((page) => page !== null)
     .map(({ path, paper, about }) => ({ title: paper.title, about, file: files.add(path, sign(paper)) }));
+}
+
+// The pack's list of open action items.
+
+const CSS = '.items{margin-top:1rem} .items p{margin:0;overflow-wrap:anywhere}';
+
+function countOpenItems(items: readonly OpenItem[]): string {
+  const overdue = items.filter(({ overdue_days }) => overdue_days > 0).length;
+  return items.length === 0
+    ? 'No action items were open.'
+    : `${pluralize(items.length, 'open action item', 'open action items')}, ${overdue} overdue.`;
+}
+
+function actionItemsPaper(summary: YearReport, items: readonly OpenItem[]): Paper {
+  const title = `Action items open on ${summary.to}`;
+  const rows = items.map((item) => {
+    const { id, runbook, run, description, action, severity, owner, due, overdue_days, status } = item;
+    const details = [description, action, `${runbook}/${id}${run === null ? '' : `, from run ${run}`}`];
+    return [
+      h('div', [h('p', item.title), ...details.flatMap((text) => (text === null ? [] : h('p.quiet', text)))]),
+      nameSystems(summary, item.system),
+      severity,
+      owner,
+      due,
+      overdue_days > 0 ? statusMark('bad', 'overdue') : status,
+    ];
+  });
+  const head = ['Action item', 'System', 'Severity', 'Owner', 'Due', 'Status'];
+  const table = rows.length === 0 ? [] : [renderTable(head, rows, 'items')];
+  return { title, body: [sheetHeader(title, countOpenItems(items)), ...table], css: CSS };
 }
 
 function addSummaries({ files, sign }: PackDraft, sources: YearSources, summary: YearReport): Document[] {

@@ -1,16 +1,24 @@
 /** Finds a deployment's files, detects their types from their content, and lists the assets they refer to. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { devNull } from 'node:os';
 import { EngineError } from '../../../contract/errors.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { withOverride } from '../../snapshots/compose-file/override-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { parseDocuments, readDeploymentFile } from '../../base/files/foreign-yaml.ts';
+import { parseDocuments, readDeploymentFile, textAt, tryReadDeploymentFile } from '../../base/files/foreign-yaml.ts';
 import { Inventory } from '../../snapshots/inventory/inventory.ts';
-import { isCrontab, readCrontab } from './read-crontab.ts';
 import { isKustomization, KUBERNETES_FILES } from '../../platforms/kubernetes/read/list-assets.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import type { DeploymentDocument, PlatformFiles } from '../../platforms/platform.ts';
+import { PLATFORMS } from '../../platforms/registry.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { runBlocking } from '../../base/tool/run-blocking.ts';
+import { isCrontab, readCrontab } from './read-crontab.ts';
 import {
   addSystem,
   composeFoldersOf,
@@ -19,10 +27,6 @@ import {
   isSystemFileName,
   readSystemFile,
 } from './read-system-file.ts';
-import { chartFolderOf, isChartFolder, isValuesFile, renderChart } from './render-chart.ts';
-import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
-import type { DeploymentDocument, PlatformFiles } from '../../platforms/platform.ts';
-import { PLATFORMS } from '../../platforms/registry.ts';
 
 export interface DeploymentOptions {
   /** The path on the server that corresponds to the first file's folder. */
@@ -42,6 +46,55 @@ interface SortedFiles {
 
 const READERS = Object.values(PLATFORMS).flatMap(({ files }) => files ?? []);
 const KINDS = 'a Compose file, a Kubernetes manifest, a Helm chart, a crontab or a system file';
+
+// Renders a Helm chart with `helm template`, which contacts no cluster.
+
+interface ChartOptions {
+  env: Readonly<Record<string, string | undefined>>;
+  namespace: string | undefined;
+  values: readonly string[];
+  /** The releases that production is known to have. Their names determine those of the objects. */
+  releases: readonly { name: string; chart: string }[];
+}
+
+const CHART_FILE = 'Chart.yaml';
+
+const isChartFolder = (path: string): boolean => isFile(join(path, CHART_FILE));
+const chartFolderOf = (path: string): string => (basename(path) === CHART_FILE ? dirname(path) : path);
+const isValuesFile = (path: string): boolean => /values.*\.ya?ml$/iu.test(basename(path)) && isFile(path);
+
+function renderChart(inventory: Inventory, folder: string, options: ChartOptions): DeploymentDocument[] {
+  const { namespace, values, releases } = options;
+  const unread = (why: string): [] => {
+    inventory.unread.add(`${inventory.nameOf(join(folder, CHART_FILE))}: ${why}.`);
+    return [];
+  };
+  const env = { ...toolEnvironment(options.env, []), KUBECONFIG: devNull };
+  const helm = findProgramPath('helm', env);
+  if (helm === null) return unread('helm is not installed. Install it, or pass the output of "helm template"');
+  const chart = textAt(parseDocuments(tryReadDeploymentFile(join(folder, CHART_FILE)) ?? '').documents[0], 'name');
+  const release = releases.find((one) => one.chart === chart)?.name ?? chart ?? 'release';
+  const flags = [...values.map((file) => `--values=${file}`), ...(namespace ? [`--namespace=${namespace}`] : [])];
+  const request = { env, timeoutMs: 60_000, keepsOutput: true, keepsErrors: true };
+  const { status, stdout, stderr } = runBlocking(
+    [helm, 'template', '--skip-tests', ...flags, '--', release, folder],
+    request,
+  );
+  const { documents, fault } = parseDocuments(stdout);
+  if (status !== 0 || fault !== null) {
+    const said = nonEmptyLines(stderr)
+      .find((line) => line.startsWith('Error: '))
+      ?.slice(7, 300);
+    return unread(`"helm template" failed${said ? ` (${said})` : ''}. Also pass the values file of production`);
+  }
+  const used = values.length === 0 ? 'its default values' : values.map((file) => inventory.nameOf(file)).join(' and ');
+  const advice = values.length === 0 ? ' If production has other values, also pass its values file.' : '';
+  inventory.notes.add(`The chart ${chart ?? folder} was rendered as the release ${release}, with ${used}.${advice}`);
+  for (const path of [folder, ...values]) inventory.addPath(path, undefined, { kind: 'file' });
+  return documents
+    .filter((value) => textAt(value, 'kind') !== undefined)
+    .map((value) => ({ file: folder, value, isRendered: true }));
+}
 
 /** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
 export function readDeployment(

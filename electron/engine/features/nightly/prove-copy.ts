@@ -6,9 +6,8 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts';
 import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
-import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import { withRunbookSecrets, fillCheck, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import { SQLITE } from '../../backups/contents/sql-dialects.ts';
 import { isRecognisedByContent, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
@@ -16,11 +15,14 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
-import { concernsSystem, scopeOf } from '../../backups/core/restore-scope.ts';
-import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
+import { concernsSystem, scopeOf, sharedScopeOf } from '../../backups/core/restore-scope.ts';
+import { hostsOfSystem, SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { type HostStay, isSameHost } from '../../backups/names/host-stays.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { watchProduction } from './watch-production.ts';
+import { BaselineStore } from '../../baselines/store.ts';
+import { findCoverageProbe } from '../../checks/readiness/related-checks.ts';
+import { BackupComparer, type Observer } from '../../snapshots/checks/comparison/backup-comparer.ts';
+import { coversBackup, findOwnBackup, type OwnBackup, backupsOf, listOwnEntries } from './own-backups.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -218,4 +220,47 @@ function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
   const { query, title = query, number } = assertion;
   if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
   return { ...assertion, title: `${title}${LOWERED}`, number: { ...number, min: 1 } };
+}
+
+/**
+ * Lets a restore test outside the checks use the baselines of the systems in its backup.
+ * Returns nothing unless each system that the test is for has a baseline.
+ */
+function watchProduction(
+  folder: DataFolder,
+  own: OwnBackup,
+  request: RestoreTestRequest & { copy: DatedRestorePoint },
+): Observer {
+  if (request.witnesses !== undefined || own.runbook.system?.definition.snapshot === undefined) return {};
+  const all = listOwnEntries(folder).flatMap(({ runbook }) => backupsOf(folder, runbook));
+  const sharing = all.filter(({ check }) => check.at === own.check.at && check.stanza === own.check.stanza);
+  const users = request.scope === undefined ? [own, ...sharing] : [own];
+  const distinct = Map.groupBy(users, ({ runbook, check }) => `${runbook.front.system}/${check.id}`);
+  const madeMs = Date.parse(request.time ?? request.copy.made_at);
+  const watches = [...distinct.values()].flatMap(([user = own]) => watch(folder, user, sharing, madeMs) ?? []);
+  if (watches.length < distinct.size) return {};
+  return {
+    witnesses: watches.map(({ witness }) => witness),
+    digestsFile: (name, size) => [request, ...watches].some((one) => one.digestsFile?.(name, size) === true),
+    async onOpened(content) {
+      await request.onOpened?.(content);
+      for (const { see } of watches) await see(content);
+    },
+  };
+}
+
+function watch(folder: DataFolder, { runbook, check }: OwnBackup, sharing: readonly OwnBackup[], madeMs: number) {
+  const steps = findCoverageProbe(runbook, (block) => fillCheck(block, valuesFor(folder, runbook)));
+  if (steps === undefined) return null;
+  const selected = new BaselineStore(folder.dataDir).around(steps.system, madeMs);
+  const snapshot = new SnapshotCatalog(folder.dataDir).latest(steps.system);
+  if (selected === null || snapshot === null) return null;
+  const others = sharing
+    .filter((other) => other.runbook.front.system !== runbook.front.system)
+    .map((other) => other.check);
+  return new BackupComparer(folder.dataDir, snapshot, selected).watch(
+    check.id,
+    steps,
+    sharedScopeOf(check, runbook, others),
+  );
 }

@@ -23,7 +23,6 @@ import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/op
 import { isEmulatedRun } from '../../data-folder/exercises/due-drills.ts';
 import { loadHome } from '../status/collect-home.ts';
 import { readOrganisation } from '../recovery-plan/organisation.ts';
-import { findOnlyPerson, type RecordedTask } from './only-person.ts';
 import { readPreparation } from '../../recovery/tabletop/scenario/preparation.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { nameKey } from '../../audit-log/people/person-name.ts';
@@ -40,6 +39,28 @@ const SEVERITIES = ['critical', 'high', 'medium', 'low'];
 const MAX_NAMED = { systems: 4, items: 3, places: 2, people: 24 };
 const Operated = z.object({ operator: z.object({ name: z.string() }) });
 const Seated = z.object({ name: z.string(), role: z.string() });
+
+interface RecordedTask {
+  /** Completes the phrase "the only person who has …". */
+  done: string;
+  /** Everyone who has performed the task. */
+  by: readonly string[];
+}
+
+const MAX_TASKS = 3;
+
+/**
+ * Finds tasks that only one person has ever performed, according to the audit log. No side effects.
+ * If several people qualify, returns the one with the most tasks.
+ */
+function findOnlyPerson(tasks: readonly RecordedTask[]): Facts {
+  const alone = tasks.flatMap(({ done, by: [name, ...others] }) =>
+    name !== undefined && others.every((other) => nameKey(other) === nameKey(name)) ? [{ done, name }] : [],
+  );
+  const [most = []] = [...Map.groupBy(alone, ({ name }) => nameKey(name)).values()].sort((a, b) => b.length - a.length);
+  if (most[0] === undefined) return {};
+  return { only_person: most[0].name, only_done: joinWithAnd(most.slice(0, MAX_TASKS).map(({ done }) => done)) };
+}
 
 /** Throws the same errors as `readDataFolder`. */
 export async function readCompany(options: DataFolderOptions, more: GivenFacts = {}): Promise<CompanyView> {

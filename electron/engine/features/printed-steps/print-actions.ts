@@ -3,12 +3,11 @@ import type { Assertion, WaitUntil } from '../../../contract/assertion.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { Capture, StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { isTaskName, type TaskName } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { ActionValues } from './action-values.ts';
-import { toPosixPattern } from './posix-pattern.ts';
 import { unprintable } from './printed-step.ts';
 import type { Procedure } from './procedure.ts';
 import { quote } from './shell-syntax.ts';
-import { isTaskName, type TaskName } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 const ACTION_FUNCTIONS = scriptFile(new URL('./action-functions.sh', import.meta.url));
 
@@ -30,6 +29,32 @@ function requireAllPrinted(rest: Record<string, never>): void {
 }
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+const CLASSES: Readonly<Record<string, string>> = { d: '0-9', w: 'A-Za-z0-9_', s: '[:space:]' };
+const TOKEN = /\[(?:\\.|[^\]\\])*\]|\\.|[(*+?}]\?|./gsu;
+
+function translateToken(token: string): string | null {
+  if (token.startsWith('[')) {
+    const set = token.replace(/\\(.)/gu, (escape, letter: string) => CLASSES[letter] ?? escape);
+    return /\\|^\[\^?\]$/u.test(set) ? null : set;
+  }
+  if (token.startsWith('\\')) {
+    const members = CLASSES[token.slice(1)];
+    if (members !== undefined) return `[${members}]`;
+    return /\w/u.test(token) ? null : token;
+  }
+  const isLazyOrSpecialGroup = token.length === 2 && token.endsWith('?');
+  return isLazyOrSpecialGroup || token === '\n' ? null : token;
+}
+
+/**
+ * Translates the regular expression of an action for bash, which applies it to one line at a time.
+ * Returns null if POSIX has no equivalent.
+ */
+function toPosixPattern(pattern: string): string | null {
+  const tokens = (pattern.match(TOKEN) ?? []).map(translateToken);
+  return tokens.includes(null) ? null : tokens.join('');
+}
 
 function match(pattern: string): string {
   const translated = toPosixPattern(pattern);

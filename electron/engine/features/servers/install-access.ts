@@ -18,8 +18,11 @@ import { type HostAccess, logIn, type SourceFolder } from '../../snapshots/sourc
 import { needsNoKey, type ReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { withInventoryRole } from '../../platforms/kubernetes/read/inventory-role.ts';
 import { accessToCluster } from '../../platforms/kubernetes/read/kubernetes-source.ts';
-import { installRole } from './install-role.ts';
 import { fillerOf } from '../../snapshots/sources/source-request.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { type ClusterAccess, ProductionCluster } from '../../platforms/kubernetes/read/kubectl.ts';
+import { printKubeconfigArgs, type ReadOnlyRole } from '../../platforms/kubernetes/read/read-only-role.ts';
+import { READER } from '../../platforms/kubernetes/read/select-objects.ts';
 
 const INSTALL = scriptFile(new URL('./install-key.sh', import.meta.url));
 const TIMEOUT_MS = 120_000;
@@ -154,4 +157,26 @@ export async function installReadOnlyAccess(folder: DataFolder, request: Install
     }
   }
   return results;
+}
+
+/** Applies the read-only role of a namespace, and writes its kubeconfig. */
+async function installRole(access: ClusterAccess, role: ReadOnlyRole, signal: AbortSignal): Promise<void> {
+  const { namespace, manifest, identity } = role;
+  const kubectl = await ProductionCluster.open(access, signal);
+  const run = async (args: readonly string[], input = ''): Promise<string> => {
+    const { stdout, stderr, problem } = await kubectl.ask(args, input);
+    if (problem === null) return stdout;
+    // kubectl prints the whole Secret if a template fails, so that output is never shown.
+    const cause = args.includes('get') ? 'its token could not be read' : lastWords(stderr);
+    throw new EngineError('refused', `The role could not be installed in ${kubectl.context} (${cause}).`, {
+      hint: 'Use the context of an administrator. To get the manifest instead, remove --install.',
+    });
+  };
+  await run(['apply', '--validate=false', '--filename=-'], manifest);
+  await run([`--namespace=${namespace}`, 'wait', `secret/${READER}`, '--for=jsonpath={.data.token}']);
+  const kubeconfig = await run(printKubeconfigArgs(kubectl, namespace));
+  withDiskErrors('saving the kubeconfig', () => {
+    createPrivateFolder(dirname(identity));
+    writeFileDurably(identity, kubeconfig);
+  });
 }

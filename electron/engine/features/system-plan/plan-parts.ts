@@ -20,11 +20,13 @@ import { FORMATS, repositoryOf } from '../../backups/formats/formats.ts';
 import { asProse, asTitle, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { engineOf, engineOfKind } from '../../databases/registry.ts';
+import { isRemoteLocation } from '../../../contract/repository-address.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import { printOpening } from '../../backups/plan/plan.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
-import { describePointInTime } from './describe-point-in-time.ts';
-import { isRemoteLocation } from '../../../contract/repository-address.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
@@ -215,4 +217,29 @@ export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
     plan.addStep({ ...step, only: part.only, copy, on: place, budget: budgetOf(proof) }, wanted);
     addFollowUp(plan, backup, part, place);
   }
+}
+
+/**
+ * Writes the part of a restore step's text that explains point-in-time recovery, with and without Blackstart.
+ * Returns paragraphs to append, or an empty string if the backup has no WAL archive.
+ */
+function describePointInTime({ backup, evidence }: BackupProof): string {
+  const { engine, source, pattern, cipher } = backup;
+  if (engine === null || !hasWalArchive(engine, source.wal)) return '';
+  const facts = { endpoint: factsOf(evidence).endpoint ?? null, target_time: 'YYYY-MM-DD HH:MM:SS+00' };
+  const commands = printOpening(
+    {
+      at: pattern.replace(/[^/]*\*.*$/su, 'BACKUP'),
+      source,
+      hasPassphrase: cipher !== undefined,
+      way: [{ engine, name: 'BACKUP', isFolder: true, layers: [], cipher, evidence: facts }],
+    },
+    '/var/lib/postgresql/restored',
+  );
+  return [
+    '',
+    'The WAL archive is replayed to its end. To recover to a point in time, start the run with `--time`.',
+    'Without Blackstart, run these commands. BACKUP is the latest base backup before the target time.',
+    commands.map((line) => `    ${escapeTemplate(line.replace(/\p{C}/gu, ' '))}`).join('\n'),
+  ].join('\n\n');
 }

@@ -1,4 +1,5 @@
 /** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
+import { connect } from 'node:net';
 import { describeUnacceptedKey, HostKey } from '../../../contract/host-key.ts';
 import { describeFinding, type RebuildCheck } from '../../../contract/rebuild.ts';
 import type { TargetFinding, TargetDiskSpace, TargetTest } from '../../../contract/place-tests.ts';
@@ -14,14 +15,48 @@ import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-b
 import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { runReadinessChecks, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
-import { testTcpPort, listServers } from './test-tcp-port.ts';
+import { defaultsOf, describeHostMismatch, followHost } from '../../runbooks/system-file/health-check-address.ts';
+import { RefusedLogin } from '../../../contract/host-address.ts';
+import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
 import { checkRebuildTarget } from './check-rebuild-target.ts';
 import { inspectTarget } from './look-at-target.ts';
 import { withTargetAccess } from './place-access.ts';
-import { defaultsOf, describeHostMismatch, followHost } from '../../runbooks/system-file/health-check-address.ts';
-import { RefusedLogin } from '../../../contract/host-address.ts';
 
 type Values = Readonly<Record<string, string>>;
+
+// Tests TCP connectivity to the database servers of a runbook that defines no targets.
+
+const CONNECT_MS = 5000;
+
+/** Lists the servers named in the steps' environment variables. */
+function listServers({ steps }: Runbook, fill: (text: string) => string): { host: string; port: number }[] {
+  const all = steps.flatMap(({ block }) => {
+    const {
+      PGHOST,
+      PGPORT = '5432',
+      MYSQL_HOST,
+      MYSQL_TCP_PORT = '3306',
+    } = ('env' in block ? block.env : undefined) ?? {};
+    const [host, port] = PGHOST === undefined ? [MYSQL_HOST, MYSQL_TCP_PORT] : [PGHOST, PGPORT];
+    return typeof host === 'string' && typeof port === 'string' ? [{ host: fill(host), port: Number(fill(port)) }] : [];
+  });
+  const reachable = all.filter(({ host, port }) => /^[\w.:-]+$/u.test(host) && port > 0 && port < 65_536);
+  return [...new Map(reachable.map((one) => [`${one.host} ${one.port}`, one])).values()];
+}
+
+function testTcpPort({ host, port }: { host: string; port: number }): Promise<TargetTest> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port });
+    const timer = setAnswerTimeout(() => end(false, 'The connection timed out.'), CONNECT_MS);
+    const end = (ok: boolean, words: string): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve({ title: `${host}, port ${port}`, findings: [{ about: 'login', outcome: ok ? 'pass' : 'fail', words }] });
+    };
+    socket.once('connect', () => end(true, 'The port is open. Login was not tested.'));
+    socket.once('error', (error) => end(false, `The connection failed: ${error.message}.`));
+  });
+}
 
 /**
  * @param run Supplies values that are missing from `params`. If it is set and no target depends on `params`, nothing is

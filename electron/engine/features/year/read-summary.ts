@@ -1,7 +1,8 @@
 /** Reads the summary of a period from the audit log. */
 import type { YearReport } from '../../../contract/year.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
+import { listKeyProblems } from '../../keys/register/key-problems.ts';
 import { buildYear } from './build-year.ts';
-import { withKeyGaps } from './key-gaps.ts';
 import { listOpenItems } from './open-items.ts';
 import { readRecordedTests } from './recorded-tests.ts';
 import type { ReportPeriod } from './report-period.ts';
@@ -13,4 +14,16 @@ export function readSummary(sources: YearSources, period: ReportPeriod): YearRep
       due === null || overdue_days === 0 ? [] : { system, title, severity, owner, due, reference: `${runbook}/${id}` },
   );
   return withKeyGaps(buildYear(readRecordedTests(sources), sources.own, period, overdue), sources);
+}
+
+/** Lists the problems that escrowed keys had at the end of a reporting period, as `keys status` showed them then. */
+function withKeyGaps(year: YearReport, { folder, clock }: YearSources): YearReport {
+  const end = Date.parse(year.to) + DAY_MS - 1;
+  const { view } = folder.escrow(end < clock.now() ? end : undefined);
+  const gaps = listKeyProblems(view.keys).map(({ key, text }) => ({
+    kind: 'key' as const,
+    system: key,
+    text: `Key ${key}: ${text}`,
+  }));
+  return { ...year, gaps: [...gaps, ...year.gaps] };
 }

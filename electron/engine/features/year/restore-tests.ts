@@ -1,5 +1,5 @@
 /** Lists the restore tests and backup checks on this laptop, including those that could not run. */
-import { basename } from 'node:path';
+import { basename, sep } from 'node:path';
 import { z } from 'zod';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -10,9 +10,12 @@ import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { fillLastingValues, isUrl } from '../status/filled-runbook.ts';
+import { coversBackup, type OwnBackup } from '../nightly/own-backups.ts';
 import { AUTOMATED } from './testers.ts';
 import { isOfManual, type YearSources } from './year-sources.ts';
-import { createOwnerFinder } from './backup-owners.ts';
 
 const RestoreTestStarted = z.object({
   id: z.string(),
@@ -193,4 +196,39 @@ function selectRestoreChecks(checks: readonly Checked[], sources: YearSources): 
     const isStopped = one.outcome === 'fail' || one.outcome === 'unknown';
     return isStopped && (restores.get(keyOf(one)) ?? findBackupCheck(sources, one) !== undefined);
   });
+}
+
+function listLocations(runbook: Runbook, dataDir: string): OwnBackup[] {
+  const { fill, pathOf } = fillLastingValues(runbook, dataDir);
+  return runbook.checks.flatMap(({ block }) => {
+    if (block.kind !== 'backup') return [];
+    return sourcesOf(block).map((source) => {
+      const filled = fill(source.at);
+      const at = isUrl(filled) ? filled : pathOf(filled).replaceAll(sep, '/');
+      return { runbook, check: { ...block, at } };
+    });
+  });
+}
+
+function restorePointOf(evidence: Evidence): string | null {
+  const { path, snapshot, label } = factsOf(evidence);
+  return path === undefined ? null : JSON.stringify([path, snapshot, label]);
+}
+
+/**
+ * Finds the runbooks that a restore test counts for if it ran before they were saved, as it does in Add system.
+ * A runbook owns a backup if it names its location. Locations change, so it also does if one of its checks has tested
+ * the same restore point.
+ */
+function createOwnerFinder(
+  { own, folder }: YearSources,
+  checks: readonly { runbook: string; evidence: Evidence }[],
+): (proof: BackupProof) => string[] {
+  const locations = own.flatMap((runbook) => listLocations(runbook, folder.dataDir));
+  const checksOf = Map.groupBy(checks, ({ evidence }) => restorePointOf(evidence));
+  checksOf.delete(null);
+  return ({ backup, copy, evidence }) => [
+    ...locations.filter((one) => coversBackup(one, backup, copy)).map(({ runbook }) => runbook.front.id),
+    ...(checksOf.get(restorePointOf(evidence)) ?? []).map(({ runbook }) => runbook),
+  ];
 }

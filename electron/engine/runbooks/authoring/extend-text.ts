@@ -1,12 +1,12 @@
 /** Edits a system file or runbook while preserving the formatting of existing lines. */
+import { isDeepStrictEqual } from 'node:util';
 import { isMap, isNode, isScalar, isSeq, parseDocument, stringify } from 'yaml';
 import { ListedStep } from '../../../contract/listed-step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { expandListed } from '../system-file/rebuild/listed-steps.ts';
 import { type Outline, parseOutline } from '../format/outline.ts';
-import { formatFence, formatYaml } from './runbook-text.ts';
-import { withCommentsOf } from './keep-comments.ts';
 import { splitSshPort } from '../system-file/ssh-ports.ts';
+import { formatFence, formatYaml } from './runbook-text.ts';
 
 const endOfLine = (text: string, at: number): number => text.indexOf('\n', at - 1) + 1;
 
@@ -35,6 +35,34 @@ export function withEntries(given: string, field: string, entries: object): stri
 /** Appends a top-level field, or replaces its value. An undefined value changes nothing. */
 export function withTopField(text: string, field: string, value: unknown): string {
   return value === undefined ? text : replaceField(text, field, () => value);
+}
+
+/** Gives a YAML text new content, and keeps the comments of every entry that remains. */
+function withCommentsOf(old: string, next: string): string {
+  const document = parseDocument(old);
+  merge(document.contents, parseDocument(next).contents);
+  return document.toString({ lineWidth: 0, flowCollectionPadding: /\{ /u.test(old) });
+}
+
+const isSame = (a: unknown, b: unknown): boolean => isNode(a) && isNode(b) && isDeepStrictEqual(a.toJSON(), b.toJSON());
+
+/** Changes a collection in place. Returns the node that takes the place of `old`. */
+function merge(old: unknown, next: unknown): unknown {
+  if (isSame(old, next)) return old;
+  if (isMap(old) && isMap(next)) {
+    const added = next.items.filter(({ key }) => !old.has(key));
+    old.items = old.items.filter(({ key }) => next.has(key));
+    for (const pair of old.items) pair.value = merge(pair.value, next.get(pair.key, true));
+    old.items.push(...added);
+    return old;
+  }
+  if (isSeq(old) && isSeq(next)) {
+    old.items = next.items.map((item) => old.items.find((other) => isSame(other, item)) ?? item);
+    return old;
+  }
+  return isNode(old) && isNode(next)
+    ? Object.assign(next, { comment: old.comment, commentBefore: old.commentBefore })
+    : next;
 }
 
 /** @param change Receives the current value. If it returns undefined, the field is removed. */

@@ -8,9 +8,9 @@ import type { LintFinding } from '../../../contract/runbook.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { destructiveEffectOfLine } from '../format/commands.ts';
 import { lintRunbook } from '../format/lint.ts';
-import { correctCommand } from './correct-command.ts';
-import { StepDrafter, type DraftStep } from './draft-steps.ts';
 import { isRunbookText } from '../own-runbooks/needs-import.ts';
+import { nullIfTooDeep } from '../../base/files/nesting.ts';
+import { StepDrafter, type DraftStep } from './draft-steps.ts';
 import { readSource } from './read-source.ts';
 import {
   escapeMarkdown,
@@ -23,7 +23,6 @@ import {
   type Author,
 } from './runbook-text.ts';
 import { wordSet, tooDeepToImport } from './source.ts';
-import { nullIfTooDeep } from '../../base/files/nesting.ts';
 
 export interface ImportedRunbook {
   id: string;
@@ -119,6 +118,39 @@ function formatDraft(
 /** Removes the target, because the draft is linted without its system file. */
 function withoutPlace(fields: DraftStep['fields']): DraftStep['fields'] {
   return fields?.on === undefined ? fields : { ...fields, on: undefined, cwd: '/' };
+}
+
+/**
+ * Suggests corrected commands for lint rules that have a known fix. A suggestion is shown next to the step and never
+ * applied automatically.
+ */
+const CORRECTIONS: Readonly<Record<string, (command: string) => string>> = {
+  'psql-on-error-stop': (text) => text.replace(/\bpsql(?=\s|$)/u, 'psql -v ON_ERROR_STOP=1'),
+  'psql-several-statements': (text) =>
+    text.replace(/(?:-c|--command)[ =](["'])(.*?)\1(?=\s|$)/su, (_all, quote: string, sql: string) =>
+      (sql.trim().match(/(?:'[^']*'|[^;])+/gu) ?? []).map((one) => `-c ${quote}${one.trim()}${quote}`).join(' '),
+    ),
+  'psql-in-pod': (text) => text.replace(/\bpsql(?=\s|$)/u, 'psql -U <account> -d <database>'),
+  'tty-flag': (text) => text.replace(/ (?:-it|-ti|-i -t|-t|--tty(?:=true)?)(?=\s)/u, ' -i'),
+  'velero-wait': (text) => text.replace(/restore create|create restore/u, '$& --wait'),
+  'velero-from-backup': (text) => text.replace(/--from-backup[ =](?:\$\([^)]*\)|\S)+/u, '--from-schedule <schedule>'),
+  'pgbackrest-target': (text) =>
+    text
+      .replace('--target-time', text.includes('--type') ? '--target' : '--type=time --target')
+      .replace(/ ?(?:UTC|GMT)\b/u, '+00'),
+  'rds-engine': (text) => text.replace(/restore-db-\S+/u, '$& --engine <engine>'),
+  'kubectl-namespace': (text) => text.replace(/\bkubectl /u, '$&-n <namespace> '),
+  'rollout-undo-revision': (text) => text.replace('rollout undo', '$& --to-revision=<revision>'),
+  'follow-without-timeout': (text) =>
+    text.replace(/(\b(?:logs|tail|journalctl)\b.*?) (?:-[fF]|--follow)(?=\s|$)/u, '$1'),
+  'moving-tag': (text) => text.replace(':latest', '@sha256:<digest>'),
+  'git-pull': (text) => text.replace(/^git pull\b.*/mu, 'git fetch && git checkout <commit>'),
+};
+
+/** Returns the corrected command, or null if none of the rules has a correction for it. */
+function correctCommand(command: string, rules: readonly string[]): string | null {
+  const corrected = [...new Set(rules)].reduce((text, rule) => CORRECTIONS[rule]?.(text) ?? text, command);
+  return corrected === command ? null : corrected;
 }
 
 /** Adds lint findings to each step. A command that causes a lint error becomes a manual step. */

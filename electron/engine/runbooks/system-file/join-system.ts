@@ -4,21 +4,23 @@
  */
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
-import type { LintFinding, Runbook, Step } from '../../../contract/runbook.ts';
+import type { LintFinding, Runbook, Step, InheritedSystem } from '../../../contract/runbook.ts';
 import { isRebuild, type StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator } from '../format/draft.ts';
+import type { Target, SystemFile } from '../../../contract/system.ts';
+import { databaseOf } from '../../databases/registry.ts';
 import { deriveChecks } from './derived-checks.ts';
 import { TargetError } from './targets/target-behaviour.ts';
 import type { System } from './system.ts';
 import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
-import { listTargetFiles } from './target-files.ts';
 import { digestProcedure } from './procedure-digest.ts';
 import { defaultsOf } from './health-check-address.ts';
 import { expectsContent, isHealthCheckStep, withOwnPage } from './health-check.ts';
+import { ownPathOf } from './rebuild/data-of-target.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
@@ -152,4 +154,29 @@ export class SystemJoiner {
       return null;
     }
   }
+}
+
+type Places = Readonly<Record<string, Target | 'temporary' | 'none'>>;
+
+/**
+ * Lists the local files that a system's targets refer to.
+ * Returns the paths as written, with templates unexpanded.
+ */
+function listTargetFiles({ places = {}, rehearsal }: SystemFile): InheritedSystem['files'] {
+  const all = [places, { ...places, ...rehearsal?.places }].flatMap((named: Places) =>
+    Object.values(named).flatMap((place) => (typeof place === 'object' && isOnLaptop(place, named) ? [place] : [])),
+  );
+  const distinct = (paths: (string | undefined)[]): string[] => [...new Set(paths.flatMap((path) => path ?? []))];
+  return { keys: distinct(all.map(keyFileOf)), live: distinct(all.map(ownPathOf)) };
+}
+
+function isOnLaptop(place: Exclude<Target, 'laptop'>, places: Places): boolean {
+  return !('on' in place) || place.on === undefined || (places[place.on] ?? place.on) === 'laptop';
+}
+
+function keyFileOf(place: Exclude<Target, 'laptop'>): string | undefined {
+  if ('ssh' in place) return place.identity;
+  if ('kubernetes' in place) return place.kubeconfig;
+  if ('aws' in place) return place.credentials;
+  return databaseOf(place)?.target.options;
 }

@@ -5,6 +5,8 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
+import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
+import { isLoopback } from '../../runbooks/system-file/site-of.ts';
 import {
   addressOf,
   type HostAccess,
@@ -25,8 +27,6 @@ import {
   type Subject,
   subjectDigest,
 } from './script/read-script.ts';
-import { setAnswerTimeout } from '../../base/platform/answer-timeout.ts';
-import { isRateLimited, LIMIT_PERIOD_MS, recordLogin } from './login-limit.ts';
 
 export interface RequestLimits {
   maxBytes?: number;
@@ -47,6 +47,24 @@ const SESSION_BYTES = 512 * 1024 ** 2;
 const LOGIN_LINES = 1_000;
 /** A script of protocol 1 greets with a digest of its code in place of the protocol number. */
 const PROTOCOL_1 = /^[0-9a-f]{16}$/u;
+
+// Recognises a firewall that limits new SSH connections. `ufw limit` refuses the sixth within 30 seconds.
+
+/** Each refused attempt counts too, so only silence ends the limit. */
+const LIMIT_PERIOD_MS = 31_000;
+
+const lastLogins = new Map<string, number>();
+
+function recordLogin(address: string): void {
+  lastLogins.set(address, performance.now());
+}
+
+/** A host that has just accepted a login is unlikely to be down. */
+function isRateLimited(address: string, stderr: string): boolean {
+  const host = /connect to host (\S+) port \d+: Connection refused/u.exec(stderr)?.[1];
+  const isRecent = performance.now() - (lastLogins.get(address) ?? -Infinity) < LIMIT_PERIOD_MS;
+  return host !== undefined && !isLoopback(host) && isRecent;
+}
 
 export class ProductionHost {
   readonly address: string;

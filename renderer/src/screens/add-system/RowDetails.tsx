@@ -3,14 +3,15 @@ import type { Ref } from 'react';
 import { describeCopy, NOT_PART_OF_SYSTEM } from '../../../../electron/contract/add-system.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Card } from '../../components/Card.tsx';
-import { memberOf } from '../../components/Fields.tsx';
+import { memberOf, TextField } from '../../components/Fields.tsx';
 import { Table } from '../../components/Table.tsx';
+import { templateValueOf } from '../../../../electron/contract/adopted-example.ts';
+import { Notice } from '../../components/StatusLabels.tsx';
 import { DataCard } from './DataCard.tsx';
 import type { DataAction, FormProps } from './form-props.ts';
 import type { TokenField } from './HealthCheckFields.tsx';
 import { SettingsCard } from './SettingsCard.tsx';
-import { ROWS, SECRETS, SERVICES } from './texts.ts';
-import { TemplateCard } from './TemplateCard.tsx';
+import { ROWS, SECRETS, SERVICES, TEMPLATE } from './texts.ts';
 
 interface Props extends FormProps {
   kubeconfig: string;
@@ -102,5 +103,36 @@ function SecretsCard({ proposal }: Pick<FormProps, 'proposal'>) {
         )}
       </div>
     </section>
+  );
+}
+
+/** The example that a system adopts: what becomes of its runbooks, and its parameters. */
+function TemplateCard({ proposal: { template }, settings, edit }: FormProps) {
+  if (template === undefined) return null;
+  const { template_values: answers } = settings;
+  return (
+    <Card title={TEMPLATE.title(template.title)}>
+      <div className="body stack loose">
+        {template.problem !== null && <Notice tone="amber">{template.problem}</Notice>}
+        <div className="stack tight">
+          {template.runbooks.map((line) => (
+            <p key={line} className="s13 t2 anywhere">
+              {line}
+            </p>
+          ))}
+        </div>
+        {template.values.map((value) => (
+          <TextField
+            key={value.name}
+            label={TEMPLATE.value(value)}
+            mono
+            required={!value.is_optional}
+            suggestions={value.found}
+            value={templateValueOf(value, answers)}
+            onChange={(text) => edit({ ...settings, template_values: { ...answers, [value.name]: text } })}
+          />
+        ))}
+      </div>
+    </Card>
   );
 }

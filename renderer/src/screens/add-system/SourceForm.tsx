@@ -1,26 +1,35 @@
 /** Asks what to scan, and for the host key and the project where a scan needs them. */
 import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import { type ScanRequest, SOURCE_LABELS } from '../../../../electron/contract/add-system.ts';
+import { type ScanRequest, SOURCE_LABELS, type RootBackup } from '../../../../electron/contract/add-system.ts';
 import { type HostKey, hostKeyAdvice } from '../../../../electron/contract/host-key.ts';
 import { PageHead } from '../../app/Page.tsx';
 import type { ScreenParams } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { CopyPublicKey } from '../../components/CopyPublicKey.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { CheckField, memberOf, RadioField, SelectField, TextField } from '../../components/Fields.tsx';
+import {
+  CheckField,
+  memberOf,
+  RadioField,
+  SelectField,
+  TextField,
+  PassphraseField,
+  usePassphrase,
+} from '../../components/Fields.tsx';
 import { firstMissing, FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { HOST_KEY } from '../run/questions/texts.ts';
-import { ClusterFields } from './ClusterFields.tsx';
-import { RootBackupFields, useRootBackup } from './RootBackupFields.tsx';
-import { SOURCE, TEMPLATE } from './texts.ts';
-import { WorkLine } from './WorkLine.tsx';
 import { Example } from '../../../../electron/contract/demo.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
+import { parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
+import { ClusterFields } from './ClusterFields.tsx';
+import { SOURCE, TEMPLATE, DATA, ROOT_BACKUP } from './texts.ts';
+import { WorkLine } from './WorkLine.tsx';
+import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 
 interface Props {
   view: AddView;
@@ -37,6 +46,41 @@ const EMPTY_REQUEST: ScanRequest = {
   sudo: false,
   kubeconfig: '',
 };
+
+// Asks for the backup of a lost server's root.
+
+const given = (text: string): string | undefined => text.trim() || undefined;
+
+function useRootBackup() {
+  const location = useBackupLocation();
+  const passphrase = usePassphrase();
+  const { form, field } = useForm({ time: '', series: '', keyFile: '', sandbox: '' });
+  const time = form.time.trim() === '' ? null : parseRecoveryTime(form.time, null);
+  const root: RootBackup = {
+    source: { ...location.source, stanza: given(form.series), key_file: given(form.keyFile) },
+    time: time !== null && 'at' in time ? new Date(time.at).toISOString() : undefined,
+    sandbox: given(form.sandbox),
+  };
+  return { root, isTimeValid: time === null || 'at' in time, location, passphrase, field };
+}
+
+function RootBackupFields({ location, passphrase, field }: ReturnType<typeof useRootBackup>) {
+  return (
+    <>
+      <BackupLocation location={location} hint={ROOT_BACKUP.hint} autoFocus required />
+      <PassphraseField label={ROOT_BACKUP.passphrase} {...passphrase.field} />
+      <details className="folded">
+        <summary>{SOURCE.more}</summary>
+        <div className="stack loose">
+          <TextField {...ROOT_BACKUP.time} {...field('time')} />
+          <TextField {...ROOT_BACKUP.series} mono {...field('series')} />
+          <PathField label={DATA.keyFile} {...field('keyFile')} />
+          <TextField {...ROOT_BACKUP.sandbox} mono {...field('sandbox')} />
+        </div>
+      </details>
+    </>
+  );
+}
 
 export function SourceForm({ route, view, onStarted }: Props & { route: ScreenParams['add-system'] }) {
   const {

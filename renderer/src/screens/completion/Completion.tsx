@@ -1,24 +1,33 @@
 /** The end of every recovery and rehearsal, for one system or many. It shows the result, and judges nothing itself. */
-import { Fragment, type ReactNode } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
-import type { ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
+import {
+  type ReturnToNormal,
+  describePreparation,
+  type NormalItem,
+} from '../../../../electron/contract/return-to-normal.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
+import { Notice, StatusIcon } from '../../components/StatusLabels.tsx';
 import { systemName } from '../../wording.ts';
 import { RunComparison } from '../comparison/RunComparison.tsx';
 import { KeptItems } from '../run/rebuild/Handover.tsx';
 import { RehearsalFacts } from '../run/rebuild/RehearsalFacts.tsx';
 import { ServicesLeftRunning } from '../run/ServicesLeftRunning.tsx';
-import { Figures } from './Figures.tsx';
-import { NormalList } from './NormalList.tsx';
-import { OpenActionItems } from './OpenActionItems.tsx';
-import { END, FIGURES, NORMAL } from './texts.ts';
 import { KEPT_TEXTS } from '../../../../electron/contract/rebuild.ts';
 import { findingsFor } from '../../../../electron/contract/findings.ts';
 import { Card } from '../../components/Card.tsx';
 import { FindingList } from '../../components/FindingList.tsx';
+import { describeProgress } from '../../../../electron/contract/home.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { useCall } from '../../engine-context.ts';
+import { NightlyDialog } from '../laptop/NightlyDialog.tsx';
+import { Figures } from './Figures.tsx';
+import { OpenActionItems } from './OpenActionItems.tsx';
+import { END, FIGURES, NORMAL, ITEM_LABELS } from './texts.ts';
+import { NormalItemDialog, type NormalListProps } from './NormalItemDialog.tsx';
 import './completion.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
@@ -96,5 +105,51 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
       ))}
       <p className="s12 t3">{FIGURES.objectives}</p>
     </div>
+  );
+}
+
+/** The list "Return to normal", with a button for each item. */
+function NormalList(props: NormalListProps) {
+  const { list } = props;
+  const [opened, setOpened] = useState<NormalItem | null>(null);
+  const test = useCall('normal.verify', { incident: list.incident }, () => undefined);
+  const { preparation = [] } = list;
+  const close = (): void => setOpened(null);
+  const row = (item: NormalItem) => {
+    const due = item.state === 'done' ? null : item.kind;
+    const isBusy = due === 'backup' && test.busy;
+    const button = isBusy ? NORMAL.testing : NORMAL.button(item);
+    const label = NORMAL.buttonFor(button, item.title);
+    return (
+      <li key={item.id}>
+        <StatusIcon state={ITEM_LABELS[item.is_manual ? 'manual' : item.state]} />
+        <span className={due === null ? 't2 anywhere' : 'med anywhere'}>{item.title}</span>
+        <span className="t2">{item.detail}</span>
+        {due === 'kit' ? (
+          <Button label={label} to={{ screen: 'kit' }}>
+            {button}
+          </Button>
+        ) : (
+          <Button label={label} disabled={isBusy} onPress={due === 'backup' ? test.run : () => setOpened(item)}>
+            {button}
+          </Button>
+        )}
+      </li>
+    );
+  };
+  return (
+    <>
+      <Card title={describeProgress(list)} label={NORMAL.title}>
+        <ul className="normal-items">{list.items.map(row)}</ul>
+        <ErrorMessage error={test.error} />
+      </Card>
+      {preparation.length > 0 && (
+        <Card title={describePreparation(preparation)} label={NORMAL.preparation}>
+          <ul className="normal-items">{preparation.map(row)}</ul>
+        </Card>
+      )}
+      {opened?.kind === 'nightly' && <NightlyDialog onClose={close} />}
+      {opened !== null && opened.kind !== 'nightly' && <NormalItemDialog {...props} item={opened} onClose={close} />}
+    </>
   );
 }

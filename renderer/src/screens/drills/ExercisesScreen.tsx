@@ -1,20 +1,23 @@
 /** The Exercises screen: tabletop planning, the exercise schedule, runbooks to practise and past results. */
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
-import type { TriggeredExercise, ScheduledExercise } from '../../../../electron/contract/drill.ts';
+import type { TriggeredExercise, ScheduledExercise, DrillResult } from '../../../../electron/contract/drill.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { formatShortDay, formatEvery } from '../../wording.ts';
-import { Results } from './Results.tsx';
-import './drills.css';
-import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays } from './texts.ts';
+import { formatShortDay, formatEvery, systemName } from '../../wording.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { movesDueDate } from '../../../../electron/contract/tabletop/result.ts';
+import { Card } from '../../components/Card.tsx';
+import { OUTCOME_LABELS } from '../reports/texts.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { startDemo } from '../home/first-steps.ts';
+import { Results } from './Results.tsx';
+import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays, RESULTS, TABLETOPS, PRACTISE } from './texts.ts';
 import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
-import { EarlierTabletops } from './EarlierTabletops.tsx';
-import { Practise } from './Practise.tsx';
+import './drills.css';
 
 type Exercise = ScheduledExercise | TriggeredExercise;
 
@@ -154,5 +157,86 @@ export function ExercisesScreen() {
       <Results results={result.results.filter(({ mode }) => mode !== 'live')} now={now} />
       {result.drills.length === 0 && <p className="s13 t3 gap-top">{EXERCISES.howToPlan}</p>}
     </Page>
+  );
+}
+
+/** Lists past tabletop exercises with their results and open action items. */
+function EarlierTabletops({ results, now }: { results: readonly DrillResult[]; now: number }) {
+  const plan = useQuery('finding.plan', {});
+  useReloadOnHomeChange(plan);
+  return (
+    <Card className="scroll-x" title={TABLETOPS.title}>
+      <Table className="tabletops" columns={TABLETOPS.columns}>
+        {results.map(({ run, at, tabletop }) => {
+          if (run === null || tabletop === undefined) return null;
+          const items = plan.result?.findings.filter((item) => item.run === run);
+          return (
+            <tr key={run}>
+              <td className="nw tn">{formatShortDay(at, now)}</td>
+              <td>{tabletop.title}</td>
+              <td>
+                <StatusWord state={OUTCOME_LABELS[tabletop.outcome]} />
+                <div className="sub wrap">{TABLETOPS.why(tabletop.summary, movesDueDate(tabletop.outcome))}</div>
+              </td>
+              <td className="nw">
+                {items !== undefined && TABLETOPS.toDo(items.filter(({ closed }) => !closed).length, items.length)}
+              </td>
+              <td className="num">
+                <Button look="quiet" label={RESULTS.reportOf(tabletop.title)} to={{ screen: 'report', run }}>
+                  {RESULTS.report}
+                </Button>
+              </td>
+            </tr>
+          );
+        })}
+      </Table>
+    </Card>
+  );
+}
+
+/** Lists what can be practised outside the schedule: the user's runbooks and the demo. */
+function Practise() {
+  const navigation = useNavigation();
+  const own = (useQuery('runbook.list', {}).result?.runbooks ?? []).filter(
+    ({ id, error, example }) => error === null && example !== true && id !== DEMO_ID,
+  );
+  return (
+    <Card title={PRACTISE.title}>
+      <ul className="body practise">
+        {own.map(({ id, title, system }) => (
+          <li key={id}>
+            <span className="grow">
+              <b className="med">{systemName(system)}</b> <span className="t2">{title}</span>
+            </span>
+            <Button
+              label={PRACTISE.rehearseNamed(title)}
+              onPress={() => navigation.start({ runbook: id, mode: 'rehearsal' })}
+            >
+              {PRACTISE.rehearse}
+            </Button>
+            <Button
+              label={PRACTISE.talkNamed(title)}
+              onPress={() => navigation.start({ runbook: id, mode: 'tabletop' })}
+            >
+              {PRACTISE.talk}
+            </Button>
+          </li>
+        ))}
+        <li>
+          <span className="grow">
+            <b className="med">{PRACTISE.demo}</b> <span className="t2">{PRACTISE.aboutDemo}</span>
+          </span>
+          <Button onPress={() => startDemo(navigation)}>{PRACTISE.startDemo}</Button>
+        </li>
+        <li>
+          <span className="grow">
+            <b className="med">{PRACTISE.examples}</b> <span className="t2">{PRACTISE.aboutExamples}</span>
+          </span>
+          <Button onPress={() => navigation.start({ runbook: null, mode: 'tabletop' })}>
+            {PRACTISE.chooseExample}
+          </Button>
+        </li>
+      </ul>
+    </Card>
   );
 }

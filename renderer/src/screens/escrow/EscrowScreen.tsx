@@ -1,26 +1,27 @@
 /** The Keys screen, which shows whether the escrowed keys decrypt the retained backups. */
+import { useState } from 'react';
 import { LoadingPage, Page } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { listShortcuts, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { useState } from 'react';
-import type { EscrowKeyView, EscrowView } from '../../../../electron/contract/escrow-register.ts';
+import type { EscrowKeyView, EscrowView, KeyVersionView } from '../../../../electron/contract/escrow-register.ts';
 import { SNAPSHOT_ESCROW } from '../../../../electron/contract/snapshot.ts';
-import { toSentence } from '../../../../electron/contract/wording.ts';
+import { toSentence, formatBytes, capitalize } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
+import { Card } from '../../components/Card.tsx';
+import { useNow } from '../../use-now.ts';
 import { Custodians } from './Custodians.tsx';
 import { DueList, History } from './History.tsx';
-import { KeyService } from './KeyService.tsx';
 import { CoverageMatrix } from './CoverageMatrix.tsx';
 import { findPlainSheets, VerifySheetButton } from './sheet/VerifySheetButton.tsx';
 import { useShareGuard } from './share-guard.ts';
 import { RefusedShare } from './RefusedShare.tsx';
-import { ESCROW, KEY_LABELS } from './texts.ts';
+import { ESCROW, KEY_LABELS, KEY_SERVICE } from './texts.ts';
 import { useEscrow, type EscrowQuery, openCeremony } from './use-escrow.ts';
-import './escrow.css';
 import { EscrowDialogs, type EscrowDialog } from './EscrowDialogs.tsx';
 import { EscrowHead } from './EscrowHead.tsx';
+import './escrow.css';
 
 export function EscrowScreen({ route: { id } }: ScreenProps<'escrow'>) {
   const escrow = useEscrow();
@@ -183,5 +184,33 @@ function KeyChoice({
         })}
       </nav>
     </div>
+  );
+}
+
+/** Shows the metadata of a KMS-wrapped key and explains that it cannot be verified offline. */
+function KeyService({ version }: { version: KeyVersionView }) {
+  const now = useNow();
+  const { kms } = version;
+  if (kms === null) return null;
+  return (
+    <Card title={KEY_SERVICE.title(version.version)} label={KEY_SERVICE.label(version.version)}>
+      <div className="body stack">
+        <Notice tone="amber" shape="unknown">
+          <b className="med">{KEY_SERVICE.notTestable}</b> {KEY_SERVICE.testOnline(capitalize(kms.detail))}
+        </Notice>
+        <dl className="kv">
+          <dt>{KEY_SERVICE.wrappingKey}</dt>
+          <dd className="mono s12">{kms.arn}</dd>
+          <dt>{KEY_SERVICE.keyVersion}</dt>
+          <dd>{kms.key_version}</dd>
+          <dt>{KEY_SERVICE.encryptedKey}</dt>
+          <dd>
+            <span className="mono s12">{kms.blob_sha256}</span>, {formatBytes(kms.blob_bytes)}
+          </dd>
+          <dt>{KEY_SERVICE.lastDecrypted}</dt>
+          <dd>{KEY_SERVICE.decryptedOn(kms.last_unwrapped_at, now)}</dd>
+        </dl>
+      </div>
+    </Card>
   );
 }

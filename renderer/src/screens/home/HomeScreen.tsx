@@ -1,22 +1,15 @@
 /** The home screen, which shows what there is to do, and the verdict for each system. */
-import type { ScreenProps } from '../../app/route.ts';
 import { Suspense, useDeferredValue } from 'react';
+import { HardDriveDownload } from 'lucide-react';
+import type { ScreenProps } from '../../app/route.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useDroppedOrPastedBackup } from '../prove/DropZone.tsx';
-import { OutageBanner } from './OutageBanner.tsx';
-import { Systems } from './Systems.tsx';
-import './home.css';
 import { describeProgress, mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
-import { DemoCard } from './DemoCard.tsx';
-import { ExampleSection } from './Examples.tsx';
-import { GetStarted } from './GetStarted.tsx';
-import { isFirstLaunch } from './first-steps.ts';
-import { EXAMPLES, GET_STARTED, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
 import { lazyScreen } from '../../app/lazy-screen.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
@@ -26,9 +19,17 @@ import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { WrongClock } from '../../components/WrongClock.tsx';
-import { type IncidentView, isOutage } from '../../../../electron/contract/incident-view.ts';
-import { HardDriveDownload } from 'lucide-react';
+import { type IncidentView, isOutage, isAskedNow } from '../../../../electron/contract/incident-view.ts';
 import { RecoverFromKitButton } from '../recover-from-kit/RecoverFromKitButton.tsx';
+import { formatClock } from '../../../../electron/contract/wording.ts';
+import { Glyph } from '../../components/Glyph.tsx';
+import { Systems } from './Systems.tsx';
+import { DemoCard } from './DemoCard.tsx';
+import { ExampleSection } from './Examples.tsx';
+import { GetStarted } from './GetStarted.tsx';
+import { isFirstLaunch } from './first-steps.ts';
+import { EXAMPLES, GET_STARTED, HOME, SYSTEMS, OPEN_WORK } from './texts.ts';
+import './home.css';
 
 // Their forms would delay the first screen.
 const ToDo = lazyScreen(async () => (await import('./ToDo.tsx')).ToDo);
@@ -230,5 +231,43 @@ function ImportKitOffer() {
       <p className="grow s13 t2">{GET_STARTED.kit.detail}</p>
       <RecoverFromKitButton />
     </div>
+  );
+}
+
+/** The banner for an open incident. It shows what is down and the remaining RTO, and links to the recovery. */
+function OutageBanner({ view, outage }: { view: HomeView; outage: IncidentView }) {
+  const now = useNow();
+  const down = outage.members.filter(({ state }) => state !== 'recovered');
+  const isEnded = down.length === 0 && outage.members.length > 0;
+  const tone = outage.mode === 'live' && !isEnded ? 'red' : 'amber';
+  const since = Math.max(0, (now - Date.parse(outage.outage_at)) / 1000);
+  const targets = down.flatMap(({ target_s }) => target_s ?? []);
+  const target = targets.length === 0 ? null : Math.min(...targets);
+  const waiting = outage.members.filter(({ needs_operator: need }) => need !== undefined && isAskedNow(need));
+  const isLeft = outage.needs_resume === true;
+  return (
+    <section className={`notice c-${tone} outage-banner`} aria-label={OPEN_WORK.outage(outage.title)}>
+      <Glyph shape={tone === 'red' ? 'failed' : 'needs'} tone={tone} size={24} />
+      <div className="grow">
+        <h1>{view.headline}</h1>
+        <p>{view.detail}</p>
+        {(isLeft || waiting.length > 0) && (
+          <p className="med">
+            {isLeft ? OPEN_WORK.interrupted : OPEN_WORK.waiting(waiting.map(({ system }) => system))}
+          </p>
+        )}
+      </div>
+      {!isEnded && (
+        <div>
+          <div className="s12 t2">{OPEN_WORK.clock(since, target)}</div>
+          <div className="time tn">{formatClock(target === null ? since : Math.abs(target - since))}</div>
+        </div>
+      )}
+      <PrimaryButton
+        id={`outage ${outage.id}`}
+        label={OPEN_WORK.back(isEnded)}
+        to={{ screen: 'incident', id: outage.id }}
+      />
+    </section>
   );
 }

@@ -1,26 +1,27 @@
 /** An incident in progress: what needs the operator, and below it a row for each system. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useState, useEffect } from 'react';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { ResumeRunDialog } from '../run/dialogs/ResumeDialog.tsx';
 import type { NextAction } from '../run/next-action.ts';
-import { RunClocksPanel } from '../run/RunClocksPanel.tsx';
+import { RunClocksPanel, Objective } from '../run/RunClocksPanel.tsx';
 import { RunPanes, RunReminders } from '../run/RunPanes.tsx';
 import { NEXT_ACTION } from '../run/texts.ts';
 import { useRunControls } from '../run/use-run-controls.ts';
 import { type Received, type RunSession, useRun } from '../run/use-run.ts';
-import { IncidentClocks } from './IncidentClocks.tsx';
+import { CutoverContext } from '../run/questions/CutoverQuestion.tsx';
+import { Clock } from '../../components/Clock.tsx';
+import { useNow } from '../../use-now.ts';
 import { type IncidentDialog, ResumeIncidentDialog } from './IncidentDialogs.tsx';
 import { EmptyPanel, InterruptedPanel, MemberPanel } from './MemberPanel.tsx';
-import { hasFailed, listHeld } from './members.ts';
+import { hasFailed, listHeld, chooseShown, listWaiting, needsOperator, type Shown } from './members.ts';
 import { NeedsList } from './NeedsList.tsx';
 import { SystemRows } from './SystemRows.tsx';
-import { describeHeld, describeTarget, nameAsker, INCIDENT } from './texts.ts';
+import { describeHeld, describeTarget, nameAsker, INCIDENT, CLOCKS } from './texts.ts';
 import type { IncidentRuns } from './use-incident.ts';
-import { useShownMember } from './use-shown-member.ts';
-import { CutoverContext } from '../run/questions/CutoverQuestion.tsx';
+import { describeFinish, readIncidentRpo, readIncidentRto } from './readings.ts';
 
 interface SharedProps {
   incident: IncidentView;
@@ -39,6 +40,50 @@ interface RunningIncidentProps extends SharedProps {
 /** A clicked button would keep the focus, and Enter would press it again instead of the primary action. */
 function focusPanel(): void {
   document.querySelector<HTMLElement>('.now-step')?.focus({ preventScroll: true });
+}
+
+const PAUSE_MS = 1500;
+const IN_USE = 'input:focus, textarea:focus, [role=menu], [role=dialog], [role=alertdialog]';
+
+/** True shortly after a key or a click, and for as long as that has left a dialog, a menu or a field in use. */
+function useIsAtKeys(): boolean {
+  const [isAtKeys, setAtKeys] = useState(false);
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const note = (): void => {
+      setAtKeys(true);
+      clearTimeout(timer);
+      timer = setTimeout(() => (document.querySelector(IN_USE) === null ? setAtKeys(false) : note()), PAUSE_MS);
+    };
+    const listening = new AbortController();
+    for (const event of ['keydown', 'pointerdown'])
+      window.addEventListener(event, note, { capture: true, signal: listening.signal });
+    return () => {
+      clearTimeout(timer);
+      listening.abort();
+    };
+  }, []);
+  return isAtKeys;
+}
+
+/** @param first The runbook of the system to show first. */
+function useShownMember(incident: IncidentView, first: string | undefined) {
+  const [shown, setShown] = useState<Shown>({
+    runbook: first ?? null,
+    isPinned: first !== undefined,
+    wasOffered: false,
+  });
+  const member = chooseShown(incident, shown, useIsAtKeys());
+  const other = listWaiting(incident).find((one) => one !== member);
+  const next: Shown = {
+    runbook: member?.runbook ?? null,
+    isPinned: shown.isPinned && member !== undefined && !needsOperator(member),
+    wasOffered: other !== undefined,
+  };
+  if (next.runbook !== shown.runbook || next.isPinned !== shown.isPinned || next.wasOffered !== shown.wasOffered)
+    setShown(next);
+  const select = ({ runbook }: IncidentMember): void => setShown({ ...next, runbook, isPinned: true });
+  return { member, other, select };
 }
 
 export function RunningIncident({ first, bar, ...shared }: RunningIncidentProps) {
@@ -202,5 +247,32 @@ function Resuming({ incident, runs, run, view, onClose }: ResumingProps) {
     <ResumeIncidentDialog incident={incident} runs={runs} onClose={onClose} />
   ) : (
     <ResumeRunDialog run={run} view={view} onClose={onClose} />
+  );
+}
+
+interface IncidentClocksProps {
+  incident: IncidentView;
+  runs: IncidentRuns;
+  /** Shown after the clocks. */
+  children?: ReactNode;
+}
+
+/** The clocks of a running incident: the nearest RTO, the worst data loss, and how many systems are back. */
+function IncidentClocks({ incident, runs, children }: IncidentClocksProps) {
+  const now = useNow();
+  const views = incident.members.flatMap(({ run }) => runs.get(run?.id ?? '')?.view ?? []);
+  const { recovered, of } = incident.total;
+  return (
+    <section className="clocks incident-clocks" aria-label={CLOCKS.label}>
+      <Objective name="RTO" {...readIncidentRto(incident, now)} />
+      <Objective name="RPO" {...readIncidentRpo(incident, views, now)} />
+      <Clock
+        className="objective recovered"
+        label={CLOCKS.recovered}
+        value={CLOCKS.count(recovered, of)}
+        note={describeFinish(incident, now)}
+      />
+      {children}
+    </section>
   );
 }

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { ENTRY_TITLES } from '../../app/texts.ts';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { PrimaryButton, Button } from '../../components/Buttons.tsx';
 import { findOwner } from '../../components/use-laptop-passphrase.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { ContactBooks } from '../people/ContactBooks.tsx';
@@ -11,9 +11,14 @@ import { PeopleCard } from '../people/PeopleCard.tsx';
 import { PEOPLE } from '../people/texts.ts';
 import { NightlyNotice } from '../prove/NightlyNotice.tsx';
 import { Replications } from '../record/Replications.tsx';
+import type { Person } from '../../../../electron/contract/record.ts';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { ProtectDialog, UnlockDialog } from '../record/DeviceKeyDialogs.tsx';
+import { KEYS, keyState, VERIFICATION } from '../record/texts.ts';
 import { AuditLogCard } from './AuditLogCard.tsx';
 import { CredentialsCard } from './CredentialsCard.tsx';
-import { DeviceKeyCard } from './DeviceKeyCard.tsx';
 
 export function LaptopScreen() {
   const people = useQuery('people.list', {});
@@ -38,5 +43,34 @@ export function LaptopScreen() {
       <ContactBooks />
       {isEnrolling && <EnrolDialog people={people} onClose={() => setEnrolling(false)} />}
     </Page>
+  );
+}
+
+/** The device key, which signs the audit log. */
+function DeviceKeyCard({ owner }: { owner: Person | undefined }) {
+  const key = useQuery('device.view', {});
+  const [open, setOpen] = useState<'protect' | 'unlock' | null>(null);
+  useReloadOnHomeChange(key);
+  const close = (): void => setOpen(null);
+  const view = key.result;
+  if (view === null) return <ErrorMessage error={key.error} />;
+  return (
+    <Card
+      title={KEYS.signingKey}
+      action={
+        <div className="row">
+          <StatusWord state={keyState(view)} />
+          {view.locked !== null && <Button onPress={() => setOpen('unlock')}>{KEYS.unlock}</Button>}
+          <Button onPress={() => setOpen('protect')}>{KEYS.protect(view.guards.length)}</Button>
+        </div>
+      }
+    >
+      <div className="body stack t2">
+        <p>{view.words}</p>
+        <p>{VERIFICATION.fingerprint(view.fingerprint)}</p>
+      </div>
+      {open === 'protect' && <ProtectDialog view={view} owner={owner} onClose={close} />}
+      {open === 'unlock' && <UnlockDialog view={view} onClose={close} />}
+    </Card>
   );
 }

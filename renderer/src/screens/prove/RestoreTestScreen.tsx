@@ -1,29 +1,32 @@
 /** Shows the result of a restore test: the restored contents and proposed checks, or why it was not verified. */
+import { useState } from 'react';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
-import { type BackupProof, groupTables } from '../../../../electron/contract/prove.ts';
+import { type BackupProof, groupTables, type TableGroup } from '../../../../electron/contract/prove.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { Route, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
-import { useQuery } from '../../engine-context.ts';
+import { useQuery, useEngine, useAction } from '../../engine-context.ts';
 import { ladderLevels } from '../readiness/ladder.ts';
 import { restoreRate } from '../readiness/restore-rate.ts';
+import { findAlarm } from '../../../../electron/contract/comparison.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
+import { ReportPage } from '../../app/ReportPage.tsx';
+import { flattenTree, partDisplayName, type RestoreTestNode } from '../../../../electron/contract/proof-tree.ts';
+import { Table } from '../../components/Table.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { parseLimit, ProposedChecks, useChecks } from './ProposedChecks.tsx';
 import { Levels } from './Levels.tsx';
 import { NightlyNotice } from './NightlyNotice.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
-import { ReturnedTables } from './ReturnedTables.tsx';
-import { TemplateCard } from './TemplateCard.tsx';
-import { KEEP, proofStatus, RESULT } from './texts.ts';
-import { RestoreTestTree } from './RestoreTestTree.tsx';
+import { KEEP, proofStatus, RESULT, TREE, TEMPLATE, formatCount, formatMoment, TABLES } from './texts.ts';
 import { ComparisonCard } from './ComparisonCard.tsx';
-import { findAlarm } from '../../../../electron/contract/comparison.ts';
-import { factsOf } from '../../../../electron/contract/backup-facts.ts';
-import { TestReport } from './TestReport.tsx';
+import '../record/record.css';
 
 function isRestored({ outcome, level }: BackupProof): boolean {
   return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
@@ -98,6 +101,40 @@ function ResultNotices({ view: { proof } }: { view: RestoreTestView }) {
   );
 }
 
+const LARGEST = 8;
+const EMPTY = 3;
+
+/** Shows the largest tables and the empty ones, which are the most likely to indicate a problem. */
+function ReturnedTables({ group }: { group: TableGroup }) {
+  const { tables } = group;
+  const [showsAll, setShowsAll] = useState(false);
+  const sorted = [...tables].sort((a, b) => b.rows - a.rows);
+  const shown = showsAll
+    ? sorted
+    : [
+        ...sorted.filter(({ rows }) => rows > 0).slice(0, LARGEST),
+        ...sorted.filter(({ rows }) => rows === 0).slice(0, EMPTY),
+      ];
+  return (
+    <section className="card" aria-label={TABLES.labelOf(group)}>
+      <Table columns={TABLES.columns(group)} className="counted">
+        {shown.map(({ name, rows, newest }) => (
+          <tr key={name}>
+            <td className="med anywhere">{partDisplayName(name)}</td>
+            <td className="num">{rows === 0 ? TABLES.empty : formatCount(rows)}</td>
+            <td className="num t2 nw">{newest === null ? TABLES.noDate : formatMoment(newest.at)}</td>
+          </tr>
+        ))}
+      </Table>
+      {shown.length < tables.length && (
+        <p className="card-foot">
+          <Button onPress={() => setShowsAll(true)}>{TABLES.showAll(tables.length)}</Button>
+        </p>
+      )}
+    </section>
+  );
+}
+
 function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
   const { proof, runbook, starter } = view;
   const { id, backup } = proof;
@@ -165,5 +202,66 @@ export function RestoreTestScreen({ route: { id, report } }: ScreenProps<'proof'
     <LoadingPage texts={RESULT.loading} error={error} />
   ) : (
     <RestoreTest view={result} reload={reload} />
+  );
+}
+
+function TestReport({ id }: { id: string }) {
+  const { client } = useEngine();
+  const page = useQuery('prove.page', { id });
+  return (
+    <ReportPage
+      title={page.result?.copy ?? null}
+      name={`proof-${id}`}
+      report={page}
+      formats={RESULT.pageFormats}
+      write={(_format, path) => client.call('prove.write', { id, path })}
+      primary={<PrimaryButton id={`proof ${id}`} label={RESULT.back} to={{ screen: 'proof', id }} />}
+    />
+  );
+}
+
+/** Shows the backup and the dumps, databases and archives nested inside it. */
+function RestoreTestTree({ tree }: { tree: RestoreTestNode }) {
+  return (
+    <section className="card" aria-label={TREE.label}>
+      <Table columns={TREE.columns} className="proof-tree">
+        {flattenTree(tree).map((node, index) => (
+          <tr key={index}>
+            <td className="anywhere">
+              <span className="block" data-depth={node.depth} style={{ marginInlineStart: `${node.depth}rem` }}>
+                <b className="med">{partDisplayName(node.name)}</b>
+                <span className="block s12 t2">{node.title}</span>
+              </span>
+            </td>
+            <td className="nw">
+              <StatusWord state={TREE.status(node)} />
+            </td>
+            <td className="anywhere">{node.summary}</td>
+          </tr>
+        ))}
+      </Table>
+    </section>
+  );
+}
+
+function TemplateCard({ id, name, title }: { id: string; name: string; title: string }) {
+  const { client, dialogs } = useEngine();
+  const { go } = useNavigation();
+  const save = useAction(async () => {
+    const into = await dialogs.chooseOpen({ title: TEMPLATE.save, kinds: [], folder: true });
+    if (into !== null)
+      go({ screen: 'add-system', runbooks: [(await client.call('prove.starter', { id, name, into })).path] });
+  });
+  return (
+    <Card title={TEMPLATE.title}>
+      <div className="body stack s13">
+        <p className="med">{title}</p>
+        <p className="t2">{TEMPLATE.difference}</p>
+        <ErrorMessage error={save.error} />
+        <div>
+          <Button onPress={save.run}>{TEMPLATE.save}</Button>
+        </div>
+      </div>
+    </Card>
   );
 }

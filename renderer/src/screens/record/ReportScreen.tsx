@@ -2,27 +2,26 @@
  * Shows a run report as it is printed, with scripts disabled. Saving a signed report writes the exact file that was
  * signed.
  */
+import { useRef, useState, type ReactNode, type RefObject, useMemo } from 'react';
 import { isDemoId } from '../../../../electron/contract/demo.ts';
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { useRef, useState } from 'react';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { runLabel, runTitle } from '../reports/texts.ts';
 import { useEngine, useQuery } from '../../engine-context.ts';
-import { AfterAction } from './AfterAction.tsx';
-import { EnrolFacilitatorDialog } from './EnrolFacilitatorDialog.tsx';
-import { ReportParts } from './ReportParts.tsx';
-import { CompleteReportDialog } from './CompleteReportDialog.tsx';
-import { type ReportDialog, Signatures } from './Signatures.tsx';
-import { mustEnrolFacilitator, signingNeed } from './signing.ts';
-import { SignReportDialog } from './SignReportDialog.tsx';
-import { ALTERED, FROM_OTHER_LAPTOP, INTACT, REPORT } from './texts.ts';
-import { useBundleExport } from './use-bundle-export.ts';
 import { OutageTimeButton } from '../start/OutageTimeDialog.tsx';
-import './record.css';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import { EnrolDialog } from '../people/EnrolDialog.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
+import { AfterAction } from './AfterAction.tsx';
+import { CompleteReportDialog } from './CompleteReportDialog.tsx';
+import { mustEnrolFacilitator, signingNeed, shownRoles } from './signing.ts';
+import { SignReportDialog } from './SignReportDialog.tsx';
+import { ALTERED, FROM_OTHER_LAPTOP, INTACT, REPORT, signingStatus } from './texts.ts';
+import { useBundleExport } from './use-bundle-export.ts';
+import './record.css';
 
 /** The last run of an incident carries the report for all of its systems. */
 function useReportTitle(summary: RunSummary | null): string | null {
@@ -171,5 +170,103 @@ function VerifiedBadge({ verified }: { verified: { ok: boolean; entries: number 
     <StatusWord state={verified.ok ? INTACT : ALTERED} badge>
       {verified.ok ? REPORT.verified(verified.entries) : undefined}
     </StatusWord>
+  );
+}
+
+/** A facilitator can run a tabletop exercise without being enrolled, but must enroll to sign its report. */
+function EnrolFacilitatorDialog({ run, onClose }: { run: string; onClose(isEnrolled: boolean): void }) {
+  const view = useQuery('run.view', { run });
+  if (view.result === null && view.error === null) return null;
+  const name = view.result?.operator?.name ?? '';
+  return <EnrolDialog people={{ reload: () => onClose(true) }} suggested={name} onClose={() => onClose(false)} />;
+}
+
+interface Part {
+  id: string;
+  title: string;
+}
+
+/** Returns the report's headings without their annotations. DOMParser does not execute scripts. */
+function partsOf(html: string): Part[] {
+  const headings = new DOMParser().parseFromString(html, 'text/html').querySelectorAll('h2[id]');
+  return [...headings].map((heading) => ({ id: heading.id, title: (heading.firstChild?.textContent ?? '').trim() }));
+}
+
+/** The panel next to a report, with a table of contents and instructions for independent verification. */
+function ReportParts({
+  html,
+  sheet,
+  saveBundle,
+  children,
+}: {
+  html: string;
+  sheet: RefObject<HTMLIFrameElement | null>;
+  saveBundle: ReactNode;
+  children?: ReactNode;
+}) {
+  const parts = useMemo(() => partsOf(html), [html]);
+  // The iframe is sandboxed, so navigating it to a fragment is the only way to scroll it.
+  const goTo = (id: string): void => sheet.current?.contentWindow?.location.replace(`about:srcdoc#${id}`);
+  return (
+    <aside className="parts">
+      {children}
+      <h2 className="label">{REPORT.inThisReport}</h2>
+      <ul>
+        {parts.map(({ id, title }) => (
+          <li key={id}>
+            <button type="button" className="plain s13" onClick={() => goTo(id)}>
+              {title}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <h2 className="label">{REPORT.verifyItYourself}</h2>
+      <p className="s13 t2">{REPORT.howToVerify}</p>
+      <div className="stack tight">{saveBundle}</div>
+    </aside>
+  );
+}
+
+type ReportDialog = 'enrol' | 'sign' | 'complete';
+
+interface SignaturesProps {
+  status: ReportStatus;
+  isTabletop: boolean;
+  onDialog(dialog: ReportDialog): void;
+}
+
+/** The panel next to a report that shows its signatures, eligible signers and missing audit details. */
+function Signatures({ status, isTabletop, onDialog }: SignaturesProps) {
+  const need = signingNeed(status);
+  const mustEnrol = mustEnrolFacilitator(status, isTabletop);
+  // Until the first signature, the screen's primary button offers one of the two actions.
+  const offersEnrol = mustEnrol && (need === 'further' || need === null);
+  const offersSign = need === 'further' || (need === 'first' && mustEnrol);
+  return (
+    <>
+      <h2 className="label">{REPORT.signed}</h2>
+      <ul className="signed">
+        {shownRoles(status).map(({ role, title, signed }) => (
+          <li key={role}>
+            <Glyph
+              shape={signed === null ? 'pending' : 'confirmed'}
+              tone={signed === null ? 'grey' : 'green'}
+              size={16}
+            />
+            <span>{signed === null ? <span className="t2 nw">{REPORT.notSigned}</span> : signed}</span>
+            <span className="end t3 s12">{title}</span>
+          </li>
+        ))}
+      </ul>
+      <p className="s13 t2">{signingStatus(status)}</p>
+      {status.open.length > 0 && <p className="s13 t2">{REPORT.emptyFields(status.open.length)}</p>}
+      {need === 'signer' && <p className="s13 t2">{REPORT.noSigner}</p>}
+      {need !== 'signer' && mustEnrol && <p className="s13 t2">{REPORT.facilitatorNotEnrolled}</p>}
+      <div className="stack tight">
+        {offersEnrol && <Button onPress={() => onDialog('enrol')}>{REPORT.enrolToSign}</Button>}
+        {offersSign && <Button onPress={() => onDialog('sign')}>{REPORT.sign}</Button>}
+        <Button onPress={() => onDialog('complete')}>{REPORT.completeReport}</Button>
+      </div>
+    </>
   );
 }

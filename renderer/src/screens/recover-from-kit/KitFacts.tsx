@@ -1,12 +1,12 @@
 /** Describes a kit before its import, after it, and once it is open. */
 import { SIGNER_MATCH, SIGNER_MISMATCH } from '../../../../electron/contract/kit-import.ts';
-import type { KitImportPlan, OpenedKit } from '../../../../electron/contract/kit.ts';
+import type { KitImportPlan, OpenedKit, KitFile, MissingItem } from '../../../../electron/contract/kit.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { TextField, type TextFieldProps } from '../../components/Fields.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { MissingItems, RemovedFiles } from './MissingItems.tsx';
-import { FACTS } from './texts.ts';
+import { Table } from '../../components/Table.tsx';
+import { FACTS, MISSING, shortList } from './texts.ts';
 
 export function ImportPreview({ plan, reason }: { plan: KitImportPlan; reason: Omit<TextFieldProps, 'label'> }) {
   const now = useNow();
@@ -55,4 +55,32 @@ export function OpenResult({ opened, overridden }: { opened: OpenedKit; overridd
       ))}
     </>
   );
+}
+
+// Lists items that checks require but the kit lacks, and files removed since the previous kit.
+
+function MissingItems({ lacks }: { lacks: readonly MissingItem[] }) {
+  const own = lacks.filter(({ other_system }) => other_system !== true);
+  if (own.length === 0) return null;
+  return (
+    <>
+      <p>{MISSING.summary(own)}</p>
+      <Table columns={MISSING.columns}>
+        {own.map(({ kind, what, severity, needed_by }) => (
+          <tr key={`${kind} ${what}`}>
+            <td className="nw">
+              <StatusWord state={MISSING[severity]} />
+            </td>
+            <td>{kind}</td>
+            <td className="mono s12 anywhere">{what}</td>
+            <td className="t2">{shortList([...new Set(needed_by.map(({ runbook }) => runbook))])}</td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+function RemovedFiles({ gone }: { gone: readonly KitFile[] }) {
+  return gone.length === 0 ? null : <p className="s13 anywhere">{MISSING.removed(gone)}</p>;
 }

@@ -2,23 +2,27 @@
 import { useState } from 'react';
 import type { PackVerification } from '../../../../electron/contract/audit-pack.ts';
 import type { ImportedRun } from '../../../../electron/contract/record.ts';
-import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
+import { type ReportVerification, summariseVerification } from '../../../../electron/contract/report-signature.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { ImportedTable } from '../record/ImportedTable.tsx';
-import { RUNS } from '../record/texts.ts';
+import { RUNS, VERIFICATION } from '../record/texts.ts';
 import { useBundleExport } from '../record/use-bundle-export.ts';
+import { Glyph } from '../../components/Glyph.tsx';
+import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
+import { describeVerification, judgeVerification } from '../../../../electron/contract/escrow-register.ts';
+import { VerificationReportDialog } from '../escrow/dialogs/SheetDialog.tsx';
+import { HISTORY, PURPOSE_LABELS } from '../escrow/texts.ts';
+import { formatMoment } from '../prove/texts.ts';
 import { AuditPackCard } from './AuditPackCard.tsx';
-import { KeyVerifications } from './KeyVerifications.tsx';
 import { OutagesTable } from './OutagesTable.tsx';
-import { PackVerificationResult } from './PackVerificationResult.tsx';
-import { ReportVerificationResult } from './ReportVerificationResult.tsx';
 import { RestoreTests } from './RestoreTests.tsx';
 import { RunsTable } from './RunsTable.tsx';
-import { OTHER_RUNS, REPORTS } from './texts.ts';
+import { OTHER_RUNS, REPORTS, AUDIT_PACK, KEY_VERIFICATIONS } from './texts.ts';
+import { ListCard } from './ListCard.tsx';
 import '../record/record.css';
 import './reports.css';
 
@@ -44,6 +48,27 @@ function useFiles(onImported: () => void) {
     setReport(await client.call(/\.zip$/iu.test(path) ? 'pack.verify' : 'report.verify', { path }));
   });
   return { imported, report, importBundle, verifyReport, bundle: useBundleExport() };
+}
+
+const TONES = { verified: 'green', unconfirmed: 'amber', failed: 'red' } as const;
+
+/** Shows the result of verifying an audit pack against the keys that this laptop trusts. */
+function PackVerificationResult({ ok, verdict, headline, signed, problems }: PackVerification) {
+  return (
+    <Notice tone={TONES[verdict]}>
+      <b className="med">{headline}</b> {ok && signed?.title} {verdict === 'unconfirmed' && AUDIT_PACK.useVerifier}
+      {problems.length > 0 && (
+        <ul className="problems">
+          {problems.map(({ message }, index) => (
+            <li key={index}>
+              <Glyph tone="red" size={12} />
+              <span className="anywhere">{message}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Notice>
+  );
 }
 
 function FileResults({ imported, report, importBundle, verifyReport, bundle }: ReturnType<typeof useFiles>) {
@@ -110,5 +135,70 @@ export function ReportsScreen() {
         )}
       </div>
     </Page>
+  );
+}
+
+/** Shows the result of verifying a saved report. */
+function ReportVerificationResult(verification: ReportVerification) {
+  const { signatures, sha256, device } = verification;
+  const { tone, headline, problems } = summariseVerification(verification);
+  return (
+    <Notice tone={tone}>
+      <b className="med">{headline}</b>
+      <ul className="problems">
+        {problems.map((problem, index) => (
+          <li key={`p${index}`}>
+            <Glyph tone={tone} size={12} />
+            <span>{problem.message}</span>
+          </li>
+        ))}
+        {signatures.map(({ name, role, at, holds, known }, index) => (
+          <li key={`s${index}`}>
+            <Glyph
+              shape={holds ? (known ? 'sensed' : 'unknown') : 'failed'}
+              tone={holds ? (known ? 'green' : 'amber') : 'red'}
+              size={12}
+            />
+            <span>{VERIFICATION.signer(name, role, formatUtcDateTime(at), known)}</span>
+          </li>
+        ))}
+      </ul>
+      {device?.fingerprint !== undefined && (
+        <div className="gap-top">{VERIFICATION.fingerprint(device.fingerprint)}</div>
+      )}
+      {sha256 !== '' && <div className="mono s12 t2 gap-top">{VERIFICATION.digest(sha256)}</div>}
+    </Notice>
+  );
+}
+
+/** Lists the key ceremonies and verifications of all keys, latest first. */
+function KeyVerifications({ shown }: { shown: number }) {
+  const escrow = useQuery('escrow.view', {});
+  const [open, setOpen] = useState<string | null>(null);
+  return (
+    <>
+      <ErrorMessage error={escrow.error} />
+      <ListCard texts={KEY_VERIFICATIONS} items={escrow.result?.history ?? []} shown={shown}>
+        {({ id, key, version, purpose, at, ...outcome }) => (
+          <tr key={id}>
+            <td>
+              <span className="med">{key}</span>
+              <div className="t3 s12">{KEY_VERIFICATIONS.about(PURPOSE_LABELS[purpose], version)}</div>
+            </td>
+            <td>
+              <StatusWord state={HISTORY[judgeVerification(outcome)]} />
+            </td>
+            <td className="t2 anywhere">{describeVerification(outcome)}</td>
+            <td className="num nw t2">{formatMoment(at)}</td>
+            <td className="num nw">
+              <Button label={KEY_VERIFICATIONS.recordOf(key, id)} onPress={() => setOpen(id)}>
+                {KEY_VERIFICATIONS.record}
+              </Button>
+            </td>
+          </tr>
+        )}
+      </ListCard>
+      {open !== null && <VerificationReportDialog id={open} onClose={() => setOpen(null)} />}
+    </>
   );
 }

@@ -1,36 +1,37 @@
 /** Starts the live recovery or the rehearsal of one or more systems, to one restore point. */
 import { type ReactNode, useState } from 'react';
 import type { HomeView } from '../../../../electron/contract/home.ts';
-import { blocksStart } from '../../../../electron/contract/incident-check.ts';
-import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
+import { blocksStart, judgePreflight } from '../../../../electron/contract/incident-check.ts';
+import type { IncidentOutlook, SystemOutlook } from '../../../../electron/contract/incident-start.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { PrimaryButton, Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { TextField } from '../../components/Fields.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
+import { TextField, CheckField, SelectField } from '../../components/Fields.tsx';
+import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { SYSTEMS } from '../home/texts.ts';
+import { WrongClock } from '../../components/WrongClock.tsx';
+import { DialogBox } from '../../components/DialogBox.tsx';
+import { systemName } from '../../wording.ts';
+import { StepArticle } from '../runbooks/StepArticle.tsx';
 import { useAnswerFocus } from './answer-focus.ts';
 import { Confirmations } from './Confirmations.tsx';
-import { Estimate } from './Estimate.tsx';
-import { FetchOnTarget } from './FetchOnTarget.tsx';
 import { judgePoint, measureLoss, overridesPoint } from './headline.ts';
 import { IncidentFields } from './IncidentFields.tsx';
 import { type OperatorChoice, takeOperator, useOperatorChoice } from './OperatorFields.tsx';
 import { OperatorPicker } from './OperatorPicker.tsx';
 import { Parameters } from './parameters/Parameters.tsx';
 import type { Selection } from './plan-systems.ts';
-import { ReviewRunbook } from './ReviewRunbook.tsx';
 import { asksWhyNotReady, type DraftProps, filled, missingToStart, reasonsOf, type StartDraft } from './start-draft.ts';
 import { StartWarnings } from './StartWarnings.tsx';
 import { TargetCard } from './target/TargetCard.tsx';
 import { SERVER } from './target/texts.ts';
-import { HEADLINE, JOIN, MISSING, MODES, START } from './texts.ts';
+import { HEADLINE, JOIN, MISSING, MODES, START, FETCH, ESTIMATE, REVIEW } from './texts.ts';
 import { RestorePointCard } from './timeline/RestorePointCard.tsx';
 import { type PreparedPlan, runsOf, useRecoveryPlan } from './use-recovery-plan.ts';
-import { WrongClock } from '../../components/WrongClock.tsx';
 import { BackupLocations } from './BackupLocations.tsx';
 import { type StartPreset, usePresetLogin } from './start-preset.ts';
+import '../runbooks/runbooks.css';
 
 interface RecoveryFormProps extends Selection, DraftProps {
   home: HomeView;
@@ -216,4 +217,73 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     for (const { runbook } of systems) values.forget(runbook);
     go({ screen: 'incident', id });
   });
+}
+
+/** Offers to let the target fetch the backups that qualify, and says what access that gives it. */
+function FetchOnTarget({ plan, draft, onChange }: DraftProps & { plan: PreparedPlan }) {
+  const { fetchAccess } = plan;
+  if (fetchAccess.length === 0) return null;
+  return (
+    <>
+      <CheckField
+        label={FETCH.label}
+        value={draft.fetchOnTarget}
+        onChange={(fetchOnTarget) => onChange({ fetchOnTarget })}
+      />
+      <p className="s13 t2">{[...fetchAccess.map((access) => FETCH.access[access]), FETCH.rest].join(' ')}</p>
+    </>
+  );
+}
+
+function findObstacle({ mode, check }: PreparedPlan): string | null {
+  if (mode !== 'live') return null;
+  if (!check.isComplete || check.result === null) return ESTIMATE.unchecked;
+  const { state } = judgePreflight(check.result);
+  return state === 'unanswered' || state === 'failed' ? ESTIMATE[state] : null;
+}
+
+/** The footer's estimate. There is none for a target that has not answered. */
+function Estimate({ plan }: { plan: PreparedPlan }) {
+  const { transfer, systems } = plan.outlook;
+  const snapshots = systems.flatMap(({ snapshot }) => snapshot ?? []);
+  const isTimed = plan.outage !== null && plan.outage !== '';
+  return (
+    <div className="grow estimate">
+      <p>{findObstacle(plan) ?? ESTIMATE.finish(plan.outlook, isTimed)}</p>
+      {transfer !== undefined && <p className="s13 t2">{ESTIMATE.transfer(transfer)}</p>}
+      {snapshots.length > 0 && <p className="s13 t3">{ESTIMATE.snapshots(snapshots)}</p>}
+    </div>
+  );
+}
+
+/** Shows the steps that would run, without leaving the form. */
+function ReviewRunbook({ systems }: { systems: readonly SystemOutlook[] }) {
+  const [shown, setShown] = useState<SystemOutlook | undefined>();
+  const { result, error } = useQuery('runbook.get', shown === undefined ? null : { id: shown.runbook });
+  const signature = shown?.run?.signature;
+  return (
+    <>
+      <Button tall onPress={() => setShown(systems[0])}>
+        {REVIEW.open(systems.length)}
+      </Button>
+      {shown !== undefined && (
+        <DialogBox wide title={shown.title} error={error} actions={null} onClose={() => setShown(undefined)}>
+          {systems.length > 1 && (
+            <SelectField
+              label={REVIEW.system}
+              value={shown.system}
+              options={systems.map(({ system }) => ({ value: system, label: systemName(system) }))}
+              onChange={(name) => setShown(systems.find(({ system }) => system === name))}
+            />
+          )}
+          {signature?.state === 'signed' && <p className="t2 gap-top">{REVIEW.signedBy(signature.signers)}</p>}
+          <div className="doc reviewed-steps" role="region" tabIndex={0} aria-label={REVIEW.steps}>
+            {result?.runbook.steps.map((step, index) => (
+              <StepArticle key={step.id} step={step} number={index + 1} runbook={result.runbook} />
+            ))}
+          </div>
+        </DialogBox>
+      )}
+    </>
+  );
 }

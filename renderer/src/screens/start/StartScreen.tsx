@@ -1,17 +1,17 @@
 /** The start screen. The user selects the systems, unless that is already clear, and then fills in a single form. */
-import { useState } from 'react';
-import { DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { useState, useEffect, useRef } from 'react';
+import { DEMO_ID, DEMO_MISTAKE } from '../../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { Page, PageHead } from '../../app/Page.tsx';
+import { Page, PageHead, LoadingPage } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { DemoStart } from './DemoStart.tsx';
+import { useDemoStart } from '../demo/use-demo-start.ts';
 import { inheritTargets } from './plan-systems.ts';
 import { findRecoveryPair, withPairsMerged } from './recovery-pair.ts';
 import { RecoveryForm } from './RecoveryForm.tsx';
@@ -19,7 +19,7 @@ import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
 import { selectPreset, type StartPreset } from './start-preset.ts';
 import { SystemPicker } from './SystemPicker.tsx';
 import { TabletopForm } from './TabletopForm.tsx';
-import { MODES, PICKER, START } from './texts.ts';
+import { MODES, PICKER, START, DEMO } from './texts.ts';
 import './start.css';
 
 /** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
@@ -156,4 +156,15 @@ function Start(props: LoadedProps) {
       {changeButton}
     </RecoveryForm>
   );
+}
+
+/** Starts the demo at once, and is shown while its sample data is created. */
+function DemoStart() {
+  const start = useDemoStart(DEMO_ID, DEMO_MISTAKE);
+  const isStarted = useRef(false);
+  useEffect(() => {
+    if (!isStarted.current) void start.run();
+    isStarted.current = true;
+  });
+  return <LoadingPage texts={DEMO} error={start.error} />;
 }

@@ -16,14 +16,17 @@ import { useReadiness } from '../readiness/use-readiness.ts';
 import { RunbooksTab } from '../runbooks/RunbooksTab.tsx';
 import { useRunbookList } from '../runbooks/use-runbook-list.ts';
 import { useTypedParams } from '../start/param-values.ts';
+import { SavedNotice } from '../../components/StatusLabels.tsx';
+import { useBundleExport } from '../record/use-bundle-export.ts';
+import { RunsTable } from '../reports/RunsTable.tsx';
 import { ComparisonHead, ComparisonTab } from './ComparisonTab.tsx';
-import { HistoryTab } from './HistoryTab.tsx';
 import { OverviewHead } from './OverviewHead.tsx';
 import { findRunbookRow, selectRunbooks } from './select-runbooks.ts';
 import { SettingsTab } from './settings/SettingsTab.tsx';
 import { SystemOverview } from './SystemOverview.tsx';
 import { SYSTEM } from './texts.ts';
 import { type PrerequisiteActions, usePrerequisites } from './use-prerequisites.ts';
+import { BackupNights } from './BackupNights.tsx';
 import './system.css';
 
 export function SystemScreen({ route, home }: ScreenProps<'system'>) {
@@ -163,5 +166,22 @@ function SystemTabs({
         </button>
       ))}
     </nav>
+  );
+}
+
+/** The History tab of a system: its restore tests, and its rehearsals and recoveries. */
+function HistoryTab({ view, runbooks }: { view: SystemView; runbooks: readonly RunbookRow[] }) {
+  const list = useQuery('run.list', {});
+  useReloadOnHomeChange(list);
+  const bundle = useBundleExport();
+  const runs = list.result?.runs.filter(({ runbook }) => findRunbookRow(runbooks, runbook.id) !== undefined);
+  return (
+    <>
+      <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />
+      <ErrorMessage error={list.error ?? bundle.error} />
+      <SavedNotice path={bundle.done?.path ?? null} />
+      {runs?.length === 0 && <p className="s13 t2">{SYSTEM.noRuns}</p>}
+      <RunsTable texts={SYSTEM.runs} runs={runs ?? []} shown={10} onExport={(run) => void bundle.write(run)} />
+    </>
   );
 }

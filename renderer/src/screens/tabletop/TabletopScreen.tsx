@@ -7,15 +7,18 @@ import { useNavigation } from '../../app/navigation.ts';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
 import { useEngine } from '../../engine-context.ts';
 import type { RunSession } from '../run/use-run.ts';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { BarLink, TopBar } from '../../app/TopBar.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
+import { maskContacts } from '../../../../electron/contract/tabletop/mask-contacts.ts';
 import { ExerciseClocks } from './ExerciseClocks.tsx';
 import { ExerciseTimeline } from './ExerciseTimeline.tsx';
 import { FacilitatorBar } from './FacilitatorBar.tsx';
 import { DebriefPanel } from './DebriefPanel.tsx';
 import { InjectList } from './InjectList.tsx';
 import { type ListSelection, selectionAt, tablePosition } from './selection.ts';
-import { StoryPanel } from './StoryPanel.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { InjectPanel } from './InjectPanel.tsx';
+import { InjectPanel, FacilitatorNote, Sentences } from './InjectPanel.tsx';
 import { NoteField } from './NoteField.tsx';
 import { useNoteEditor } from './use-note-editor.ts';
 import { StepPanel } from './StepPanel.tsx';
@@ -23,12 +26,9 @@ import { TabletopSidePanel } from './TabletopSidePanel.tsx';
 import { TabletopDialogs, type TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { useTabletopShortcuts } from './use-tabletop-shortcuts.ts';
 import { createTabletopSession, latestInject, useParticipantsRun, type TabletopSession } from './use-exercise.ts';
+import { EXERCISE_BAR, EMERGENCY, PANEL } from './texts.ts';
 import './tabletop.css';
 import '../start/start.css';
-import { BarLink, TopBar } from '../../app/TopBar.tsx';
-import { EXERCISE_BAR, EMERGENCY, PANEL } from './texts.ts';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { Glyph } from '../../components/Glyph.tsx';
 
 const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
 
@@ -172,5 +172,25 @@ function RealEmergencyNotice({
         <Button onPress={onReport}>{EMERGENCY.openReport}</Button>
       </div>
     </main>
+  );
+}
+
+/** Shows the opening story to read aloud, and the facilitator's notes. */
+function StoryPanel({ exercise: { plan, scenario, injects } }: { exercise: ExerciseView }) {
+  return (
+    <>
+      <h1>{PANEL.story}</h1>
+      <div className="say">
+        <span className="label">{PANEL.readAloud}</span>
+        {scenario}
+      </div>
+      {injects.some(({ state, due_ms }) => state === 'to-come' && due_ms !== null) && (
+        <p className="s13 t2">{PANEL.timedInjects}</p>
+      )}
+      <Sentences title={PANEL.objectives} items={plan.objectives.map(({ text }) => maskContacts(text))} />
+      <Sentences title={PANEL.rules} items={plan.rules.map(maskContacts)} />
+      {plan.end.when !== '' && <p className="s13 t2">{PANEL.endsWhen(plan.end.when)}</p>}
+      <FacilitatorNote note={plan.note === undefined ? null : maskContacts(plan.note)} />
+    </>
   );
 }

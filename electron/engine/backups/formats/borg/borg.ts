@@ -22,15 +22,16 @@ import {
   type SnapshotReader,
 } from '../read-snapshots.ts';
 import { RecentResult } from '../recent-result.ts';
-import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
-import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { CheckVerdict } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
-import { openSelectable } from './selected-pass.ts';
-import { type BorgListing, listArchive } from './list-archive.ts';
 import { isRepositoryAddress, parseRepositoryAddress } from '../../../../contract/repository-address.ts';
 import { withBackend } from '../../sources/repository/with-backend.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
+import { type ListedEntry, pathsTo } from '../plan-extraction.ts';
+import { type BorgRunner, borgRunner, withoutPlaceholders, type BorgFolders } from './run-borg.ts';
+import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
+import { openSelectable } from './selected-pass.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
@@ -38,6 +39,40 @@ const LAST_SEGMENTS = 3;
 const Archives = z.object({
   archives: z.array(z.object({ id: z.string(), name: z.string(), start: z.string(), hostname: z.string().optional() })),
 });
+
+interface BorgListing {
+  entries: ListedEntry[];
+  /** The devices and FIFOs, which are never extracted. */
+  specials: string[];
+  size: number;
+}
+
+const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
+const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 'folder', l: 'symlink' };
+
+/**
+ * Lists a Borg archive, which reads no file contents.
+ * @throws FaultError if the archive cannot be restored safely
+ */
+async function listArchive(run: BorgRunner, archive: string): Promise<BorgListing> {
+  const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
+  const listing: BorgListing = { entries: [], specials: [], size: 0 };
+  const links = new Set<string>();
+  for (const [, letter = '', bytes, health, path = ''] of listed.matchAll(ITEM)) {
+    if (health === 'broken')
+      throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
+    if (pathsTo(path).some((above) => links.has(above)))
+      throw new FaultError(
+        'the archive contains a path through a symlink, which could be written outside the target folder',
+      );
+    const type = TYPES[letter] ?? 'special';
+    if (type === 'symlink') links.add(path);
+    if ('bcp'.includes(letter) && !path.includes('\n')) listing.specials.push(path);
+    listing.entries.push({ name: plainPath(path) ?? path, type, size: type === 'file' ? Number(bytes) : 0 });
+    listing.size += Number(bytes);
+  }
+  return listing;
+}
 
 const listings = new RecentResult<BorgListing>();
 

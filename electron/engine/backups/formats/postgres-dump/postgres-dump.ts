@@ -2,40 +2,43 @@
  * Handles all pg_dump and pg_dumpall formats. Dumps are parsed here and restored over the PostgreSQL wire protocol,
  * without psql.
  */
+import { Readable } from 'node:stream';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
 import { findImagesForDump, findPostgresForDump } from '../../contents/postgres/find-postgres.ts';
-import { chooseImage } from './choose-image.ts';
-import { collectRestoreWarnings } from './judge-usable.ts';
-import { DUMP_ROLE } from './scratch-cluster.ts';
 import { startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
-import { CorruptDump } from './dump-item.ts';
-import { type DumpOpener, jobsFor, openOrFail } from './open-dump.ts';
-import { withDump } from './pg-restore-fallback.ts';
-import { readAhead } from './read-ahead.ts';
-import { reportTables } from './report-tables.ts';
-import { restoreDump, type RestoredDump } from './restore-dump.ts';
-import { STUB_CALLED } from './stand-ins.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
 import { type RestoreOptions, type SequentialFormat, originBy } from '../format.ts';
 import { describeContentFault } from '../../layers/read-compressed.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
-import { Readable } from 'node:stream';
-import { ArchiveBytes } from './archive-bytes.ts';
-import { readArchiveHead } from './archive-head.ts';
 import { exportPostgres } from '../../contents/postgres/export-postgres.ts';
-import { ARCHIVE_COMMANDS, SERVER_COMMANDS, SQL_COMMANDS } from './postgres-dump-commands.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
 import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
 import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
-import type { BackupInput } from '../../core/backup-input.ts';
-import { NeedsCollector } from './dump-needs.ts';
-import { type DumpScope, inspectDump, previewDump, requireIntact } from './inspect-dump.ts';
-import { withPasses } from './with-passes.ts';
+import { type BackupInput, folderOfInput } from '../../core/backup-input.ts';
 import type { InspectedRestore } from '../../core/inspection.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
+import type { ProgressTracker } from '../../core/track-progress.ts';
+import type { PostgresImage } from '../../servers/added-images.ts';
+import { drain, type PassOpener } from '../dump-pass.ts';
+import { collectRestoreWarnings } from './judge-usable.ts';
+import { DUMP_ROLE } from './scratch-cluster.ts';
+import { CorruptDump, type DumpItems } from './dump-item.ts';
+import { type DumpOpener, jobsFor, openOrFail } from './open-dump.ts';
+import { withDump, convertFolder } from './pg-restore-fallback.ts';
+import { readAhead } from './read-ahead.ts';
+import { restoreDump, type RestoredDump } from './restore-dump.ts';
+import { STUB_CALLED } from './stand-ins.ts';
+import { ArchiveBytes } from './archive-bytes.ts';
+import { readArchiveHead } from './archive-head.ts';
+import { ARCHIVE_COMMANDS, SERVER_COMMANDS, SQL_COMMANDS } from './postgres-dump-commands.ts';
+import { NeedsCollector, readDumpNeeds } from './dump-needs.ts';
+import { type DumpScope, inspectDump, previewDump, requireIntact } from './inspect-dump.ts';
+import { archivePass } from './archive-pass.ts';
+import { sqlPass } from './sql-pass.ts';
 
 /** The superuser needs a distinct name, because dumps reference their own superuser. */
 const SUPERUSER = 'blackstart_scratch';
@@ -110,6 +113,22 @@ async function restoreAnyDump(
     if (!(thrown instanceof ContentFault || thrown instanceof CorruptDump)) throw thrown;
     const { detail, fault } = thrown instanceof ContentFault ? describeContentFault(thrown, 'dump') : thrown;
     throw new RestoreFailed(detail, fault);
+  }
+}
+
+const TABLE = /^COPY (?:public\.)?((?:"[^"]*"|[^\s"(])+)/iu;
+
+/** Reports which table is being loaded. */
+async function* reportTables(items: DumpItems, tracker: ProgressTracker | undefined): DumpItems {
+  let table: string | undefined;
+  for await (const group of items) {
+    for (const item of group) {
+      if (item.type === 'readers') item.readers = item.readers.map((reader) => reportTables(reader, tracker));
+      if (item.type !== 'copy' && item.type !== 'rows-end') continue;
+      if (item.type === 'copy') table = TABLE.exec(item.sql.toString('utf8', 0, 300))?.[1];
+      if (table !== undefined) tracker?.table(toDisplayName(table), item.type === 'rows-end');
+    }
+    yield group;
   }
 }
 
@@ -218,4 +237,46 @@ async function queryRestored(scratch: ScratchPostgres, sql: string, database: st
       );
     throw thrown;
   }
+}
+
+/**
+ * Selects the container image for a restore when several images of the same version were added.
+ * Returns the image that provides most of the dump's extensions.
+ * @param isOneDatabase If true, all extensions precede the first table, so the scan can stop there.
+ */
+async function chooseImage(
+  images: readonly PostgresImage[],
+  openDump: () => Promise<DumpItems>,
+  isOneDatabase: boolean,
+): Promise<PostgresImage | undefined> {
+  if (images.length < 2) return images[0];
+  // Ignore errors here. The restore hits the same corruption and reports it.
+  const needs = await openDump()
+    .then((items) => readDumpNeeds(items, isOneDatabase))
+    .catch(() => null);
+  const needed = new Set(needs?.extensions.map(({ name }) => name));
+  const count = ({ extensions }: PostgresImage): number => extensions.filter((name) => needed.has(name)).length;
+  return images.toSorted((a, b) => count(b) - count(a))[0];
+}
+
+/** Selects the pass for each form of PostgreSQL dump. */
+function withPasses<T>(
+  input: BackupInput,
+  scope: DumpScope,
+  context: BackupContext,
+  work: (open: PassOpener) => Promise<T>,
+): Promise<T> {
+  return withDump(input, context, (open) =>
+    work(async (selection) => {
+      const read: Buffer[] = [];
+      const opened = await openOrFail(() => open({ onArchiveBytes: (bytes) => read.push(bytes) }));
+      if ('notes' in opened) return sqlPass(opened, scope, selection);
+      const pass = archivePass(opened, read, selection);
+      const folder = folderOfInput(input);
+      if (folder === null || selection.kind === 'none') return pass;
+      // A directory cannot be piped, so pg_restore converts it. It overlooks missing data, so it comes second.
+      await drain(pass.data);
+      return { ...sqlPass(convertFolder(folder, context), scope, selection), inspection: () => pass.inspection() };
+    }),
+  );
 }

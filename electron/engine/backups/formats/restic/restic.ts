@@ -1,5 +1,6 @@
 /** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
 import { basename } from 'node:path';
+import { z } from 'zod';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { RecentResult } from '../recent-result.ts';
@@ -11,18 +12,18 @@ import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { FILES } from '../../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
-import { resticRestore } from './restic-commands.ts';
-import type { CheckVerdict } from '../../core/outcome.ts';
+import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
+import { streamSelection } from '../stream-selection.ts';
+import { isRemoteLocation } from '../../../../contract/repository-address.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
 import { classifyResticError, outputOf } from './restic-errors.ts';
 import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot } from './snapshots.ts';
 import { extractSnapshot } from './extract-snapshot.ts';
-import { streamSelection } from '../stream-selection.ts';
 import { listNodes } from './list-nodes.ts';
 import { openSelectable } from './selected-pass.ts';
-import { isRemoteLocation } from '../../../../contract/repository-address.ts';
-import { requireNoExclusiveLock } from './exclusive-lock.ts';
 
 const listings = new RecentResult<Awaited<ReturnType<typeof listNodes>>>();
 
@@ -161,6 +162,28 @@ function stream(
   return withStreamedFiles(repository.passOver(newest.id), repository, async (files) => {
     if (await shouldContinue(files)) await useStreamed(repository, files, 'restic dump');
   });
+}
+
+const ExclusiveLock = z.object({ exclusive: z.literal(true), time: z.string(), hostname: z.string() });
+/** restic renews its locks, and treats an older one as stale. */
+const STALE_MS = 30 * 60_000;
+const MAX_LOCKS = 10;
+
+/**
+ * restic reads without a lock, so a concurrent `prune` can make an intact repository look corrupt.
+ * @throws InconclusiveError `locked`
+ */
+async function requireNoExclusiveLock({ call, context, spec }: Repository): Promise<void> {
+  const listed = await call(context, 'list', 'locks');
+  for (const id of listed.stdout.text.match(/^[\da-f]{64}$/gmu)?.slice(0, MAX_LOCKS) ?? []) {
+    const { stdout } = await call(context, 'cat', 'lock', id);
+    const lock = ExclusiveLock.safeParse(parseJson(stdout.text)).data;
+    if (lock !== undefined && Math.abs(context.clock.now() - Date.parse(lock.time)) < STALE_MS)
+      throw new InconclusiveError(
+        'locked',
+        `The repository ${spec.at} is locked by ${lock.hostname}, which may be pruning it. Try again when that job has finished.`,
+      );
+  }
 }
 
 /** Reads and authenticates every byte of every pack. */

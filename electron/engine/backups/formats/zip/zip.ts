@@ -1,4 +1,5 @@
 /** The `zip` and `7z` formats: optionally encrypted archives, read or extracted by 7-Zip. Symlinks are skipped. */
+import { Readable } from 'node:stream';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import { FILES } from '../../contents/content.ts';
@@ -7,12 +8,20 @@ import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
-import { NeedsExtraction } from '../../core/file-pass.ts';
+import { NeedsExtraction, type EntryVisitor, type PassedEntry } from '../../core/file-pass.ts';
 import { NotStreamable, plainPath } from '../../streamed/entry-tree.ts';
-import { streamSevenZipOutput } from './printed-files.ts';
-import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import {
+  type Archive,
+  type ArchiveListing,
+  faultOfSevenZip,
+  listArchive,
+  runSevenZip,
+  sevenZipCall,
+} from './seven-zip.ts';
 
 /** A wrong password fails within the first bytes, so a large file does not have to be read in full. */
 const PASSWORD_TRY_MS = 3000;
@@ -112,4 +121,39 @@ async function tryPassword(archive: Archive, context: BackupContext): Promise<Fo
     timeoutMs: PASSWORD_TRY_MS,
   });
   return outcome.ok || outcome.how === 'timed-out' ? null : faultOfSevenZip(outcome);
+}
+
+/** 7-Zip verifies the files of an archive and concatenates them on stdout. Its listing provides the file boundaries. */
+async function streamSevenZipOutput(
+  archive: Archive,
+  entries: readonly PassedEntry[],
+  visit: EntryVisitor,
+  context: BackupContext,
+): Promise<void> {
+  const { program, words, line, ...place } = sevenZipCall(archive, ['x', '-so'], context);
+  async function* printed(): AsyncGenerator<Buffer> {
+    const input = new ByteSource(Readable.from([line]));
+    const { exitCode } = yield* pipeThroughProgram(input, program, words, { ...place, host: context });
+    if (exitCode !== 0) throw new NotStreamable('7-Zip did not output all files.');
+  }
+  context.progress('reading all files');
+  const source = new ByteSource(printed());
+  try {
+    for (const entry of entries) {
+      const sink = visit(entry);
+      await visit.ready?.();
+      for (let at = 0; at < entry.size;) {
+        const chunk = await source.next();
+        if (chunk === null) throw new NotStreamable('7-Zip output less data than it listed.');
+        sink?.(chunk.subarray(0, entry.size - at), at);
+        await visit.ready?.();
+        source.giveBack(chunk.subarray(entry.size - at));
+        at += chunk.length;
+      }
+    }
+    if ((await source.next()) !== null) throw new NotStreamable('7-Zip output more data than it listed.');
+  } finally {
+    await source.close();
+    line.fill(0);
+  }
 }

@@ -9,11 +9,19 @@ import { passOverExtracted } from '../../transfer/pass-over-tree.ts';
 import { type CreateDestination, type DeliveredFiles, type StartedTransfer, deliverAll } from '../file-delivery.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import type { Staged } from '../staged.ts';
-import { FrozenFolder } from './frozen-folder.ts';
+import {
+  type FileOutput,
+  type PlannedPath,
+  StagedTree,
+  type StagingFolder,
+  type StructureEntry,
+} from '../../transfer/staging-folder.ts';
 import { ContentGuess } from './guess-content.ts';
-import { type ContentRules, planContent } from './plan-content.ts';
+import { type ContentRules, planContent, type PlannedContent, relativeTo } from './plan-content.ts';
 import { TargetFolder } from './target-folder.ts';
 import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
+import { TarOutput } from './tar-output.ts';
+import { Upload } from './upload.ts';
 
 /** @param source Identifies the restore point. */
 export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
@@ -85,6 +93,50 @@ function startTransfer<Result>(
       return { paths, finish };
     },
   };
+}
+
+/**
+ * The staging folder of a run that an earlier release has started. Its actions only extract one archive, and nothing can
+ * be corrected afterwards. So the files are sent in a second pass, once the plan is known.
+ */
+class FrozenFolder implements StagingFolder {
+  readonly tree = new StagedTree();
+  #top = '';
+  #tar: TarOutput | null = null;
+
+  async begin(receiver: DataReceiver, { top, input }: PlannedContent, nowMs: number): Promise<void> {
+    await receiver.open(input.facts);
+    this.#top = top;
+    this.#tar = new TarOutput(new Upload((stream) => receiver.send({ stream })), nowMs);
+  }
+
+  open(): void {}
+  flush(): void {}
+  remove(): void {}
+  setOwners(): void {}
+
+  create(path: string, file: PlannedPath): Promise<FileOutput> {
+    this.tree.add(path, file);
+    return this.#archive().addFile(this.#nameOf(path), file);
+  }
+
+  async addStructure(entries: readonly StructureEntry[]): Promise<void> {
+    await this.#archive().addStructure(entries, (path) => this.#nameOf(path));
+    await this.#archive().end();
+  }
+
+  async close(): Promise<void> {
+    await this.#tar?.upload.abort();
+  }
+
+  #archive(): TarOutput {
+    if (this.#tar === null) throw new Error('the staging folder is not open');
+    return this.#tar;
+  }
+
+  #nameOf(path: string): string {
+    return `./${relativeTo(this.#top, path)}`;
+  }
 }
 
 function startWithoutShell<Result>(

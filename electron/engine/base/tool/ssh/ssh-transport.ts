@@ -5,13 +5,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { findProgram } from '../find-program.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
+import { answerTimeoutSignal } from '../../platform/answer-timeout.ts';
 import { loginVariables } from './client-config.ts';
-import { Connection } from './connection.ts';
-import { Connections } from './connections.ts';
+import { Connection, type ConnectionSetting } from './connection.ts';
 import type { HostCommand } from './host-scripts.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
 import { hasSshTarget, readSshStage, type SshStage } from './ssh-stage.ts';
-import { answerTimeoutSignal } from '../../platform/answer-timeout.ts';
+import type { ConnectFailure } from './connect-failure.ts';
 
 export interface SshDeps {
   runTool: RunTool;
@@ -30,6 +30,35 @@ interface Held {
   stages: Map<number, RemoteStage>;
 }
 type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean };
+
+/** Longer than OpenSSH's own timeouts, which do not cover a hung login shell or a blocked agent. */
+const CONNECT_MS = 90_000;
+/** Timeout for the liveness check. A rebooted or rebuilt host leaves a stale connection that still looks open. */
+const LIVENESS_TIMEOUT_MS = 3_000;
+
+/** Connection pool with one connection per host, reused as long as it responds. */
+class Connections {
+  readonly #open = new Map<string, Connection>();
+
+  /** Returns a connection that has just responded. The caller must release it. */
+  async reach(setting: ConnectionSetting, signal: AbortSignal): Promise<Connection | ConnectFailure> {
+    const name = JSON.stringify([setting.program, setting.target.destination, setting.target.options]);
+    const known = this.#open.get(name);
+    const connection = known?.isUsable === true ? known : new Connection(setting);
+    this.#open.set(name, connection);
+    const wasUp = connection.hasAnswered;
+    connection.hold();
+    if ((await connection.ask(':', wasUp ? LIVENESS_TIMEOUT_MS : CONNECT_MS, signal)) !== null) return connection;
+    if (!signal.aborted) connection.retire();
+    connection.release();
+    return wasUp && !signal.aborted ? this.reach(setting, signal) : connection.failure();
+  }
+
+  close(): void {
+    for (const connection of this.#open.values()) connection.retire();
+    this.#open.clear();
+  }
+}
 
 export class SshTransport {
   readonly #deps: SshDeps;

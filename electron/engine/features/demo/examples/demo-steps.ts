@@ -13,7 +13,7 @@ import { neededPrograms } from '../../../runbooks/format/needed-programs.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { compileStep } from '../../../runbooks/system-file/compile.ts';
 import { ResolvedTargets } from '../../../runbooks/system-file/resolved-targets.ts';
-import { scriptedAnswer, selectBranch } from './demo-branch.ts';
+import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import type { DemoFile } from './demo-file.ts';
 import { flowOf, simulateStep } from './simulate-step.ts';
 
@@ -195,4 +195,46 @@ class StepPlanner {
     const lacksValue = valuesFilledInto(block).some((name) => this.#uncaptured.has(name));
     return absent.length > 0 || lacksValue ? null : block;
   }
+}
+
+// Selects the steps on the one branch that a demo takes. All of its decisions are scripted.
+
+/** A step keeps its condition only if that depends on what an earlier step captures. */
+function selectBranch(source: Runbook, demo: DemoFile): Step[] {
+  const types = valueTypes(source);
+  const values = { ...defaultsOf(source), ...demo.params };
+  const steps: Step[] = [];
+  let destination: string | undefined;
+  for (const step of source.steps) {
+    const { block } = step;
+    if ((destination ?? step.id) !== step.id || !isPartOfRecovery(block)) continue;
+    // As in a run, the destination of a jump ignores its condition.
+    const when = destination === undefined ? block.when : undefined;
+    const condition = when === undefined ? null : evaluateExpression(when, types, values);
+    destination = undefined;
+    if (condition?.kind === 'value' && !condition.value) continue;
+    if (block.kind === 'decide') {
+      const answer = scriptedAnswer(block, demo);
+      values[block.as] = answer;
+      destination = block.options[answer]?.goto;
+    }
+    steps.push({ ...step, block: { ...block, when: condition?.kind === 'value' ? undefined : when } });
+  }
+  return steps;
+}
+
+function scriptedAnswer({ as, options }: StepOf<'decide'>, { decisions }: DemoFile): string {
+  return decisions[as] ?? Object.keys(options)[0] ?? '';
+}
+
+function defaultsOf({ front }: Runbook): Record<string, string> {
+  const defaults: Record<string, string> = {};
+  for (const [name, param] of Object.entries(front.params ?? {}))
+    if (param.default !== undefined) defaults[name] = param.default.toString();
+  return defaults;
+}
+
+/** The demo follows the live procedure, without the steps that set up or remove a rehearsal's sandbox. */
+function isPartOfRecovery({ modes, teardown }: StepBlock): boolean {
+  return (modes?.live ?? (teardown === true ? 'skip' : 'run')) !== 'skip';
 }

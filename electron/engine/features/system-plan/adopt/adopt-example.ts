@@ -7,11 +7,14 @@ import type { RebuildPlan } from '../plan-rebuild.ts';
 import { RebuildTargets } from '../rebuild-targets.ts';
 import { SystemPlan } from '../system-plan.ts';
 import { parsePlanned, writePlan } from '../write-plan.ts';
-import { copyProcedure } from './copy-procedure.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { unlessImplied } from '../restore-lanes.ts';
 import { adoptedIdOf, ExampleNames, variablesOf } from './example-names.ts';
 import type { Fit } from './fit-template.ts';
-import { mergeRebuild } from './merge-rebuild.ts';
+import { mergeRebuild, type Procedure } from './merge-rebuild.ts';
 import { writeAdopted } from './write-adopted.ts';
+import { adoptStep, withChange, withInlineCheck, writtenOf } from './adopt-step.ts';
+import type { OtherRunbook } from './template-file.ts';
 
 interface GeneratedSystem {
   deployment: Deployment;
@@ -83,4 +86,28 @@ export function adoptExample(plan: SystemPlan, fit: Fit, generated: GeneratedSys
     makeToolsOptional(other);
   }
   return others;
+}
+
+/** Copies the steps of an example's runbook that is not its rebuild. */
+function copyProcedure(names: ExampleNames, runbook: Runbook, rule: OtherRunbook): Procedure {
+  const kept = runbook.steps.flatMap((source) => {
+    if (rule.leave_out.includes(source.id)) return [];
+    const change = rule.steps[source.id] ?? {};
+    const fields = withInlineCheck(withChange(writtenOf(source), change), runbook, rule.checks);
+    const step = adoptStep(names, source, fields, change);
+    const stage = runbook.phases.find(({ id }) => id === source.phase)?.title ?? '';
+    return step === null ? [] : { stage, step, needs: step.needs ?? source.needs };
+  });
+  // A step that is left out passes on what it waited for.
+  const resolve = (id: string): string[] =>
+    kept.some(({ step }) => step.id === id)
+      ? [id]
+      : (runbook.steps.find((step) => step.id === id)?.needs.flatMap(resolve) ?? []);
+  const steps = kept.map(({ stage, step, needs }, index) => {
+    const previous = kept[index - 1]?.step;
+    const resolved = [...new Set(needs.flatMap(resolve))];
+    const implied = step.teardown === true || previous?.teardown === true ? undefined : previous?.id;
+    return { stage, step: { ...step, needs: index === 0 ? undefined : unlessImplied(resolved, implied) } };
+  });
+  return { steps, renamed: {} };
 }

@@ -10,10 +10,11 @@ import { formatRemotes, readRemotes } from '../../../backups/sources/remote/rclo
 import { GOOGLE_KEY_FILE, pickLogin, type RepositoryLogin } from '../../../backups/sources/repository/login-text.ts';
 import type { JobRepository } from '../../../snapshots/store/source.ts';
 import { sshAddressOf } from '../repositories.ts';
+import { formatHostAddress, parseHostAddress } from '../../../../contract/host-address.ts';
+import { readArguments } from '../../../snapshots/inventory/read-arguments.ts';
 import type { RepositoryClient } from './backup-commands.ts';
 import { CONTENT_OF, UNKNOWN } from './expand-word.ts';
 import type { JobShell } from './job-shell.ts';
-import { readSshLogin } from './ssh-login.ts';
 
 export type RepositoryAccess = Omit<JobRepository, 'job' | 'password'>;
 
@@ -22,6 +23,60 @@ const REMOTE_BORG = /^(?:[\w./~-]{0,200}\/)?borg[\w.-]*$/u;
 /** On this laptop, such a remote would be another place than on the server. */
 const LOCAL_REMOTE = /^type = local$|^remote = [^:\n]*$|localhost|\b127\.0\./mu;
 const MAX_KEYS = 8;
+
+const DEFAULT_KEYS = ['~/.ssh/id_ed25519', '~/.ssh/id_ecdsa', '~/.ssh/id_rsa'];
+const SETTING = /^(\w+)[\s=]+"?([^"]*)/u;
+
+function matchesHost(pattern: string, host: string): boolean {
+  const [start = '', end] = pattern.split('*');
+  return end === undefined ? pattern === host : host.startsWith(start) && host.endsWith(end);
+}
+
+/** As in OpenSSH, the first value counts. `Match` blocks are skipped. */
+function readSettings(lines: readonly string[], host: string): Map<string, string> {
+  const settings = new Map<string, string>();
+  let applies = true;
+  for (const line of lines) {
+    const [, written = '', value = ''] = SETTING.exec(line.trim()) ?? [];
+    const name = written.toLowerCase();
+    if (name === 'host' || name === 'match') {
+      const matching = value.split(/\s+/u).filter((pattern) => matchesHost(pattern.replace(/^!/u, ''), host));
+      applies = name === 'host' && matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
+    } else if (applies && value !== '' && !settings.has(name)) settings.set(name, value);
+  }
+  return settings;
+}
+
+/**
+ * Works out where a job's `ssh` logs in, from its options and the account's configuration.
+ * @param command The job's own SSH command, or empty.
+ * @returns `login` is USER@HOST[:PORT] without an alias. Null if it is invalid.
+ */
+async function readSshLogin(shell: JobShell, address: RepositoryAddress, command: string) {
+  const words = command.replaceAll(/["']/gu, '').split(/\s+/u);
+  const args = words.slice(words.findIndex((word) => /(?:^|\/)ssh$/u.test(word)) + 1);
+  const { option, operands } = readArguments(args, '-b -c -F -i -J -l -m -o -p');
+  const named = operands.includes('sftp') ? parseHostAddress(operands[0] ?? '') : address;
+  if (named === null) return null;
+  const given = { user: option('-l') ?? named.user, port: option('-p') ?? named.port, identityfile: option('-i') };
+  const config = (await shell.read(option('-F') ?? '~/.ssh/config')) ?? '';
+  const lines = [
+    ...Object.entries(given).map(([name, value = '']) => `${name} ${value}`),
+    ...args.filter((word) => word.includes('=')).map((word) => word.replace(/^-o/u, '')),
+    ...config.split('\n'),
+  ];
+  const {
+    user = shell.variables.get('USER'),
+    hostname = named.host,
+    port = '',
+    identityfile: identity,
+    userknownhostsfile: hostsFile = '~/.ssh/known_hosts',
+  } = Object.fromEntries(readSettings(lines, named.host));
+  const login = formatHostAddress(`${user}@${hostname.replace('%h', named.host)}`, port);
+  const keys = await Promise.all((identity === undefined ? DEFAULT_KEYS : [identity]).map((path) => shell.read(path)));
+  await shell.read(hostsFile);
+  return parseHostAddress(login) && { login, key: keys.find((key) => key !== null) };
+}
 
 export async function readRepository(
   shell: JobShell,

@@ -12,8 +12,11 @@ import { sortGaps } from '../../../snapshots/sources/gaps.ts';
 import { withNamedDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
-import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { withDeclaredDatabases } from '../../../snapshots/store/declared-databases.ts';
+import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.ts';
+import { withOutsideAddresses } from '../../links/outside-addresses.ts';
+import { baseNameOf } from '../../../applications/detect.ts';
+import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { withoutClusterParts } from './cluster-parts.ts';
 import { findLinks, surroundingsOf } from './other-namespaces.ts';
 import { findDatabases } from './databases.ts';
@@ -31,10 +34,7 @@ import type { RegistryAccess } from './skopeo.ts';
 import { stripObject } from './strip-object.ts';
 import { describeClaims, findOutsideMounts } from './volumes.ts';
 import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
-import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.ts';
-import { withControllerRole } from './controller-roles.ts';
-import { describeClusterWide } from './describe-cluster-wide.ts';
-import { withOutsideAddresses } from '../../links/outside-addresses.ts';
+import { describeClusterWide, type ClusterWideReading } from './describe-cluster-wide.ts';
 import { readHistory } from './read-history.ts';
 import { type ReadInPod, readRunningValues } from './running-values.ts';
 import { runningExclusion, settleStaleValues } from './stale-values.ts';
@@ -46,6 +46,20 @@ export type ResolveImages = (
 
 const byId = (objects: readonly LiveObject[]): LiveObject[] =>
   objects.toSorted((a, b) => compareCodeUnits(idOf(a), idOf(b)));
+
+/**
+ * Most controllers only act outside the cluster for objects that a rebuild holds back. These do so as soon as they
+ * start: on the DNS zone, the node groups and the Git repository of the old site.
+ */
+const ACTS_BY_ITSELF = /external-dns|cluster-autoscaler|image-updater/u;
+
+/** Corrects the role of a controller, which looks like a worker because it has no port for users. */
+function withControllerRole(workload: LiveWorkload, found: ClusterWideReading | undefined): LiveWorkload {
+  const { id, role, containers } = workload;
+  if (containers.some(({ image }) => ACTS_BY_ITSELF.test(baseNameOf(image)))) return { ...workload, role: 'job' };
+  if (found?.summary.controllers.includes(id) !== true || role === 'database') return workload;
+  return { ...workload, role: role === 'proxy' || found.proxies.includes(id) ? 'proxy' : 'application' };
+}
 
 /** @throws EngineError `not-found` if the namespace runs nothing, so that it cannot replace a good snapshot */
 export async function describeNamespace(

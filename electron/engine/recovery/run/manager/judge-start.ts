@@ -1,7 +1,7 @@
 /** Evaluates a run before it starts. For a live run, readiness reflects the restore points that it would use. */
 import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import { isFailedBackup } from '../../../../contract/failed-backup.ts';
-import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { ReadinessReport, CheckResult } from '../../../../contract/readiness.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
@@ -10,6 +10,11 @@ import { checksNamed } from '../../../checks/readiness/plan-checks.ts';
 import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-copies.ts';
 import type { RunToRestore } from '../../point-selection/copy-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
+import { findLaptopShortage, type RecoverySizes } from '../../../rebuild/restored-sizes.ts';
+import { freeBytes } from '../../../base/files/file-access.ts';
+import { factsOf } from '../../../../contract/backup-facts.ts';
+import { readinessStateOf } from '../../../checks/readiness/build-readiness-report.ts';
+import { SAME_TIME_MS } from '../../point-selection/proof-marks.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import {
   createRunSnapshot,
@@ -20,10 +25,7 @@ import {
   type StartRequest,
 } from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
-import { waiveClock } from './waive-clock.ts';
 import { sizesOfRun } from './run-sizes.ts';
-import { findLaptopShortage, type RecoverySizes } from '../../../rebuild/restored-sizes.ts';
-import { freeBytes } from '../../../base/files/file-access.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
@@ -138,4 +140,35 @@ export function startsUnisolatedServer(
   return (
     snapshot !== null && Object.values(allSpecs(snapshot)).some(({ kind }) => kind === 'postgres' || kind === 'mariadb')
   );
+}
+
+/**
+ * A wrong clock must not block a recovery, so a check that only the clock keeps from passing counts as a warning.
+ * @param report The report for the selected restore points.
+ * @param recorded The same report before it was adjusted to them.
+ */
+function waiveClock(
+  report: ReadinessReport,
+  recorded: ReadinessReport,
+  offers: readonly RestorePointOffer[],
+): ReadinessReport {
+  const { wrong_clock: warning, state } = report;
+  if (warning === undefined || state !== 'NEEDS_VERIFICATION') return report;
+  if (offers.some((offer) => warnOfSuspectSlot(offer) !== undefined)) return report;
+  const checks = report.checks.map((check): CheckResult => {
+    const own = recorded.checks.find(({ id }) => id === check.id);
+    if (own?.depends_on_clock !== true || check.outcome === 'fail') return check;
+    if (check.outcome !== 'unknown')
+      return { ...check, outcome: 'warn', expired: false, summary: `${check.summary} ${warning}` };
+    const isAboutSelection = check === own || offers.some((offer) => hasTested(own, offer));
+    return isAboutSelection && own.outcome === 'unknown' ? { ...own, outcome: 'warn' } : check;
+  });
+  return { ...report, checks, state: readinessStateOf(checks) };
+}
+
+/** A file's change time cannot be compared with the time of the test, so the backup is identified by its own date. */
+function hasTested({ evidence }: CheckResult, { chosen, obstacle }: RestorePointOffer): boolean {
+  const { path, made_at: madeAt = '', changes } = factsOf(evidence);
+  if (chosen === null || obstacle !== null || changes !== undefined) return false;
+  return chosen.source === path && Math.abs(Date.parse(chosen.made_at) - Date.parse(madeAt)) < SAME_TIME_MS;
 }

@@ -3,11 +3,25 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
 import { runbookOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
+import { findFrozenRunbook } from '../rules/template-variables.ts';
+import { rowsOf } from '../../../runbooks/format/table-rows.ts';
+import { valuesForCall } from '../rules/passed-values.ts';
+import type { StepLaunch } from '../rules/next-actions.ts';
+import { leadingRestore } from '../../../rebuild/leading-restore.ts';
+import type { PastedOutput } from '../../../../contract/run/events.ts';
+import { normalizeLines } from '../../../base/files/decode-text.ts';
+import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
+import type { CapturedText } from '../../../base/tool/tool.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
-import { verifyPastedOutput } from './verify-pasted-output.ts';
-import { separateAssertions, pollUntil, type PollResult } from './evaluate-assertions.ts';
-import { findFrozenRunbook } from '../rules/template-variables.ts';
+import {
+  separateAssertions,
+  pollUntil,
+  type PollResult,
+  captureValues,
+  failedAssertions,
+  type CapturedValues,
+} from './evaluate-assertions.ts';
 import { writeSecretFiles } from './secret-files.ts';
 import { fillArgv, findStepSecrets, findAssertionSecrets, showStages } from './programs.ts';
 import { isSecretMissing } from './obtain-secrets.ts';
@@ -18,14 +32,16 @@ import { rowStepsOf, underRowName } from './row-steps.ts';
 import { executeTableStep } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';
 import { findRunningAttempt, executeProgramStep, recordIntent } from './program-step.ts';
-import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
+import {
+  describeFailures,
+  createResult,
+  createJudgedResult,
+  createFinalEvents,
+  storeAssertions,
+} from './step-result.ts';
 import { verifyPinnedTargets } from './pin-places.ts';
-import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
-import { valuesForCall } from '../rules/passed-values.ts';
-import type { StepLaunch } from '../rules/next-actions.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
-import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import { recordKnownFindings } from './record-findings.ts';
 
 export async function executeStep(
@@ -207,4 +223,45 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
   } finally {
     files.remove();
   }
+}
+
+/**
+ * Verifies output that the operator pasted from another machine, as if the command had run locally.
+ * Treats the pasted text as stdout, after normalising line endings and non-breaking spaces added by other systems or
+ * chat tools. Checks the exit code first, then the assertions, then the captures.
+ */
+async function verifyPastedOutput(
+  context: RunContext,
+  execution: StepExecution,
+  { output, exit_code }: PastedOutput,
+  attempt: number,
+): Promise<void> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  const begun = context.clock.uptime();
+  const good = block.kind === 'run' ? (block.ok_exit_codes ?? [0]) : [0];
+  const stdout: CapturedText = {
+    text: normalizeSpaces(normalizeLines(Buffer.from(context.journal.blobs.read(output.sha256)).toString('utf8'))),
+    truncated: false,
+  };
+  const ended = good.includes(exit_code) ? null : `the command exited with code ${exit_code} on the other machine`;
+  const results: readonly AssertionResult[] =
+    ended === null ? await verifyWithoutOutput(context, step, block.verify ?? [], { attempt, signal, stdout }) : [];
+  const captured: CapturedValues =
+    ended !== null || failedAssertions(results).length > 0
+      ? { values: {}, problem: null }
+      : await captureValues(block.capture ?? {}, stdout);
+  const reason = signal.aborted ? 'The step was stopped.' : (ended ?? describeFailures(results) ?? captured.problem);
+  const tookMs = context.clock.uptime() - begun;
+  const data = createJudgedResult(context, execution, 'verify', { attempt, results, reason, tookMs });
+  await context.record(() =>
+    createFinalEvents(context, execution, {
+      ...data,
+      ok: reason === null,
+      exit_codes: [exit_code],
+      output,
+      captures: captured.values,
+      ...storeAssertions(context, results),
+    }),
+  );
 }

@@ -1,7 +1,7 @@
 /** Executes the task of a rebuild action, with access to the run's snapshot, secrets and host. */
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotTask } from '../../../../contract/rebuild.ts';
-import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { runbookOf } from '../state/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-rebuild.ts';
@@ -12,19 +12,18 @@ import type { TaskContext, TaskResult } from '../../../rebuild/task.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
+import type { HealthCheck } from '../../../../contract/application.ts';
+import { describeAssertion } from '../../../../contract/describe-assertion.ts';
+import { expectations } from '../../../runbooks/system-file/step-placer.ts';
+import { readSizes } from '../../../rebuild/read-sizes.ts';
+import { requireStep } from '../state/state.ts';
+import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
 import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
-import type { HealthCheck } from '../../../../contract/application.ts';
-import { describeAssertion } from '../../../../contract/describe-assertion.ts';
-import { expectations } from '../../../runbooks/system-file/step-placer.ts';
-import { readSizes } from '../../../rebuild/read-sizes.ts';
-import { recordSent } from './record-sent.ts';
 import { waitForRebuiltHost } from './rebuilt-host.ts';
-import { requireStep } from '../state/state.ts';
-import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -41,6 +40,35 @@ const examined = new WeakSet<StepExecution>();
 interface ActionAttempt {
   attempt: Attempt;
   print: (text: string) => void;
+}
+
+const SMALLEST_BYTES = 1e6;
+
+/**
+ * Journals how fast a task's input reached the target, for the measured link speed.
+ * The time ends with the last byte, because the target may then work for long without the link.
+ */
+async function recordSent(
+  context: RunContext,
+  stdin: ToolRequest['stdin'],
+  run: (stdin: ToolRequest['stdin']) => Promise<ToolOutcome>,
+): Promise<ToolOutcome> {
+  if (stdin === undefined || !('stream' in stdin)) return run(stdin);
+  const { clock } = context;
+  const data = { bytes: 0, ms: 0, until: 0 };
+  async function* measure(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const begun = clock.uptime();
+    for await (const chunk of stream) {
+      data.bytes += chunk.length;
+      yield chunk;
+    }
+    data.ms = Math.ceil(clock.uptime() - begun);
+    data.until = Math.round(clock.now());
+  }
+  const outcome = await run({ ...stdin, stream: measure(stdin.stream) });
+  if (outcome.ok && data.until > 0 && data.bytes >= SMALLEST_BYTES)
+    await context.record(() => [{ type: 'run.sent', data }]);
+  return outcome;
 }
 
 async function createTaskContext(

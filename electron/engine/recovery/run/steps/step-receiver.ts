@@ -1,5 +1,6 @@
 /** Runs the actions of a `restore` step that take the data, while its first action is still reading the backup. */
-import { join } from 'node:path';
+import { join, dirname } from 'node:path';
+import { appendFile, writeFile } from 'node:fs/promises';
 import { shellText } from '../../../../contract/quoting.ts';
 import { STAGE_FACTS, type StageRequest } from '../../../../contract/stage-request.ts';
 import {
@@ -15,11 +16,12 @@ import { replaceColumns } from '../../../runbooks/format/table-rows.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { OPENED_ROW, readsData } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
+import { STAGED } from '../../../databases/core/load-target.ts';
+import { RESERVE } from '../../../../contract/disk-space.ts';
+import { freeBytes } from '../../../base/files/file-access.ts';
 import type { RowRunner } from './row-runner.ts';
 import { commandRow, type RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
-import { saveStream } from './save-stream.ts';
-import { STAGED } from '../../../databases/core/load-target.ts';
 import { SwapGate } from './swap-gate.ts';
 
 type Failure = { row: RowStep; data: ResultData } | { thrown: unknown };
@@ -194,4 +196,25 @@ export class StepReceiver {
       throw failed;
     }
   }
+}
+
+/**
+ * Saves a stream on this laptop while it is sent.
+ * @param fail Receives the errors of the file, which must not be mistaken for those of the stream. It must throw.
+ */
+async function* saveStream(
+  stream: AsyncIterable<Uint8Array>,
+  path: string,
+  fail: (thrown: unknown) => Promise<void>,
+): AsyncGenerator<Uint8Array> {
+  await writeFile(path, '', { mode: 0o600 }).catch(fail);
+  for await (const chunk of stream) {
+    await append(path, chunk).catch(fail);
+    yield chunk;
+  }
+}
+
+async function append(path: string, chunk: Uint8Array): Promise<void> {
+  if (freeBytes(dirname(path)) < RESERVE + chunk.length) throw new Error('not enough disk space');
+  await appendFile(path, chunk);
 }

@@ -1,12 +1,13 @@
 /** Parses a scenario's Markdown. The format is described in docs/exercises.md. */
 import type { InjectExpectation } from '../../../../contract/runbook.ts';
 import { Id } from '../../../../contract/scalars.ts';
-import { fillText, PLACEHOLDER } from '../../../../contract/scenario/fill-text.ts';
+import { fillText, PLACEHOLDER, listPlaceholders } from '../../../../contract/scenario/fill-text.ts';
 import { type Scenario, USUAL_MINUTES } from '../../../../contract/scenario/scenario.ts';
 import { type ExerciseInject, formatExerciseTime, parseTypedExerciseTime } from '../../../../contract/tabletop/plan.ts';
 import { parseTypedDuration } from '../../../../contract/typed-duration.ts';
 import { describeCharacter, findBadCharacter } from '../../../base/files/characters.ts';
-import { checkPlaceholders } from './check-placeholders.ts';
+import { FactName } from '../../../../contract/scenario/facts.ts';
+import { closestWord } from '../../../base/files/lint-finding.ts';
 import {
   type Line,
   readList,
@@ -222,4 +223,42 @@ export function parseScenario(text: string): Scenario {
   }
   const title = limit(first, 'The title', MAX_LENGTH.title);
   return { title, summary: readText(head), minutes, story, objectives, note: readText(parts.get('note')), injects };
+}
+
+/** A placeholder may span two lines. */
+function checkLines(lines: readonly Line[]): void {
+  const text = lines.map((line) => line.text).join('\n');
+  const lineAt = (offset: number): Line => ({
+    number: (lines[0]?.number ?? 1) + text.slice(0, offset).split('\n').length - 1,
+    text,
+  });
+  for (const { name, written } of listPlaceholders(text)) {
+    if (FactName.safeParse(name).success) continue;
+    const meant = closestWord(name.toLowerCase(), FactName.options);
+    throw refuseLine(
+      lineAt(text.indexOf(written)),
+      `Unknown placeholder "${name}".`,
+      meant === null
+        ? `Use literal text, or one of these placeholders: ${FactName.options.join(', ')}.`
+        : `Did you mean "${meant}"?`,
+    );
+  }
+  const stray = text.replace(PLACEHOLDER, (written) => ' '.repeat(written.length)).search(/\{\{|\}\}/u);
+  if (stray !== -1)
+    throw refuseLine(lineAt(stray), 'A placeholder has unmatched braces.', 'Write placeholders as "{{system}}".');
+}
+
+/**
+ * Validates the placeholders in a scenario.
+ * @throws EngineError `refused`, with the line number.
+ */
+function checkPlaceholders({ heading, lines }: Section): void {
+  checkLines([heading, ...lines]);
+  const bare = listPlaceholders(heading.text).find(({ otherwise }) => otherwise === undefined);
+  if (bare !== undefined)
+    throw refuseLine(
+      heading,
+      'A placeholder in a title requires a fallback in case its value is unknown.',
+      `Add fallback text, as in "{{${bare.name}|fallback text}}".`,
+    );
 }

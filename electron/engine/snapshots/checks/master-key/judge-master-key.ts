@@ -8,7 +8,7 @@ import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { proveByCommand } from '../../../checks/readiness/prove-by-command.ts';
 import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Statement, notChecked, notNeeded, passed, warned } from '../statement.ts';
-import { listDescribedColumns, listExcusedColumns } from './excused-columns.ts';
+import { APPLICATIONS } from '../../../applications/catalogue.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
 import { type DoubtfulSecret, isLogin } from './secret-age.ts';
@@ -257,3 +257,29 @@ const wrongKey = (name: string, { subject }: Trial, detail: string): Statement =
   failed(
     `The stored master key cannot decrypt ${subject} (${name}: ${detail}). If it was rotated, refresh the snapshot.`,
   );
+
+// Decides which encrypted columns need no key, because a person has said that the system has no master key.
+
+/** Returns the columns that an application is known to encrypt with a key of its own. No reason covers them. */
+function listDescribedColumns(databases: readonly EncryptedValues[]): ColumnValues[] {
+  const names = APPLICATIONS.flatMap(({ master_key: key }) => Object.keys(key?.encrypted?.columns ?? {}));
+  return databases
+    .filter(({ described }) => described === 'filled')
+    .flatMap(({ columns }) => columns.filter(({ column }) => names.includes(column)));
+}
+
+/**
+ * A reason covers what its first check finds. It says nothing about a column that is encrypted later.
+ * @param hasAllData False if a database of the system was not examined, so that `found` may be incomplete.
+ */
+function listExcusedColumns(
+  notes: CheckNotes,
+  reason: string,
+  found: readonly ColumnValues[],
+  hasAllData: boolean,
+): ColumnValues[] {
+  const excused = notes.read('excused-columns');
+  if (excused?.reason === reason) return found.filter(({ column }) => excused.columns.includes(column));
+  if (hasAllData) notes.write('excused-columns', { reason, columns: found.map(({ column }) => column) });
+  return [...found];
+}

@@ -13,8 +13,8 @@ import { hash } from 'node:crypto';
 import { shellText } from '../../../../contract/quoting.ts';
 import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
-import { SERVER_ENGINES } from '../../../databases/registry.ts';
-import { DATABASE_SCRIPTS } from './database-verbs.ts';
+import { SERVER_ENGINES, type EngineWithServer, ENGINES } from '../../../databases/registry.ts';
+import { ADDRESSING, SERVER_PRODUCTS, ServerProduct } from '../../../../contract/databases.ts';
 
 export interface HostAnswer {
   status: number;
@@ -78,6 +78,29 @@ export function subjectDigest({ variables }: Subject): string {
 }
 
 const asLines = (values: readonly string[] = []): string => values.filter((value) => !value.includes('\n')).join('\n');
+
+function caseOf({ id, server }: EngineWithServer): string {
+  const products = ServerProduct.options.filter((product) => SERVER_PRODUCTS[product].engine === id);
+  const account = shellText(ADDRESSING[id].account ?? '');
+  return `${products.join(' | ')}) account=${account} needs_command=${server.needsCommand === true ? 'yes' : ''} script=${shellText(server.readScript)} ;;`;
+}
+
+const FILE_KINDS = ENGINES.flatMap(
+  ({ id, file }) => file?.endings.map((ending) => `${id} ${ending} ${file.header}`) ?? [],
+);
+
+/**
+ * Defines the shell function `reader`. Given an engine or a product, it sets `$script` to the engine's read script, and
+ * `$account` to the OS account that may log in without a password. It also defines `$file_kinds`, which has the
+ * engine, a name ending and the header of a database file on each line.
+ */
+const DATABASE_SCRIPTS = [
+  `file_kinds=${shellText(FILE_KINDS.join('\n'))}`,
+  'reader() { case $1 in',
+  ...SERVER_ENGINES.map(caseOf),
+  '*) refuse "$1" ;;',
+  'esac; }',
+].join('\n');
 
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {

@@ -9,7 +9,7 @@ import {
 } from '../../../../../electron/contract/keep-offers.ts';
 import { summariseIncident } from '../../../../../electron/contract/summarise-incident.ts';
 import { type IncidentSummary, orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
-import { describeOutage } from '../../../../../electron/contract/outage-words.ts';
+import { describeOutage, type OutageFigure, type IncidentPage } from '../../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { CheckField, memberOf, PassphraseField, TextField, usePassphrase } from '../../../components/Fields.tsx';
@@ -19,11 +19,12 @@ import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
-import { SummaryPagePreview } from './SummaryPagePreview.tsx';
-import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
+import type { ClosingAnswers, OpenWork } from '../../../../../electron/contract/closing.ts';
+import { parseUtc } from '../../start/OutageField.tsx';
+import { Flag } from '../../../components/StatusLabels.tsx';
+import { Table } from '../../../components/Table.tsx';
 import { StatusFields } from './StatusFields.tsx';
-import { OpenWorkFields } from './OpenWorkFields.tsx';
-import { CLOSING } from './texts.ts';
+import { CLOSING, OPEN_WORK } from './texts.ts';
 import '../../start/start.css';
 import './closing.css';
 
@@ -55,6 +56,44 @@ function OfferLabel({ offer, earlier }: { offer: KeepOffer; earlier: readonly Ke
       {offer.words}
       {cautions.length > 0 && <span className="caution s13">{cautions.join(' ')}</span>}
     </>
+  );
+}
+
+const MAX_COUNT = 12;
+
+/** Inputs for the follow-up work of an incident. Each row becomes an action item. */
+function OpenWorkFields({
+  owner,
+  value,
+  onChange,
+}: {
+  owner: string;
+  value: OpenWork[];
+  onChange(value: OpenWork[]): void;
+}) {
+  return (
+    <fieldset className="stack tight">
+      <legend className="label">{OPEN_WORK.title}</legend>
+      {value.map((work, index) => {
+        const put = (part: Partial<OpenWork>): void => onChange(value.with(index, { ...work, ...part }));
+        return (
+          <div key={index} className="seen">
+            <TextField
+              label={OPEN_WORK.what(index + 1)}
+              autoFocus
+              value={work.title}
+              onChange={(title) => put({ title })}
+            />
+            <NameField label={OPEN_WORK.owner} value={work.owner} onChange={(name) => put({ owner: name })} />
+          </div>
+        );
+      })}
+      {value.length < MAX_COUNT && (
+        <div className="row">
+          <Button onPress={() => onChange([...value, OPEN_WORK.blank(owner)])}>{OPEN_WORK.add}</Button>
+        </div>
+      )}
+    </fieldset>
   );
 }
 
@@ -149,5 +188,89 @@ function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summar
         )}
       </div>
     </FormDialog>
+  );
+}
+
+// Form state for closing an incident.
+
+interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'what' | 'open'> {
+  since: string;
+  /** IDs of the suggested changes to save to the runbook. */
+  keep: string[];
+  /** Reason for closing the incident while a run is unfinished. */
+  reason: string;
+  by: string;
+}
+
+function emptyClosingDraft(summary: IncidentSummary, by: string): ClosingDraft {
+  return {
+    works: proposeStatuses(summary),
+    note: '',
+    since: '',
+    what: summary.what,
+    open: [],
+    keep: [],
+    reason: '',
+    by,
+  };
+}
+
+function toClosingAnswers({ works, note, since, what, open }: ClosingDraft, now: number): Omit<ClosingAnswers, 'kept'> {
+  const at = parseUtc(since, now);
+  return {
+    works,
+    works_at: at === null ? null : new Date(at).toISOString(),
+    note: note.trim(),
+    what: what.trim(),
+    open: open.filter(({ title }) => title.trim() !== ''),
+  };
+}
+
+function Judgement({ met, judgement }: OutageFigure) {
+  return <Flag tone={met === null ? 'grey' : met ? 'green' : 'red'}>{judgement}</Flag>;
+}
+
+/** Live preview of the report's first page, based on the current form values. */
+function SummaryPagePreview({ page: { headline, figures, systems, sections } }: { page: IncidentPage }) {
+  return (
+    <aside className="card boss-page" aria-label={CLOSING.page}>
+      <p className="label">{CLOSING.page}</p>
+      <h2>{headline}</h2>
+      <div className="figures">
+        {figures.map((figure) => (
+          <div key={figure.label}>
+            <div className="s12 t2">{figure.label}</div>
+            <div className="figure">{figure.value}</div>
+            <Judgement {...figure} />
+          </div>
+        ))}
+      </div>
+      {systems.length > 0 && (
+        <Table columns={CLOSING.columns}>
+          {systems.map(({ name, status, downtime, loss }) => (
+            <tr key={name}>
+              <td>
+                <div className="med">{name}</div>
+                <div className="s12 t2">{status}</div>
+              </td>
+              {[downtime, loss].map((figure) => (
+                <td key={figure.label}>
+                  <div>{figure.value}</div>
+                  <Judgement {...figure} />
+                </td>
+              ))}
+            </tr>
+          ))}
+        </Table>
+      )}
+      {sections.map(({ title, paragraphs }) => (
+        <section key={title}>
+          <h3>{title}</h3>
+          {paragraphs.map((text, index) => (
+            <p key={index}>{text}</p>
+          ))}
+        </section>
+      ))}
+    </aside>
   );
 }

@@ -17,7 +17,7 @@ import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { useSavePage } from '../../../use-save-page.ts';
-import { readParticipantLines, writeParticipantLine } from './participant-lines.ts';
+import type { Participant } from '../../../../../electron/contract/tabletop/plan.ts';
 import { FACTS, INVITE } from './texts.ts';
 
 interface InviteDialogProps {
@@ -128,4 +128,19 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
       <SavedNotice path={print.path} />
     </FormDialog>
   );
+}
+
+// Parses and formats the participant list, which has one person per line, such as `Kim Lee, legal`.
+
+/** A tab is also accepted as a separator, so that rows can be pasted from a spreadsheet. */
+function readParticipantLines(text: string): Participant[] {
+  return filledLines(text).map((line) => {
+    const [, name = '', role = ''] = /^([^,\t]*)[,\t]?(.*)$/su.exec(line) ?? [];
+    return { name: name.trim(), role: role.replace(/\s+/gu, ' ').trim() || INVITE.noRole };
+  });
+}
+
+function writeParticipantLine({ name, role }: Pick<Participant, 'name' | 'role'>): string {
+  const plain = name.replaceAll(',', '');
+  return role === '' || role === INVITE.noRole ? plain : `${plain}, ${role}`;
 }

@@ -14,7 +14,6 @@ import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { MoreMenu } from '../../../components/MoreMenu.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { MarkedText } from './MarkedText.tsx';
 import { CHOICE, PREVIEW } from './texts.ts';
 
 interface ScenarioPreviewProps {
@@ -132,5 +131,18 @@ export function ScenarioPreview({ entry, facts, onEdit, onFacts, onRemove }: Sce
       <SavedNotice path={saved} />
       {scenario !== null && <Story scenario={scenario} facts={facts} onFacts={onFacts} />}
     </section>
+  );
+}
+
+/** Renders scenario text with its variables substituted and highlighted. */
+function MarkedText({ text, facts }: { text: string; facts: Facts }) {
+  return fillPieces(text, facts).map((piece, index) =>
+    piece.isFact ? (
+      <mark key={index} className="param">
+        {piece.text}
+      </mark>
+    ) : (
+      piece.text
+    ),
   );
 }

@@ -1,17 +1,20 @@
 /** The top section of Exercises, where the user selects, previews and starts a tabletop scenario. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useState, Fragment } from 'react';
 import type { CompanyView, Scenario, ScenarioEntry } from '../../../../../electron/contract/scenario/scenario.ts';
 import { useNavigation } from '../../../app/navigation.ts';
 import { PageHead } from '../../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { useCall } from '../../../engine-context.ts';
-import { FactsDialog } from './FactsDialog.tsx';
+import { useCall, useAction, useEngine } from '../../../engine-context.ts';
+import { type Facts, AskedFact } from '../../../../../electron/contract/scenario/facts.ts';
+import { fillText } from '../../../../../electron/contract/scenario/fill-text.ts';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import { RadioField, TextField } from '../../../components/Fields.tsx';
+import { listUsedFacts } from '../../../../../electron/contract/scenario/fill-scenario.ts';
 import { InviteDialog } from './InviteDialog.tsx';
-import { ScenarioChoice } from './ScenarioChoice.tsx';
 import { ScenarioEditor } from './ScenarioEditor.tsx';
 import { ScenarioPreview } from './ScenarioPreview.tsx';
-import { CHOICE, NEW_SCENARIO, PLANNER, REMOVE } from './texts.ts';
+import { CHOICE, NEW_SCENARIO, PLANNER, REMOVE, FACTS } from './texts.ts';
 import '../../start/start.css';
 import './plan.css';
 
@@ -120,5 +123,85 @@ export function TabletopPlanner({ scenarios, company, now, onChanged, children }
         <InviteDialog id={id} scenario={scenario} company={company} onClose={() => close()} />
       )}
     </>
+  );
+}
+
+interface ScenarioChoiceProps {
+  scenarios: readonly ScenarioEntry[];
+  facts: Facts;
+  chosen: string;
+  onChoose(id: string): void;
+  onOpened(id: string): void;
+  onWrite(): void;
+}
+
+/** The scenario picker. */
+function ScenarioChoice({ scenarios, facts, chosen, onChoose, onOpened, onWrite }: ScenarioChoiceProps) {
+  const { client, dialogs } = useEngine();
+  const open = useAction(async () => {
+    const path = await dialogs.chooseOpen({ title: CHOICE.openDialog, kinds: CHOICE.fileKinds });
+    if (path !== null) onOpened((await client.call('scenario.import', { path })).id);
+  });
+  const options = scenarios.map(({ id, scenario }) => ({
+    value: id,
+    label: <b>{scenario === null ? id : fillText(scenario.title, facts)}</b>,
+    detail: scenario === null ? CHOICE.invalid : fillText(scenario.summary, facts),
+  }));
+  return (
+    <div className="scenario-choice">
+      <RadioField legend={CHOICE.legend} hideLegend value={chosen} onChange={onChoose} options={options} />
+      <div className="others">
+        <Button onPress={onWrite}>{CHOICE.write}</Button>
+        <Button onPress={open.run}>{CHOICE.open}</Button>
+      </div>
+      <ErrorMessage error={open.error} />
+    </div>
+  );
+}
+
+interface FactsDialogProps {
+  scenario: Scenario;
+  company: CompanyView;
+  onClose(): void;
+}
+
+/** Prompts for missing scenario variables and shows those derived from the audit log. */
+function FactsDialog({ scenario, company: { facts, systems, people, preparation }, onClose }: FactsDialogProps) {
+  const [given, setGiven] = useState(preparation.given);
+  const used = listUsedFacts(scenario);
+  // Always ask for the organisation, which the report names, and the system, whose measurements are used.
+  const asked = AskedFact.options.filter((name) => ['organisation', 'system', ...used].includes(name));
+  const recorded = used.filter((name) => !AskedFact.safeParse(name).success);
+  const suggestions: Partial<Record<AskedFact, string[]>> = {
+    system: systems.map(({ name }) => name),
+    administrator: people.map(({ name }) => name),
+  };
+  const save = useCall('scenario.prepare', { ...preparation, given }, onClose);
+  return (
+    <FormDialog title={FACTS.title} wide id="facts" label={FACTS.submit} submit={save} onClose={onClose}>
+      <p className="t2">{FACTS.detail}</p>
+      <div className="pair2">
+        {asked.map((name, index) => (
+          <TextField
+            key={name}
+            label={FACTS.fields[name]}
+            autoFocus={index === 0}
+            value={given[name] ?? ''}
+            placeholder={preparation.given[name] ? '' : (facts[name] ?? '')}
+            suggestions={suggestions[name] ?? []}
+            onChange={(value) => setGiven({ ...given, [name]: value.slice(0, 200) })}
+          />
+        ))}
+      </div>
+      {recorded.length > 0 && <h2 className="label">{FACTS.recorded}</h2>}
+      <dl className="kv">
+        {recorded.map((name) => (
+          <Fragment key={name}>
+            <dt>{FACTS.label(name)}</dt>
+            <dd className={facts[name] === undefined ? 't3' : 'anywhere'}>{facts[name] ?? FACTS.unknown}</dd>
+          </Fragment>
+        ))}
+      </dl>
+    </FormDialog>
   );
 }

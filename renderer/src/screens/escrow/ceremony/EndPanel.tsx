@@ -8,12 +8,14 @@ import type { StatusLabel } from '../../../components/texts.ts';
 import { useAction, useEngine, useCall } from '../../../engine-context.ts';
 import { VerificationReportDialog } from '../dialogs/SheetDialog.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
-import { ShareResults, CeremonyFindings } from './CeremonyFindings.tsx';
+import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { CeremonyFrame, BigVerdict, type CeremonyPanelProps } from './CeremonyFrame.tsx';
 import { CeremonySheets } from './CeremonySheets.tsx';
 import { SignPanel } from './SignPanel.tsx';
-import { sharesToSeal, takesAnySheet, unvisitedShares, type CeremonyPosition } from './stages.ts';
-import { CEREMONY, END, ceremonyVerdict } from './texts.ts';
+import { sharesToSeal, takesAnySheet, unvisitedShares, type CeremonyPosition, failedShares } from './stages.ts';
+import { CEREMONY, END, ceremonyVerdict, FINDINGS, ceremonyShareLabel, holderName } from './texts.ts';
+import { RestoreTester } from './Proofs.tsx';
 
 type EndProps = CeremonyPanelProps & { onGo(place: CeremonyPosition): void };
 
@@ -193,5 +195,50 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
         <VerificationReportDialog id={ceremony.verification} onClose={() => setReading(false)} />
       )}
     </CeremonyFrame>
+  );
+}
+
+// Shows a ceremony's results for each share and for the key, with a one-sentence summary.
+
+function ShareResults({ ceremony }: { ceremony: CeremonyView }) {
+  return (
+    <ul className="shares-list">
+      {ceremony.shares.map((share) => (
+        <li key={share.x}>
+          {!isWholeKeyFormat(ceremony.scheme) && <span className="no tn">{share.slot.replace(/^share /u, '')}</span>}
+          <span className="grow">{holderName(share)}</span>
+          <StatusWord state={ceremonyShareLabel(share)} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
+  const { quorum } = ceremony;
+  const failed = failedShares(ceremony);
+  const agreement = ceremony.agreement?.state === 'cannot-tell' ? null : ceremony.agreement;
+  return (
+    <>
+      {quorum !== null && quorum.state !== 'match' && <p className="s13 t2">{quorum.detail}</p>}
+      {failed.map((share) => (
+        <p key={share.x} className="s13 with-state">
+          <StatusWord state={ceremonyShareLabel(share)} />{' '}
+          <span className="t1">
+            {capitalize(share.slot)}
+            {share.custody === null ? '' : `, ${share.custody.custodian}`}: {share.detail ?? ''}
+          </span>
+        </p>
+      ))}
+      {failed.some(({ result }) => result !== 'no-commitment') && (
+        <p className="s13 med">{FINDINGS.whatToDo(isWholeKeyFormat(ceremony.scheme))}</p>
+      )}
+      {agreement !== null && (
+        <p className="s13 with-state">
+          <StatusWord state={FINDINGS[agreement.state]} /> <span className="t2">{agreement.detail}</span>
+        </p>
+      )}
+      <RestoreTester ceremony={ceremony} />
+    </>
   );
 }

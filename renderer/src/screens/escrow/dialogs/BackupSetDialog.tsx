@@ -4,15 +4,17 @@ import type { BackupSetDefinition, BackupSetView } from '../../../../../electron
 import { describeBackupInSet, POSITION_NAMES } from '../../../../../electron/contract/tried-copies.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
-import { SelectField, TextField } from '../../../components/Fields.tsx';
+import { SelectField, TextField, TextArea } from '../../../components/Fields.tsx';
 import { firstMissing, useForm, emptyToNull } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { useQuery } from '../../../engine-context.ts';
+import { useQuery, useAction } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
-import { type KnownAnswer, KnownAnswerField } from './KnownAnswerField.tsx';
+import { EngineError } from '../../../../../electron/contract/errors.ts';
+import { FileButton } from '../../../components/FileButton.tsx';
+import { describeShareLikeIn } from '../share-like.ts';
 import { RegisterActionDialog, type RegisterDialogProps } from './RegisterDialogs.tsx';
 import { BACKUP_SET } from './texts.ts';
 
@@ -112,6 +114,51 @@ function usePlace(first: TargetForm) {
     onPick: (picked: string) => choose({ ...form, [name]: picked, system: '' }),
   });
   return { form, looked, choose, field, path };
+}
+
+/** Matches the parser's size limit for a canary definition. */
+const LARGEST = 64 * 1024;
+
+/** @throws EngineError `refused` if the file cannot be a canary definition */
+async function readAnswer(file: File): Promise<string> {
+  const refuse = (why: string): never => {
+    throw new EngineError('refused', why, BACKUP_SET.fileAdvice);
+  };
+  if (file.size > LARGEST) return refuse(BACKUP_SET.tooLarge(file.name));
+  const text = await file.text();
+  const looksLike = describeShareLikeIn('answer', text);
+  return looksLike === null ? text : refuse(BACKUP_SET.looksSecret(file.name, looksLike));
+}
+
+interface KnownAnswer {
+  text: string;
+  /** Name of the file that the text was loaded from, if any. */
+  file: string | null;
+}
+
+/** A YAML field for describing encryption that Blackstart does not detect automatically. */
+function KnownAnswerField({ value, onChange }: { value: KnownAnswer; onChange(value: KnownAnswer): void }) {
+  const read = useAction(async (file: File) => {
+    onChange({ text: await readAnswer(file), file: file.name });
+  });
+  return (
+    <div className="answer" data-holds="answer">
+      <TextArea
+        {...BACKUP_SET.knownAnswer}
+        mono
+        rows={4}
+        value={value.text}
+        onChange={(text) => onChange({ ...value, text })}
+      />
+      <div className="row wrap">
+        <FileButton picker="answer" accept=".yaml,.yml,.json,.md,.txt" onFiles={([file]) => read.run(file)}>
+          {BACKUP_SET.loadFromFile}
+        </FileButton>
+        {value.file !== null && <span className="s13 t2">{value.file}</span>}
+      </div>
+      <ErrorMessage error={read.error} />
+    </div>
+  );
 }
 
 export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {

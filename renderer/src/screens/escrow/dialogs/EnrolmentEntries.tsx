@@ -1,14 +1,21 @@
 /** Collects the shares or the unsplit key for an enrollment, typed or from files, each with its custodian. */
-import { useEffect, useState } from 'react';
-import { FILE_ONLY_FORMATS, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
+import { useEffect, useState, useReducer } from 'react';
+import {
+  FILE_ONLY_FORMATS,
+  isWholeKeyFormat,
+  type EscrowFormat,
+  FORMATS_TYPED_TWICE,
+} from '../../../../../electron/contract/escrow.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { inputFormOf, ShareBuffer } from '../ceremony/share-buffer.ts';
-import { ENTRY } from '../ceremony/entry-texts.ts';
+import { ENTRY, entryLead } from '../ceremony/entry-texts.ts';
+import { capitalize } from '../../../../../electron/contract/wording.ts';
+import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { ShareBox } from '../ceremony/ShareBox.tsx';
 import type { Enrolment, EnrolmentEntry } from './enrolment.ts';
-import { ENROL_KEY } from './texts.ts';
-import { TypeEntryDialog } from './TypeEntryDialog.tsx';
+import { ENROL_KEY, TYPE_ENTRY } from './texts.ts';
 
 interface EntriesProps {
   form: Enrolment;
@@ -73,5 +80,46 @@ export function EnrolmentEntries({ form: { scheme, entries, custodians }, put }:
         />
       )}
     </>
+  );
+}
+
+interface TypeEntryProps {
+  scheme: EscrowFormat;
+  label: string;
+  buffer: ShareBuffer;
+  /** True when reviewing or correcting an existing entry. Esc then keeps the entry instead of discarding it. */
+  isKept: boolean;
+  onKeep(): void;
+  onDiscard(): void;
+}
+
+/** Accepts one typed share or unsplit key for enrollment. The caller must wipe the buffer. */
+function TypeEntryDialog({ scheme, label, buffer, isKept, onKeep, onDiscard }: TypeEntryProps) {
+  const [, redraw] = useReducer((count: number) => count + 1, 0);
+  const [again, setAgain] = useState<ShareBuffer | null>(null);
+  useEffect(() => () => again?.wipe(), [again]);
+  const what = ENTRY.what(isWholeKeyFormat(scheme));
+  const isFirstOfTwo = again === null && FORMATS_TYPED_TWICE.has(scheme);
+  const shown = again ?? buffer;
+  const run = isFirstOfTwo ? () => setAgain(new ShareBuffer(buffer.form)) : onKeep;
+  const staysOnEscape = isKept && !buffer.isEmpty && !isFirstOfTwo;
+  const [escape, leave] = staysOnEscape ? [TYPE_ENTRY.close, onKeep] : [TYPE_ENTRY.discard, onDiscard];
+  return (
+    <FormDialog
+      wide
+      title={TYPE_ENTRY.title(isWholeKeyFormat(scheme) ? null : label, again !== null)}
+      id={`type ${label} ${String(isFirstOfTwo)}`}
+      label={isFirstOfTwo ? TYPE_ENTRY.typeAgain : TYPE_ENTRY.keep(what)}
+      missing={firstMissing(
+        [!shown.isEmpty, ENTRY.needInput(false)],
+        [again?.equals(buffer) ?? true, TYPE_ENTRY.differs],
+      )}
+      submit={{ run, busy: false, error: null }}
+      escape={again === null ? escape : TYPE_ENTRY.backToFirst}
+      onClose={again === null ? leave : () => setAgain(null)}
+    >
+      <p className="t2">{again === null ? entryLead(scheme, null, false) : TYPE_ENTRY.whyTwice}</p>
+      <ShareBox key={String(again === null)} what={capitalize(what)} buffer={shown} total={null} onChange={redraw} />
+    </FormDialog>
   );
 }

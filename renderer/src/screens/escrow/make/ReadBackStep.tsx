@@ -5,6 +5,7 @@ import type {
   EscrowKeyView,
   KeyVersionView,
   VerificationRecord,
+  ShareRow,
 } from '../../../../../electron/contract/escrow-register.ts';
 import {
   isEscrowFinished,
@@ -13,18 +14,18 @@ import {
 } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { capitalize, toSentence } from '../../../../../electron/contract/wording.ts';
-import { PrimaryButton } from '../../../components/Buttons.tsx';
-import { emptyToNull, firstMissing } from '../../../components/FormDialog.tsx';
+import { PrimaryButton, Button } from '../../../components/Buttons.tsx';
+import { emptyToNull, firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { useYourName } from '../../../components/NameField.tsx';
 import { PathField } from '../../../components/PathField.tsx';
-import { Notice } from '../../../components/StatusLabels.tsx';
+import { Notice, Flag } from '../../../components/StatusLabels.tsx';
 import { useCall, useEngine } from '../../../engine-context.ts';
 import { type EnteredSheet, tryEach } from '../sheet/entered-sheets.ts';
 import { SheetEntry } from '../sheet/SheetEntry.tsx';
 import { SHEET } from '../sheet/texts.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
-import { SheetList } from './SheetList.tsx';
-import { CHOOSE_KEY, MAKE, PROVE, READ } from './texts.ts';
+import { CHOOSE_KEY, MAKE, PROVE, READ, PRINT } from './texts.ts';
+import { PrintChoice, usePrinting } from './PrintStep.tsx';
 
 interface Props {
   way: WizardState;
@@ -131,5 +132,50 @@ function TestResult({ record, isForKit }: { record: VerificationRecord; isForKit
         </Notice>
       ))}
     </>
+  );
+}
+
+/** Lists the printed sheets with the result of their read-back, and reprints an illegible one. */
+function SheetList({ id, shares, canReprint }: { id: string; shares: readonly ShareRow[]; canReprint: boolean }) {
+  const [reprinted, setReprinted] = useState<number | null>(null);
+  return (
+    <>
+      <ul className="make-sheets">
+        {shares.map(({ x, custody, last }) => (
+          <li key={x}>
+            <span className="t3">{READ.sheet(x)}</span>
+            <b className="semi anywhere">{custody?.custodian ?? READ.nobody}</b>
+            {last === null ? (
+              <Flag tone="grey">{READ.unread}</Flag>
+            ) : (
+              <Flag tone={last.ok ? 'green' : 'red'}>{last.ok ? READ.matches : READ.failed}</Flag>
+            )}
+            {canReprint && last?.ok !== true && (
+              <Button look="quiet" label={READ.reprintTitle(x)} onPress={() => setReprinted(x)}>
+                {READ.reprint}
+              </Button>
+            )}
+          </li>
+        ))}
+      </ul>
+      {reprinted !== null && <ReprintDialog id={id} x={reprinted} onClose={() => setReprinted(null)} />}
+    </>
+  );
+}
+
+function ReprintDialog({ id, x, onClose }: { id: string; x: number; onClose(): void }) {
+  const printing = usePrinting(id, x);
+  return (
+    <FormDialog
+      wide
+      title={READ.reprintTitle(x)}
+      id={`print sheet ${x}`}
+      label={PRINT.submit(printing.isPdf)}
+      submit={printing.print}
+      onClose={onClose}
+    >
+      <p>{READ.destroyBad}</p>
+      <PrintChoice printing={printing} />
+    </FormDialog>
   );
 }

@@ -1,15 +1,16 @@
 import { useRef, useState } from 'react';
 import { Button } from '../../../components/Buttons.tsx';
-import { PassphraseField, takeBytes } from '../../../components/Fields.tsx';
+import { PassphraseField, takeBytes, usePassphrase } from '../../../components/Fields.tsx';
 import { SecretField } from '../../../components/SecretField.tsx';
 import { CeremonyDialog } from '../../escrow/ceremony/CeremonyDialog.tsx';
-import { useQuery } from '../../../engine-context.ts';
+import { useQuery, useAction, useEngine } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useStepForm } from '../step-form.ts';
+import { CREDENTIALS } from '../../record/texts.ts';
+import { FORM } from '../../../components/texts.ts';
+import type { RunSession } from '../use-run.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
-import { CREDENTIALS } from '../../record/texts.ts';
-import { useLockedCredential } from './use-locked-credential.ts';
 
 /** Returns the ID of the escrowed key that the runbook lists as a source, or null if there is none. */
 export function escrowKeyIdOf(sources: readonly string[]): string | null {
@@ -101,4 +102,29 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
       )}
     </section>
   );
+}
+
+/** A secret in the locked credential file needs only the file's passphrase. The operator may not know its value. */
+function useLockedCredential(run: RunSession, sources: readonly string[]) {
+  const { client } = useEngine();
+  const { result, reload } = useQuery('credentials.view', {});
+  const passphrase = usePassphrase();
+  const isLocked =
+    result?.vault.state === 'locked' &&
+    result.credentials.some(({ name, place }) => place === 'vault' && sources.some((one) => one.endsWith(` ${name}`)));
+  const unlock = useAction(async () => {
+    const bytes = new TextEncoder().encode(passphrase.take());
+    await client.call('credentials.unlock', { passphrase: bytes }).finally(() => bytes.fill(0));
+    // Parallel steps can be waiting for the same file. In an incident, the engine may get to the others first.
+    const [first, ...others] = run.view?.steps.filter(({ waiting_for }) => waiting_for === 'secret') ?? [];
+    if (first !== undefined) await run.send({ do: 'start', step: first.id });
+    await Promise.allSettled(
+      others.map(({ id }) =>
+        client.call('run.command', { run: run.view?.id ?? '', command: { do: 'start', step: id } }),
+      ),
+    );
+    reload();
+  });
+  const missing = unlock.busy ? SECRET.unlocking : passphrase.isTyped ? null : FORM.needPassphrase;
+  return { isLocked, passphrase, unlock, missing };
 }

@@ -1,15 +1,16 @@
 /** The DNS records and the kept items of a new site. */
-import { useState } from 'react';
+import { useState, useEffect, useEffectEvent } from 'react';
 import { DNS_TEXTS, KEPT_TEXTS, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import { Card } from '../../../components/Card.tsx';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { Table } from '../../../components/Table.tsx';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { PreviewSite } from '../../../components/RebuiltSite.tsx';
+import { Flag } from '../../../components/StatusLabels.tsx';
+import { useQuery } from '../../../engine-context.ts';
 import { formatDnsRecords } from './rebuild-facts.ts';
 import { HANDOVER } from './texts.ts';
 import './rebuild.css';
-import type { RunView } from '../../../../../electron/contract/run.ts';
-import { RecordState } from './RecordState.tsx';
-import { PreviewSite } from '../../../components/RebuiltSite.tsx';
 
 /** An application comes after its proxy, and knows the address of its site best. */
 function Preview({ runs, name }: { runs: readonly RunView[]; name: string }) {
@@ -22,6 +23,30 @@ interface DnsRecordsProps {
   isPending: boolean;
   /** The runs that wait for their cutover. */
   runs?: readonly RunView[];
+}
+
+const ASK_EVERY_MS = 15_000;
+
+/** Shows where a DNS record points now, while the operator changes it. */
+function RecordState({ incident, record }: { incident: string; record: SiteHandover['dns'][number] }) {
+  const { result, reload } = useQuery('incident.resolve-record', {
+    id: incident,
+    name: record.name,
+    type: record.type,
+  });
+  const askAgain = useEffectEvent(reload);
+  useEffect(() => {
+    const timer = setInterval(() => askAgain(), ASK_EVERY_MS);
+    return () => clearInterval(timer);
+  }, []);
+  if (result === null) return null;
+  if (result.values.length === 0) return <span className="t2">{HANDOVER.noAnswer}</span>;
+  const stale = result.values.filter((value) => value !== record.new);
+  return stale.length === 0 ? (
+    <Flag tone="green">{HANDOVER.switched}</Flag>
+  ) : (
+    <Flag tone="amber">{HANDOVER.still(stale)}</Flag>
+  );
 }
 
 export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {

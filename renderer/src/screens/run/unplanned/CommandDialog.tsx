@@ -1,17 +1,62 @@
 /** Runs ad-hoc commands. The dialog stays open and shows the output of each command. */
 import { useEffect, useRef, useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { type CommandView, describeCommand } from '../../../../../electron/contract/run/unplanned.ts';
+import { type CommandView, describeCommand, terminalName } from '../../../../../electron/contract/run/unplanned.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { toPlainLines } from '../../../plain-lines.ts';
-import type { RunSession } from '../use-run.ts';
-import { TERMINAL_SIZE, TerminalDialog } from './TerminalDialog.tsx';
+import { type RunSession, useKeystrokes, useOutput } from '../use-run.ts';
+import { DialogBox } from '../../../components/DialogBox.tsx';
+import { TerminalOutput } from '../../../components/TerminalOutput.tsx';
 import { COMMAND, TERMINAL } from './texts.ts';
 
 const TONES = { running: 'blue', succeeded: 'green', failed: 'red', unknown: 'amber' } as const;
+
+// Shows an ad-hoc terminal. The session keeps running when the dialog is closed.
+
+/** This size fits a wide dialog at the minimum window size. */
+const TERMINAL_SIZE = { columns: 108, rows: 24 };
+
+function TerminalDialog({
+  run,
+  runId,
+  command,
+  onClose,
+}: {
+  run: RunSession;
+  runId: string;
+  command: CommandView;
+  onClose(): void;
+}) {
+  const name = terminalName(command.number);
+  const source = useOutput(runId, name, 1, 0);
+  const type = useKeystrokes(runId, name);
+  const title = TERMINAL.title(command);
+  return (
+    <DialogBox
+      title={title}
+      wide
+      escape={TERMINAL.escape}
+      error={run.error}
+      onClose={onClose}
+      actions={
+        <Button look="danger" onPress={() => run.send({ do: 'stop-command' })}>
+          {TERMINAL.close}
+        </Button>
+      }
+    >
+      <div className="term asks own-terminal" role="region" aria-label={TERMINAL.label} tabIndex={-1}>
+        <header>
+          <span>{TERMINAL.hint}</span>
+          <span className="typing end">{TERMINAL.typing}</span>
+        </header>
+        <TerminalOutput source={source} label={title} onType={type} size={TERMINAL_SIZE} />
+      </div>
+    </DialogBox>
+  );
+}
 
 export function CommandDialog({
   run,

@@ -14,15 +14,15 @@ import type { PlannedSystem } from '../plan-systems.ts';
 import type { DraftProps } from '../start-draft.ts';
 import { PLACES, START } from '../texts.ts';
 import { type PreparedPlan, type PreparedSystem, runsOf } from '../use-recovery-plan.ts';
+import { CopyPublicKey } from '../../../components/CopyPublicKey.tsx';
 import { AcceptHostKey } from './AcceptHostKey.tsx';
 import { ClusterFields, type ClusterSystem, NewCluster, Replacements } from './NewCluster.tsx';
 import { NewServer } from './NewServer.tsx';
 import { PreflightCells, PreflightProblems } from './Preflight.tsx';
 import { PREFLIGHT, SERVER } from './texts.ts';
-import './target.css';
 import { PackageOffer } from './PackageOffer.tsx';
-import { ServerNeeds } from './ServerNeeds.tsx';
 import { ServerLogins } from './ServerLogins.tsx';
+import './target.css';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
 
@@ -253,5 +253,27 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
         ))}
       </div>
     </section>
+  );
+}
+
+/** Says what to order, and offers the SSH key, until the login to the new servers works. */
+function ServerNeeds({ plan: { outlook, systems, check } }: { plan: PreparedPlan }) {
+  const servers = outlook.sites.filter(
+    ({ site, kind }) => kind === 'server' && systems.some((one) => one.site === site && one.takesAddress),
+  );
+  const hasLogin = check.isComplete && check.latest !== null && judgePreflight(check.latest).state !== 'unanswered';
+  if (servers.length === 0 || hasLogin) return null;
+  const needsOf = (names: readonly string[]) =>
+    outlook.systems.filter(({ system }) => names.includes(system)).flatMap(({ snapshot }) => snapshot?.requires ?? []);
+  return (
+    <div className="stack tight">
+      {servers.map(({ site, systems: names }) => (
+        <p key={site} className="s13 t2">
+          {SERVER.needs(servers.length > 1 ? site : null, needsOf(names))}
+        </p>
+      ))}
+      <p className="s13 t2">{SERVER.software}</p>
+      <CopyPublicKey />
+    </div>
   );
 }

@@ -9,11 +9,14 @@ import type {
 import { describeSaved, type SavedEdit } from '../../../../../electron/contract/system-settings.ts';
 import type { SystemView } from '../../../../../electron/contract/system-view.ts';
 import { formatBytes } from '../../../../../electron/contract/wording.ts';
-import { Button } from '../../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { Card } from '../../../components/Card.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { DATA } from '../../add-system/texts.ts';
-import { BrowseDialog } from './BrowseDialog.tsx';
+import { DialogBox } from '../../../components/DialogBox.tsx';
+import { TextField } from '../../../components/Fields.tsx';
+import { Table } from '../../../components/Table.tsx';
+import { SNAPSHOT } from '../texts.ts';
 import { type Decision, DecisionDialog } from './DecisionDialog.tsx';
 import { STORAGE } from './texts.ts';
 
@@ -95,6 +98,39 @@ interface Props {
   /** Shown between the two cards. */
   children: ReactNode;
   onChanged(): void;
+}
+
+const MAX_ROWS = 500;
+
+/** Lists what is in one row of a server's storage. */
+function BrowseDialog({ row, onClose }: { row: StorageRow; onClose(): void }) {
+  const [filter, setFilter] = useState('');
+  const entries = row.entries.filter(({ name }) => name.toLowerCase().includes(filter.trim().toLowerCase()));
+  const hasSizes = row.group !== 'software';
+  const close = <PrimaryButton id={`close ${row.group}`} label={SNAPSHOT.close} onPress={onClose} />;
+  return (
+    <DialogBox wide title={row.label} actions={close} onClose={onClose}>
+      <div className="stack loose">
+        <TextField autoFocus label={STORAGE.filter} value={filter} onChange={setFilter} />
+        <div className="storage-entries" tabIndex={0}>
+          <Table columns={hasSizes ? STORAGE.columns : STORAGE.packageColumns}>
+            {entries.slice(0, MAX_ROWS).map(({ name, note, files, bytes }, index) => (
+              <tr key={index}>
+                <td className="mono s12">{name}</td>
+                <td className="t2">{note}</td>
+                {hasSizes && <td className="num nw">{files}</td>}
+                {hasSizes && <td className="num nw">{bytes !== null && formatBytes(bytes)}</td>}
+              </tr>
+            ))}
+          </Table>
+          <p className="s13 t2" role="status">
+            {entries.length === 0 && STORAGE.noMatch}
+            {entries.length > MAX_ROWS && STORAGE.more(entries.length - MAX_ROWS)}
+          </p>
+        </div>
+      </div>
+    </DialogBox>
+  );
 }
 
 export function StorageCards({ view, storage: { rows, needs }, children, onChanged }: Props) {
