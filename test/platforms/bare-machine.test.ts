@@ -79,7 +79,11 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('a bare virtual machine',
   });
 
   it('survives a reboot', async () => {
-    await machine.reboot();
+    const testReboot = async (): Promise<void> => {
+      const { stdout, stderr } = await laptop.run('normal', 'reboot', machine.address, '--yes', '--by', 'Kim');
+      expect(stdout, stderr).toContain('✓ Test a reboot');
+    };
+    await Promise.all([testReboot(), machine.completeReboot()]);
     expect(await logIn('mara', 'uname -n; cat /srv/share/offer.txt')).toBe('depot\nOffer\n');
     expect(await logIn('root', 'nft list ruleset')).toContain('table inet firm');
     expect(await runProgram(['curl', '-fsS', '--noproxy', '*', `http://${machine.address}/`])).toBe(SMALL_SERVER.page);

@@ -36,7 +36,7 @@ cp root/boot/vmlinuz-* kernel; mke2fs -q -t ext4 -d root disk 8G`;
 
 const FIND_CARD = 'modprobe virtio_net; udevadm settle; card=$(basename /sys/class/net/e*)';
 
-export type CurrentMachine = VirtualLaptop & { address: string; reboot(): Promise<void> };
+export type CurrentMachine = VirtualLaptop & { address: string; completeReboot(): Promise<void> };
 
 /**
  * It has Debian sid with Docker.
@@ -63,13 +63,13 @@ async function bootMachine(lab: HostLab, root: string, files: string, setup: str
     machine.boot(new Date());
     machine.must(`${FIND_CARD}; ip address add ${tap.address}/24 dev $card; ip link set $card up`, 'root');
   };
-  const reboot = async (): Promise<void> => {
-    await machine.powerOff();
+  const completeReboot = async (): Promise<void> => {
+    await machine.untilStopped();
     start();
   };
   try {
     start();
-    return { ...machine, address: tap.address, reboot };
+    return { ...machine, address: tap.address, completeReboot };
   } catch (error) {
     await machine.remove();
     throw error;

@@ -45,6 +45,8 @@ export interface VirtualLaptop {
   /** Like `must`, but in a login session for kim, which PAM opens with logind and closes after the command. */
   mustLoggedIn(line: string): string;
   powerOff(): Promise<void>;
+  /** A reboot also stops the emulator. */
+  untilStopped(): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -152,6 +154,9 @@ export function makeVirtualMachine(writeFiles: (folder: string) => void, tap?: T
     mustLoggedIn: (line) => mustAsRoot(`su --login kim --command ${quote(`set -e; ${line}`)}`),
     async powerOff() {
       mustAsRoot('systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl poweroff');
+      await running?.ended;
+    },
+    async untilStopped() {
       await running?.ended;
     },
     async remove() {
