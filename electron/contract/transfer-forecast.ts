@@ -63,7 +63,7 @@ export const SLOW_LINK_REMEDY =
 /** Returns text such as `19.7 GB. Meeting the RTO requires at least 12 Mbit/s.` */
 export function describeTransfer(forecast: TransferForecast): string {
   const { bytes, speed, seconds, required_bits_per_s: required } = forecast;
-  const amount = `${formatBytes(bytes)}${forecast.is_lower_bound ? ' or more' : ''}`;
+  const amount = `${formatBytes(bytes)}${forecast.is_lower_bound ? ' (not all backups are measured)' : ''}`;
   const time = speed === null ? '' : `, about ${formatDuration(seconds ?? 0)} at ${describeSpeed(speed)}`;
   const need = isDemanding(required) ? ` Meeting the RTO requires at least ${formatLinkSpeed(required)}.` : '';
   return `${amount}${time}.${need}${isLinkTooSlow(forecast) ? ` ${SLOW_LINK_REMEDY}` : ''}`;

@@ -106,7 +106,7 @@ export const NORMAL = {
   needDecision: 'Decide the open findings first.',
   needRegistry: 'Enter the registry.',
   refresh: { label: 'Refresh', busy: 'Refreshing…' },
-  reboot: { label: 'Reboot now', busy: 'Waiting for the server…' },
+  reboot: { label: 'Reboot now', busy: 'Waiting for up to 10 min…' },
   preparation: 'Prepare for the next incident',
   confirm: { label: 'Mark as done', busy: 'Saving…' },
   manually: 'Mark as done instead…',

@@ -342,7 +342,8 @@ export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
   subject: (systems: string, text: string) => (text === '' ? systems : `${systems}:`),
   understaffed: { word: 'Too few people', shape: 'needs', tone: 'amber' } satisfies StatusLabel,
-  untested: 'The checks have not run on this laptop yet. Each restore step verifies its backup.',
+  untested:
+    'The readiness checks, such as Keys and TLS, have not run on this laptop. Each restore step verifies its backup.',
   whyUnsigned: 'Reason for starting without a trusted signature',
   whyNotReady: 'Reason for starting a runbook that is not ready',
   whyTooFew: 'Reason for starting with too few people enrolled',

@@ -15,7 +15,7 @@ export const HANDOVER = {
   confirm: 'Confirm cutover',
   notDue: 'The cutover follows when the other systems are ready.',
   early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
-  seen: 'As this laptop sees it',
+  seen: 'Seen here',
   preview: 'New site',
   withoutName: (system: string) => `${system} has a site without a known DNS name.`,
   noAnswer: 'No answer',
