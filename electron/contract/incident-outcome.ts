@@ -1,7 +1,7 @@
 /** Judges how an incident ended. It is only a success if every system is verified, met its objectives and has no warning. */
 import type { ClosingAnswers } from './closing.ts';
 import { type Assessment, type IncidentSummary, type IncidentSystem, metRpo, metRto } from './incident-summary.ts';
-import { mergeNotes, nameSystems } from './outage-open-items.ts';
+import { describeFailedReboots, mergeNotes, nameSystems } from './outage-open-items.ts';
 import { isComplete, isLateWithUpload } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
@@ -69,7 +69,7 @@ export function judgeIncident(summary: IncidentSummary): RunOutcome {
   const notes = systems.flatMap(
     ({ system, assessment }) => assessment?.warnings.map((text) => ({ system, text })) ?? [],
   );
-  const warnings = mergeNotes(notes, systems);
+  const warnings = [...describeFailedReboots(summary), ...mergeNotes(notes, systems)];
   const outcome = (result: RunOutcome['result'], state: string, text: string): RunOutcome => ({
     result,
     title: `${incident?.is_rehearsal === true ? 'Rehearsal' : 'Recovery'} ${state}`,
@@ -87,11 +87,12 @@ export function judgeIncident(summary: IncidentSummary): RunOutcome {
 }
 
 /** A system that is neither verified nor down gets no proposal, so the operator must answer. */
-export function proposeStatuses({ systems }: IncidentSummary): ClosingAnswers['works'] {
+export function proposeStatuses(summary: IncidentSummary): ClosingAnswers['works'] {
   const works: ClosingAnswers['works'] = {};
-  for (const { system, assessment } of systems) {
+  const mayBeDown = describeFailedReboots(summary).length > 0;
+  for (const { system, assessment } of summary.systems) {
     if (assessment?.result === 'down') works[system] = 'no';
-    if (assessment?.result === 'recovered') works[system] = 'yes';
+    if (assessment?.result === 'recovered' && !mayBeDown) works[system] = 'yes';
   }
   return works;
 }

@@ -53,6 +53,7 @@ export function listOpenItems(outage: IncidentSummary, isComplete = false): stri
   const lastOfEach = systems.flatMap(({ system }) => attempts.findLast((one) => one.system === system) ?? []);
   const isTrusted = (system: IncidentSystem): boolean => !areNewerBackupsSuspect(outage, system);
   return [
+    ...describeFailedReboots(outage),
     ...about(
       ({ state }) => state === 'down' || state === 'partly',
       (names) => `Finish the recovery of ${names}.`,
@@ -113,8 +114,14 @@ function describeOpenRotation({ action_items, rotation }: IncidentFacts, name: t
 }
 
 /** The rotation has its own entry. Page one counts the jobs, because a server can have dozens. */
+/** The server may be down, although its recovery succeeded. */
+export function describeFailedReboots({ incident }: IncidentSummary): string[] {
+  const failed = incident?.normal?.filter(({ kind, is_done }) => kind === 'reboot' && !is_done) ?? [];
+  return failed.map(({ title, detail }) => `“${title}” has not passed. ${detail}`);
+}
+
 function describeReturnToNormal(items: NonNullable<IncidentFacts['normal']>, isComplete: boolean): string[] {
-  const open = items.filter(({ kind, is_done }) => !is_done && kind !== 'rotation');
+  const open = items.filter(({ kind, is_done }) => !is_done && kind !== 'rotation' && kind !== 'reboot');
   if (isComplete) return open.map(({ title, detail }) => `${title}. ${detail}`);
   return [...Map.groupBy(open, ({ kind }) => kind).values()].flatMap((same) =>
     same.length === 1 ? same.map(({ title }) => `${title}.`) : `Release ${same.length} paused jobs.`,

@@ -18,6 +18,8 @@ import { commandFolder } from '../support/command-folder.ts';
 import { ROWS } from '../support/sample-comparison.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { judgeIncident } from '../../electron/contract/incident-outcome.ts';
+import { readIncidentSummary } from '../../electron/engine/reports/run-report/read-incident.ts';
 import { testReboot } from '../../electron/engine/features/return-to-normal/test-reboot.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
@@ -193,8 +195,18 @@ it('passes the reboot test only after a new boot, with all that ran before any a
     });
     return (await cli.run('normal')).stdout;
   };
+  const listWarnings = async (): Promise<string[]> => {
+    const warnings: string[] = [];
+    await record((reader, { options, runs }) => {
+      const summary = readIncidentSummary({ reader, clock: options.clock }, site.incident, (run) => runs.view(run));
+      warnings.push(...judgeIncident(summary).warnings.filter((text) => text.includes('reboot')));
+    });
+    return warnings;
+  };
   expect(await reboot(state(1, 'container web'), state(1, 'container web'))).toContain('has not rebooted');
   expect(await reboot(state(1), state(2))).toContain('Down since the reboot: container web.');
+  expect(await listWarnings()).toEqual([expect.stringContaining('container web')]);
   expect(await reboot(state(2), state(3, 'container web'))).toContain('✓ Test a reboot of new');
+  expect(await listWarnings()).toEqual([]);
   expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
 });

@@ -25,9 +25,10 @@ import { MOVE_CAUTION } from '../../contract/image-server.ts';
 import { moveServedImages } from '../../engine/features/return-to-normal/move-served-images.ts';
 import { listOwnSystemFiles, listWholeServers } from '../../engine/data-folder/open/own-system-files.ts';
 import { describeServerKeys } from '../../contract/server-key.ts';
-import { type ListSource, rebootItem } from '../../engine/features/return-to-normal/list-preparation.ts';
+import type { ListSource } from '../../engine/features/return-to-normal/list-preparation.ts';
 import { testReboot } from '../../engine/features/return-to-normal/test-reboot.ts';
 import { Duration, durationSeconds } from '../../contract/scalars.ts';
+import { rebootItem } from '../../engine/recovery/incident/normal-list.ts';
 
 const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
 const NO_LIST = 'No recovery has left anything to do.';

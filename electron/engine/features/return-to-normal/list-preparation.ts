@@ -1,9 +1,9 @@
-/** Lists the last items of "Return to normal". They depend on this laptop's state, so no report includes them. */
-import type { NormalItem, ReturnToNormal } from '../../../contract/return-to-normal.ts';
+/** Lists the last items of "Return to normal". Most depend on this laptop's state, so a report only has failed reboots. */
+import type { ReturnToNormal } from '../../../contract/return-to-normal.ts';
 import { readPackedSources } from '../../data-folder/open/kit-status.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { type ItemResult, type NewSite, readNewSites, type SiteJournal } from '../../recovery/incident/new-sites.ts';
-import { combine, done, formatMinute, open } from '../../recovery/incident/normal-list.ts';
+import { combine, done, formatMinute, listReboots, open } from '../../recovery/incident/normal-list.ts';
 import { isOnlyOnLaptop, readLastPacked, readVerification } from '../../runbooks/kit/kit-events.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { hasLauncher } from '../nightly/timer.ts';
@@ -12,8 +12,6 @@ export interface ListSource {
   journal: SiteJournal;
   dataDir: string;
 }
-
-export const rebootItem = (server: string): string => `reboot:${server}`;
 
 export function withPreparation(source: ListSource, list: ReturnToNormal): ReturnToNormal {
   const sites = readNewSites(source.journal).filter(({ incident }) => incident === list.incident);
@@ -24,15 +22,6 @@ export function withPreparation(source: ListSource, list: ReturnToNormal): Retur
     ...combine({ kind: 'kit', title: 'Pack a new recovery kit' }, sites, (site) => judgeKit(source, list, site)),
   ];
   return { ...list, preparation };
-}
-
-function listReboots(sites: readonly NewSite[]): NormalItem[] {
-  const onServers = sites.filter(({ is_server }) => is_server);
-  return [...Map.groupBy(onServers, ({ address }) => address)].flatMap(([server, own]) =>
-    combine({ id: rebootItem(server), kind: 'reboot', title: `Test a reboot of ${server}`, server }, own, () =>
-      open('It is not known whether its services start by themselves. The test causes a short outage.'),
-    ),
-  );
 }
 
 function judgeSchedule(source: ListSource): ItemResult {

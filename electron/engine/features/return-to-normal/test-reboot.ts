@@ -7,9 +7,8 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { type NewSite, recordSiteEvent } from '../../recovery/incident/new-sites.ts';
-import { formatMinute } from '../../recovery/incident/normal-list.ts';
+import { formatMinute, rebootItem } from '../../recovery/incident/normal-list.ts';
 import { findItem } from './find-item.ts';
-import { rebootItem } from './list-preparation.ts';
 import { createRequest } from './release-job.ts';
 
 const LIST_RUNNING = scriptFile(new URL('./list-running.sh', import.meta.url));

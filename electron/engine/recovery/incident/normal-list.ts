@@ -217,3 +217,14 @@ function listBackup(sites: readonly NewSite[]): NormalItem[] {
     () => open('Verify it once the new site has made a backup.'),
   );
 }
+
+export const rebootItem = (server: string): string => `reboot:${server}`;
+
+export function listReboots(sites: readonly NewSite[]): NormalItem[] {
+  const onServers = sites.filter(({ is_server }) => is_server);
+  return [...Map.groupBy(onServers, ({ address }) => address)].flatMap(([server, own]) =>
+    combine({ id: rebootItem(server), kind: 'reboot', title: `Test a reboot of ${server}`, server }, own, () =>
+      open('It is not known whether its services start by themselves. The test causes a short outage.'),
+    ),
+  );
+}

@@ -11,7 +11,8 @@ import { actionItemKey, listActionItems } from '../../audit-log/action-items/red
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import { compareByDueDate } from '../../audit-log/action-items/compare-by-due-date.ts';
-import { readNormalList } from '../../recovery/incident/normal-list.ts';
+import { readNewSites } from '../../recovery/incident/new-sites.ts';
+import { listReboots, readNormalList } from '../../recovery/incident/normal-list.ts';
 
 interface Source {
   reader: JournalReader;
@@ -32,7 +33,9 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
   const ofRotation = new Set(lists.flatMap(({ items }) => items));
   const systemOf = new Map<string | null, string>(runs.map((run) => [run.id, run.system]));
   const open = listActionItems(readActionItems(reader), [], clock.now()).filter(({ closed }) => !closed);
-  const items = readNormalList(reader, id)?.items;
+  const sites = readNewSites(reader).filter(({ incident }) => incident === id);
+  const failedReboots = listReboots(sites).filter(({ state }) => state === 'failed');
+  const items = readNormalList(reader, id, sites)?.items.concat(failedReboots);
   const normal = items?.map(({ kind, title, detail, state }) => ({ kind, title, detail, is_done: state === 'done' }));
   return toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
     ...(normal === undefined ? {} : { normal }),
