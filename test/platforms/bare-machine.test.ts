@@ -80,7 +80,14 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('a bare virtual machine',
 
   it('survives a reboot', async () => {
     const testReboot = async (): Promise<void> => {
-      const { stdout, stderr } = await laptop.run('normal', 'reboot', machine.address, '--yes', '--by', 'Kim');
+      const { stdout, stderr } = await laptop.run(
+        'normal',
+        'reboot',
+        `root@${machine.address}`,
+        '--yes',
+        '--by',
+        'Kim',
+      );
       expect(stdout, stderr).toContain('✓ Test a reboot');
     };
     await Promise.all([testReboot(), machine.completeReboot()]);
