@@ -14,6 +14,11 @@ export interface RepositoryAddress {
 }
 
 const USER = String.raw`(?:(?<user>\w[^\s:/]*)@)?`;
+/** restic would split its `sftp.command` at a quote, a backslash or a comma, and so pass more options to ssh. */
+const SFTP_USER = String.raw`(?:(?<user>\w[^\s:/"'\\,]*)@)?`;
+/** It may have an unescaped "/" or "@". A host with a dot or a port ends it, because the path may have an "@" too. */
+const REST_PASSWORD = String.raw`(?!\d+/)([^/]*(?=@[^/@.:]*[.:][^/@]*/)|.*)`;
+const REST_LOGIN = new RegExp(`^(rest:https?://)([^:/[]*):${REST_PASSWORD}@(.*)$`, 'su');
 const HOST = String.raw`(?<host>\[[\da-fA-F:.]+\]|\w[\w.-]*)`;
 const SERVER = String.raw`${HOST}(?::(?<port>\d{1,5}))?`;
 const inBucket = (backend: string): string => String.raw`${backend}:(?<host>\w[\w. -]*)(?::|$)(?<path>.*)`;
@@ -23,9 +28,9 @@ const NOT_A_FILE = String.raw`(?![^:]*\d:\d\d|.*[*?]|\w:|[^:]*://|(?:local|file|
 const FORMS: Record<RepositoryBackend, string[]> = {
   ssh: [`ssh://${USER}${SERVER}(?<path>/.*)`, `${NOT_A_FILE}(?=[^:]*(?:@|:[/~.]))${USER}${HOST}:(?<path>.+)`],
   // Any other sftp:// URL is a location of files, whose path is absolute.
-  sftp: [String.raw`sftp://${USER}${SERVER}/(?<path>\.?/[^*?]*)`, `sftp:${USER}${HOST}:(?<path>.*)`],
+  sftp: [String.raw`sftp://${SFTP_USER}${SERVER}/(?<path>\.?/[^*?]*)`, `sftp:${SFTP_USER}${HOST}:(?<path>.*)`],
   s3: [`s3:(?:https?://)?${SERVER}/(?<path>.+)`],
-  rest: [`rest:https?://(?:(?<user>[^:/]*)(?::(?![0-9]+/).*)?@)?${SERVER}(?<path>/.*|)`],
+  rest: [`rest:https?://(?:(?<user>[^:/[]*)(?::${REST_PASSWORD})?@)?${SERVER}(?<path>/.*|)`],
   rclone: [inBucket('rclone')],
   b2: [inBucket('b2')],
   azure: [inBucket('azure')],
@@ -65,8 +70,7 @@ export const isTypedAsAddress = (text: string): boolean => isRemoteLocation(text
 
 /** Separates the login of a `rest:` address. `at` is safe to record. */
 export function splitRestLogin(text: string): { at: string; variables: Record<string, string> } {
-  const [, scheme, user = '', password = '', rest = ''] =
-    /^(rest:https?:\/\/)([^:/[]*):(?!\d+\/)(.*)@([^@]*)$/su.exec(text) ?? [];
+  const [, scheme, user = '', password = '', rest = ''] = REST_LOGIN.exec(text) ?? [];
   if (scheme === undefined) return { at: text, variables: {} };
   const variables = { RESTIC_REST_USERNAME: decode(user), RESTIC_REST_PASSWORD: decode(password) };
   return { at: `${scheme}${rest}`, variables };

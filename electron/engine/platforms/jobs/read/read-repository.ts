@@ -37,7 +37,8 @@ function readSettings(lines: readonly string[], host: string): Map<string, strin
   const settings = new Map<string, string>();
   let applies = true;
   for (const line of lines) {
-    const [, written = '', value = ''] = SETTING.exec(line.trim()) ?? [];
+    const [, written = '', rest = ''] = SETTING.exec(line.trim()) ?? [];
+    const value = rest.trim();
     const name = written.toLowerCase();
     if (name === 'host' || name === 'match') {
       const matching = value.split(/\s+/u).filter((pattern) => matchesHost(pattern.replace(/^!/u, ''), host));
