@@ -15,6 +15,8 @@ export function pathPattern(only: string): RegExp {
   const body = only
     .replace(/^(?:\.?\/)+|\/+$/gu, '')
     .replace(/\/\.$/u, '/*')
+    // A longer run means the same, but would take exponential time.
+    .replace(/\*{3,}/gu, '**')
     .replace(/\*\*\/?|[*?.+^$(){}[\]|\\]/gu, (sign) => signs[sign] ?? `\\${sign}`);
   return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su');
 }

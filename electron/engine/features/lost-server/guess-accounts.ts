@@ -27,6 +27,7 @@ const MAX_LINE_LENGTH = 1_000;
 const decode = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
 
 function parseLoosely(line: string): Omit<Setting, 'place'>[] {
+  if (line.length >= MAX_LINE_LENGTH) return [];
   const plain = line.replace(/\s+(=>?|:)/u, '$1').replace(/([=>:,])\s+/u, '$1 ');
   const assignment = plain.replace(/^Environment="?/u, '');
   const [, name, whole = ''] = WHOLE_LINE.exec(assignment) ?? [];
@@ -57,7 +58,9 @@ function parseStructured(text: string): Omit<Setting, 'place'>[] | null {
 function findBeside(database: Setting, settings: readonly Setting[], pattern: RegExp): string {
   const distance = ({ place }: Setting): number => Math.abs(place - database.place);
   const isAlike = ({ key }: Setting): boolean => database.key.startsWith(key.replace(pattern, ''));
-  const near = settings.filter((one) => distance(one) <= MAX_DISTANCE && pattern.test(one.key));
+  const near = settings
+    .slice(Math.max(0, database.place - MAX_DISTANCE), database.place + MAX_DISTANCE + 1)
+    .filter((one) => pattern.test(one.key));
   return near.toSorted((a, b) => Number(isAlike(b)) - Number(isAlike(a)) || distance(a) - distance(b))[0]?.value ?? '';
 }
 

@@ -5,8 +5,8 @@ export const NETWORK_FILE =
   /^etc\/(?:network\/interfaces(?:\.d\/[\w.-]+)?|netplan\/.+\.yaml|systemd\/network\/.+\.network)$/u;
 
 /** In Netplan, only the server's own addresses have a prefix length, apart from the networks of routes. */
-const ADDRESS = /^\s*(?:address\s+([\d.]+)|(?:Address=|addresses: *\[|-) *["']?([\d.]+)\/\d)/gmu;
-const INTERFACE = /^\s*(?:iface\s+|Name=|ethernets:\s+)(?!lo\b)(\w[\w-]{0,14})(?=[:\s]|$)/mu;
+const ADDRESS = /^[ \t]*(?:address\s+([\d.]+)|(?:Address=|addresses: *\[|-) *["']?([\d.]+)\/\d)/gmu;
+const INTERFACE = /^[ \t]*(?:iface\s+|Name=|ethernets:\s+)(?!lo\b)(\w[\w-]{0,14})(?=[:\s]|$)/mu;
 
 export function parseOldNetwork(files: { hostname: string; hosts: string; network: string }) {
   const name = /^[a-z\d][a-z\d.-]{0,62}/imu.exec(files.hostname)?.[0] ?? 'server';

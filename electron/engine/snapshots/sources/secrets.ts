@@ -80,6 +80,5 @@ function settingsIn(name: string, text: string): Iterable<readonly [string, stri
     ]);
   if (/^(?:master|secret|encryption)[._-]key$/u.test(name)) return [['KEY', text.trim()]];
   if (name.endsWith('.env')) return parseDotenv(text);
-  // Runs of spaces are shortened first, because the parser is slow on them.
-  return SETTINGS_FILE.test(name) ? parseSettings(lines.join('\n').replace(/[ \t]{9,}/gu, ' ')) : [];
+  return SETTINGS_FILE.test(name) ? parseSettings(lines.join('\n')) : [];
 }

@@ -13,6 +13,7 @@ const LIST_OPTION = /(?:--(?:i?exclude|patterns)-(?:file|from)[= ]|\s-X )["']?([
 const LIST_NAME = /exclu|ignore/iu;
 /** Each wildcard multiplies the time that a match can take. */
 const MAX_WILDCARDS = 3;
+const MAX_LENGTH = 4_096;
 
 type JobFile = Pick<ConfigFile, 'path' | 'content'>;
 type WrittenRule = ExcludeRule & { pattern: string };
@@ -63,7 +64,8 @@ function patternsIn(line: string, isList: boolean): string[] {
 /** Borg and rsync put the kind of a rule before its pattern. */
 function toExclusion(written: string): string[] {
   const pattern = written.replace(/^(?:[-!] )?(?:(?:sh|fm|pp|pf):)?/u, '');
-  const isUsable = /\w/u.test(pattern) && pattern.split(/\*+/u).length <= MAX_WILDCARDS + 1;
+  const isUsable =
+    pattern.length <= MAX_LENGTH && /\w/u.test(pattern) && pattern.split(/\*+/u).length <= MAX_WILDCARDS + 1;
   return isUsable && !/^[+RP] /u.test(written) ? [pattern] : [];
 }
 
