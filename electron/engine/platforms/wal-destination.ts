@@ -1,7 +1,7 @@
 /** Finds where PostgreSQL archives its WAL. The command can contain a password, so only its destination is returned. */
 import { posix } from 'node:path';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
-import { withoutCredentials } from '../snapshots/sources/network-mounts.ts';
+import { withoutCredentials } from '../base/secrets/without-credentials.ts';
 
 /** A tool such as pgBackRest has its destination in settings of its own. */
 function destinationOf(command: string): string | null {

@@ -1,5 +1,6 @@
 /** Finds the mounts whose files are not in a backup of a root file system. Most backup tools skip them silently. */
 import { posix } from 'node:path';
+import { withoutCredentials } from '../../base/secrets/without-credentials.ts';
 
 export interface AbsentMount {
   /** Absolute, without a trailing slash. */
@@ -41,6 +42,12 @@ function parsePctLine(line: string): AbsentMount[] {
   return path === undefined || isSaved ? [] : [{ path: posix.resolve('/', path), source }];
 }
 
+/** The source of a FUSE mount may contain its password. */
+function describeSource(source: string): string {
+  const isPlain = /^(?:\/(?!\/)|[A-Z]+=|[^@=?]*$)/u.test(source);
+  return isPlain ? source : (withoutCredentials(source) ?? 'a remote server');
+}
+
 /** @param hasFiles Whether the backup has a file at or below an absolute path. */
 export function listAbsentMounts({ fstab, pctConf }: MountFiles, hasFiles: (path: string) => boolean): AbsentMount[] {
   // The files of a bind mount may be stored under its source.
@@ -51,6 +58,6 @@ export function listAbsentMounts({ fstab, pctConf }: MountFiles, hasFiles: (path
   // The sections that follow describe snapshots and pending changes.
   const [current = ''] = (pctConf ?? '').split(/^\[/mu);
   const mounts = [...ofFstab, ...current.split('\n').flatMap(parsePctLine)];
-  const byPath = new Map(mounts.map(({ path, source }) => [path, { path, source }]));
+  const byPath = new Map(mounts.map(({ path, source }) => [path, { path, source: describeSource(source) }]));
   return [...byPath.values()].filter(({ path }) => !PATHS_WITHOUT_DATA.test(path) && !hasFiles(path));
 }

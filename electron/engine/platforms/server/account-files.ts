@@ -22,11 +22,19 @@ const MEMBERS = 3;
 const FIRST_PERSON = 1000;
 const FIRST_DYNAMIC = 100;
 
-function parseTable(content: Uint8Array | undefined): Table {
-  const lines =
-    Buffer.from(content ?? [])
-      .toString('latin1')
-      .match(/^[^#:+\s-][^:\n]*:.*/gmu) ?? [];
+/** What must follow the name. The C library also ignores a line whose ids are not numbers. */
+const REQUIRED_FIELDS: Record<AccountFile, RegExp> = {
+  passwd: /^:[^:]*(?:: *\d{1,10}){2}(?::|$)/u,
+  group: /^:[^:]*: *\d{1,10}(?::|$)/u,
+  shadow: /^:/u,
+  gshadow: /^:/u,
+};
+
+function parseTable(file: AccountFile, content: Uint8Array | undefined): Table {
+  const lines = Buffer.from(content ?? [])
+    .toString('latin1')
+    .split('\n')
+    .filter((line) => /^[^#:+\s-]/u.test(line) && REQUIRED_FIELDS[file].test(line.replace(/^[^:]*/u, '')));
   return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line.split(':')]));
 }
 
@@ -34,7 +42,8 @@ export const formatTable = (table: Table): Buffer =>
   Buffer.from([...table.values()].map((fields) => `${fields.join(':')}\n`).join(''), 'latin1');
 
 export function parseAccounts(files: readonly Pick<ConfigFile, 'path' | 'content'>[]): AccountTables {
-  const read = (name: AccountFile): Table => parseTable(files.find(({ path }) => path === `/etc/${name}`)?.content);
+  const read = (name: AccountFile): Table =>
+    parseTable(name, files.find(({ path }) => path === `/etc/${name}`)?.content);
   return { passwd: read('passwd'), group: read('group'), shadow: read('shadow'), gshadow: read('gshadow') };
 }
 

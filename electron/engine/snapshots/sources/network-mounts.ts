@@ -2,17 +2,11 @@
 import { posix } from 'node:path';
 import type { NetworkMount } from '../../../contract/host-jobs.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
+import { withoutCredentials } from '../../base/secrets/without-credentials.ts';
 import { isInside } from './host-files.ts';
 import type { ProductionHost } from './production-host.ts';
 
 const MAX_MOUNTS = 100;
-
-/** Returns null if the address may still contain credentials, as an rclone connection string does. */
-export function withoutCredentials(address: string): string | null {
-  const scheme = /^(?:[a-z\d+]+:){0,2}\/\/|^sftp:/u.exec(address)?.[0] ?? '';
-  const rest = address.slice(Math.max(scheme.length, address.lastIndexOf('@') + 1)).replace(/\?.*/su, '');
-  return /[=\n]/u.test(rest) || !/[/:]/u.test(scheme + rest) ? null : (scheme + rest).slice(0, 200);
-}
 
 export async function readNetworkMounts(host: ProductionHost): Promise<NetworkMount[]> {
   const { stdout } = await host.ask('network_mounts');

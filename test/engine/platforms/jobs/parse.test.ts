@@ -3,7 +3,7 @@ import { compareJob } from '../../../../electron/engine/baselines/services/compa
 import { missingService } from '../../../../electron/engine/baselines/services/judge-state.ts';
 import type { MeasuredService } from '../../../../electron/engine/baselines/services/measured.ts';
 import { parseCrontab, withoutPauses, withPauses } from '../../../../electron/engine/platforms/jobs/crontab.ts';
-import { withoutCredentials } from '../../../../electron/engine/snapshots/sources/network-mounts.ts';
+import { withoutCredentials } from '../../../../electron/engine/base/secrets/without-credentials.ts';
 import { describeCronTimes } from '../../../../electron/engine/platforms/jobs/read/describe-schedule.ts';
 import { expandWord } from '../../../../electron/engine/platforms/jobs/read/expand-word.ts';
 import { nameOfCommand } from '../../../../electron/engine/platforms/jobs/read/job-names.ts';

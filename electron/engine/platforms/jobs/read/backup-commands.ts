@@ -4,7 +4,7 @@ import type { StartedProgram } from '../../../runbooks/format/commands.ts';
 import { readDump, readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
 import { readArguments } from '../../../snapshots/inventory/read-arguments.ts';
 import { CONTENT_OF, UNKNOWN } from './expand-word.ts';
-import { withoutCredentials } from '../../../snapshots/sources/network-mounts.ts';
+import { withoutCredentials } from '../../../base/secrets/without-credentials.ts';
 
 export interface RepositoryClient {
   program: 'restic' | 'borg';

@@ -18,21 +18,23 @@ export interface DiskEntry extends PlannedFile {
 
 export const SLOW_ANSWER = { timeoutMs: 1_800_000 };
 const MAX_RECORD = 65_536;
-const FIELDS = 6;
+const RECORD = /^(\S) ([0-7]+:\d+:\d+:\S*) (\d+) (\d+) (\d+) (-?\d+)\S* (\/.*)$/su;
+const PARENT_FOLDER = /\/\.\.(?:\/|$)/u;
 
 export function ownerOfEntry({ stamp }: DiskEntry): { mode: number; uid: number; gid: number } {
   const [mode = '', uid, gid] = stamp.split(':');
   return { mode: Number.parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
 }
 
-function parseEntry(record: string): DiskEntry {
-  const [type = '', stamp = '', links, size, blocks, modified] = record.split(' ', FIELDS);
+function parseEntry(record: string): DiskEntry | null {
+  const [, type = '', stamp = '', links, size, blocks, modified, path] = RECORD.exec(record) ?? [];
+  if (path === undefined || PARENT_FOLDER.test(path)) return null;
   return {
-    path: record.slice(record.indexOf('/')),
+    path,
     type,
     stamp,
     size: type === 'f' ? Number(size) : 0,
-    modified: Number.parseInt(modified ?? '', 10),
+    modified: Number(modified),
     diskBytes: Math.round((512 * Number(blocks)) / (type === 'd' ? 1 : Number(links) || 1)),
   };
 }
@@ -50,22 +52,28 @@ export async function listDisks(
   const records = createGunzip();
   let rest: Buffer = Buffer.alloc(0);
   let last = '';
+  let isIntact = true;
   records.on('data', (chunk: Buffer) => {
     rest = Buffer.concat([rest, chunk]);
     for (let end = rest.indexOf(0); end !== -1; end = rest.indexOf(0)) {
       last = nameOfBytes(rest.subarray(0, end));
       rest = rest.subarray(end + 1);
-      if (last.includes('/')) visit(parseEntry(last));
+      const entry = parseEntry(last);
+      if (entry !== null) visit(entry);
+      else if (last !== 'end') isIntact = false;
     }
     if (rest.length > MAX_RECORD) records.destroy();
   });
-  const ended = finished(records).catch(() => {}); // The last record tells whether the listing is complete.
+  const ended = finished(records).catch(() => {
+    isIntact = false;
+  });
   const patterns = without.map((path) => path.replace(/[*?[\\]/gu, '\\$&'));
   const onOutput = (chunk: Buffer): void => void records.write(chunk);
   const { stderr } = await host.ask('disk_listing', patterns, { ...SLOW_ANSWER, maxBytes: 8 * 1024 ** 3, onOutput });
   records.end();
   await ended;
-  if (last === 'end') return stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
+  if (isIntact && last === 'end')
+    return stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
   throw new EngineError('bad', `The files on ${host.address} could not be listed (${lastWords(stderr)}).`, {
     hint: 'Check its disks and memory, then try again.',
   });

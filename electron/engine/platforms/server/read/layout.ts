@@ -1,7 +1,7 @@
 /** Parses the answer to `layout`: a server's mounts, and what else its files do not show. */
 import { posix } from 'node:path';
 import type { NetworkMount } from '../../../../contract/host-jobs.ts';
-import { withoutCredentials } from '../../../snapshots/sources/network-mounts.ts';
+import { withoutCredentials } from '../../../base/secrets/without-credentials.ts';
 
 export interface Layout {
   /** The mounts that are on no local disk, or show a folder a second time. */
@@ -60,8 +60,8 @@ export function parseLayout(output: string): Layout {
   const distinct = mounts.filter((mount, index) => !isRepeated(mount, index));
   const disks = distinct.filter(({ path, type }) => path === '/' || LOCAL_DISK.test(type));
   const foreign = distinct.filter((mount) => !disks.includes(mount) && !WITHOUT_DATA.test(mount.type));
-  const used = valuesOf('used').filter((line) => disks.some(({ path }) => line.replace(/^\d+ /u, '') === path));
-  const isExact = disks.every(({ type, root }) => EXACT_USAGE.test(type) && root === '/');
+  const used = valuesOf('used').filter((line) => disks.some(({ path }) => /^\d{1,15} (.*)/u.exec(line)?.[1] === path));
+  const isExact = used.length > 0 && disks.every(({ type, root }) => EXACT_USAGE.test(type) && root === '/');
   return {
     unlisted: [...KERNEL_FOLDERS, ...mounts.filter((mount) => !disks.includes(mount)).map(({ path }) => path)],
     networkMounts: foreign.map(({ path, type, source }) => ({
