@@ -10,7 +10,7 @@ import {
 } from '../../electron/engine/snapshots/sources/script/read-script.ts';
 
 /** The output of each verb that the script knows. A function receives the request's first argument. */
-type Answers = Readonly<Record<string, string | ((argument: string) => string)>>;
+type Answers = Readonly<Record<string, string | Buffer | ((argument: string) => string)>>;
 
 export function answeringShell(subject: Subject, answers: Answers): { address: string; start(): Session } {
   function start(): Session {
@@ -21,7 +21,8 @@ export function answeringShell(subject: Subject, answers: Answers): { address: s
         const [, mark, verb = '', argument = ''] = /^([\da-f]{32}) (\w+) \d+\n(.*)/u.exec(String(request)) ?? [];
         const answer = answers[verb];
         if (mark === undefined || answer === undefined) return;
-        output.write(`${typeof answer === 'string' ? answer : answer(argument)}\n${mark} 0\n${mark} `);
+        output.write(typeof answer === 'function' ? answer(argument) : answer);
+        output.write(`\n${mark} 0\n${mark} `);
       },
       output: output[Symbol.asyncIterator](),
       ended: Promise.resolve({ exitCode: 0, stderr: '' }),

@@ -7,7 +7,7 @@ import { BsonFault, readDocument } from '../../../electron/engine/backups/format
 import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
 import { MongoArchive } from '../../../electron/engine/backups/formats/mongodump/read-mongo-archive.ts';
 import { TarFault } from '../../../electron/engine/backups/formats/tar/tar-fault.ts';
-import { readMembers } from '../../../electron/engine/backups/formats/tar/tar-members.ts';
+import { readMembers, splitMembers } from '../../../electron/engine/backups/formats/tar/tar-members.ts';
 import { chunksOf, damaged, fuzz, streamOf } from '../../support/fuzz.ts';
 import { mongoArchive } from '../../support/mongo-dump.ts';
 
@@ -90,6 +90,21 @@ describe('a corrupt tar archive', async () => {
     expect(await read(archive, 100)).toEqual([600, 5]);
     await fuzz(fc.tuple(damaged(archive), chunkSizes), { rounds: 200, refusals: [TarFault] }, async ([bytes, size]) => {
       expect((await read(bytes, size)) ?? [600, 5]).toEqual([600, 5]);
+    });
+  });
+
+  it("is split into a server's layers only with all its members", async () => {
+    const split = async (bytes: Buffer, size: number): Promise<number> => {
+      let total = 0;
+      for await (const piece of splitMembers(new ByteSource(streamOf(bytes, size)))) total += piece.bytes.length;
+      return total;
+    };
+    const length = archive.length - 1024;
+    expect(await split(archive, 100)).toBe(length);
+    for (let end = 0; end <= length; end += 256)
+      await expect(split(archive.subarray(0, end), 512)).rejects.toThrow(TarFault);
+    await fuzz(damaged(archive), { rounds: 100, refusals: [TarFault] }, async (bytes) => {
+      expect(await split(bytes, 700)).toBe(length);
     });
   });
 

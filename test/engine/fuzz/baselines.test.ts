@@ -1,4 +1,7 @@
 /** Mutates what production prints while it is measured. One invalid value would cost the whole baseline. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { decodeBaseline, encodeBaseline } from '../../../electron/engine/baselines/baseline.ts';
@@ -23,6 +26,7 @@ import {
   expectNoStrayValue,
   fuzz,
   fuzzText,
+  inFolder,
   oneDamaged,
   readSample,
   type TextParser,
@@ -145,16 +149,31 @@ it('a MySQL probe that finds more rows than keys is ignored', () => {
   expect(measured?.databases.get('shop')?.tables[0]?.rows).toEqual({ estimate: 900, min: 450, max: 5000 });
 });
 
+function measure(files: ReadonlyMap<string, Buffer>) {
+  const file: DatabaseFile = {
+    stat: async (suffix) => ({ size: files.get(suffix)?.length ?? 0, changedBy: 1 }),
+    read: async (suffix, size, blocks) =>
+      Buffer.concat(blocks.map((at) => files.get(suffix)?.subarray(at * size, (at + 1) * size) ?? Buffer.of())),
+  };
+  return measureFile(file, () => 'digest');
+}
+
+it('a corrupt SQLite table gives valid dates, or none', async () => {
+  const sample = await inFolder({}, (folder) => {
+    const database = new DatabaseSync(join(folder, 'a.db'));
+    database.exec(`PRAGMA page_size = 512;
+      CREATE TABLE a ("b,c" DECIMAL(5, 2), /* d */ e AS (1), [created_at] DATETIME, UNIQUE ("b,c"));
+      INSERT INTO a VALUES (1, '2026-10-01 02:00:00+02:00'), (2, 1790000000000), (3, 1790000000.5)`);
+    database.close();
+    return readFileSync(join(folder, 'a.db'));
+  });
+  const read = (bytes: Buffer) => measure(new Map([['', bytes]]));
+  expect(await read(sample)).toHaveProperty('tables.0.dates.column', 'created_at');
+  await fuzz(damaged(sample), { rounds: 100 }, async (bytes) => expectNoStrayValue(await read(bytes)));
+});
+
 it('a corrupt SQLite file is measured, or gives a reason', async () => {
   const parts = ['', '-wal'].map((suffix): [string, Buffer] => [suffix, readSample(`sqlite.db${suffix}`)]);
-  const measure = (files: ReadonlyMap<string, Buffer>) => {
-    const file: DatabaseFile = {
-      stat: async (suffix) => ({ size: files.get(suffix)?.length ?? 0, changedBy: 1 }),
-      read: async (suffix, size, blocks) =>
-        Buffer.concat(blocks.map((at) => files.get(suffix)?.subarray(at * size, (at + 1) * size) ?? Buffer.of())),
-    };
-    return measureFile(file, () => 'digest');
-  };
   expect(await measure(new Map(parts))).toHaveProperty('tables.0.rows');
   await fuzz(oneDamaged(parts), { rounds: 200 }, async (part) =>
     expectNoStrayValue(await measure(new Map([...parts, part]))),

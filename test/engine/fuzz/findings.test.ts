@@ -38,6 +38,9 @@ import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts
 import { parseMysql } from '../../../electron/engine/databases/mysql/parse.ts';
 import { parseEntries } from '../../../electron/engine/snapshots/sources/host-files.ts';
 import { readReleases } from '../../../electron/engine/platforms/kubernetes/read/helm-releases.ts';
+import { parseSettings } from '../../../electron/engine/base/files/read-settings.ts';
+import { guessAccounts } from '../../../electron/engine/features/lost-server/guess-accounts.ts';
+import { parseOldNetwork } from '../../../electron/engine/features/lost-server/old-network.ts';
 import { qcow2, sparseVmdk } from '../../support/disk-images.ts';
 import { chunksOf, inFolder, readSample, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
@@ -284,6 +287,16 @@ describe('repetitive input is read in linear time', () => {
   it('in a port of a Compose file', () => {
     const ports = [`${':'.repeat(600_000)}\${PORT:-80}`];
     expect(portsOf([{ file: 'compose.yaml', value: { ports } }])[0]?.target).toBe('${PORT:-80}');
+  });
+
+  it('in a file of credentials', () => {
+    const spaces = ' '.repeat(600_000);
+    expect([...parseSettings(`${spaces}\nset${spaces}a\nb=c${spaces}d\n`).keys()]).toEqual(['b']);
+  });
+
+  it("in a lost server's settings", () => {
+    expect(parseOldNetwork({ hostname: '', hosts: '', network: '\n'.repeat(600_000) }).addresses).toEqual([]);
+    expect(guessAccounts('/a.yml', `- a${' '.repeat(600_000)}b`, ['shop'])).toEqual([]);
   });
 
   it('in an account of MySQL', () => {

@@ -33,21 +33,34 @@ import {
   streamOf,
 } from '../../support/fuzz.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
-import { CAPTURED, readCaptured } from '../platforms/kubernetes/read/captured-namespace.ts';
+import {
+  CAPTURED,
+  liveObject,
+  liveSecret,
+  podTemplate,
+  readCaptured,
+} from '../platforms/kubernetes/read/captured-namespace.ts';
 import { findEntrances } from '../../../electron/engine/platforms/kubernetes/rebuild/entrances.ts';
 import { findBackend } from '../../../electron/engine/platforms/kubernetes/rebuild/routes.ts';
 import { TreeEntry } from '../../../electron/engine/baselines/files/measured.ts';
 import { RecordParser } from '../../../electron/engine/platforms/kubernetes/measure/stat-records.ts';
 import { connectionsOf } from '../../../electron/engine/platforms/kubernetes/read/connections.ts';
 import { parseDefinitions } from '../../../electron/engine/platforms/kubernetes/read/list-cluster-wide.ts';
+import { LiveObjects } from '../../../electron/engine/platforms/kubernetes/read/live-objects.ts';
+import { readHistory } from '../../../electron/engine/platforms/kubernetes/read/read-history.ts';
+import { readRunningValues } from '../../../electron/engine/platforms/kubernetes/read/running-values.ts';
+import { settleStaleValues } from '../../../electron/engine/platforms/kubernetes/read/stale-values.ts';
+import type { ClusterContext } from '../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
+import { secretOfRecord } from '../../../electron/engine/platforms/kubernetes/rebuild/helm-records.ts';
 import { CLUSTER_ROLES, INSIDE, OUTSIDE, WEBHOOK } from '../platforms/kubernetes/sample-operator.ts';
 
 const settings = { kubernetes: 'shop', on: 'cluster' };
 const storage = CAPTURED.items.findLast(isHelmStorage) ?? expect.fail();
 
-/** Without a Helm release, planning asks no cluster. */
-function planRebuild(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean) {
-  return planObjects({
+const stored = await inFolder({}, async (home) => storeSnapshot(home, await sampleReading()));
+
+function contextOf(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean): ClusterContext {
+  return {
     args: { context: 'dr', namespace: 'dr' },
     values: { address_map: 'db=db2' },
     defaults: {},
@@ -66,11 +79,14 @@ function planRebuild(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean
     run: () => expect.fail('It ran a command.'),
     snapshot: () => snapshot,
     open: async () => opened,
-  });
+  };
 }
 
+/** Without a Helm release, planning asks no cluster. */
+const planRebuild = (snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean) =>
+  planObjects(contextOf(snapshot, opened, isLive));
+
 it('a namespace is read and its rebuild is planned, or it is refused, whatever its objects say', async () => {
-  const stored = await inFolder({}, async (home) => storeSnapshot(home, await sampleReading()));
   // Without Helm's record, whose YAML would take most of the time. Field ownership would take most of the edits.
   const objects = CAPTURED.items
     .filter((one) => !isHelmStorage(one))
@@ -209,5 +225,51 @@ it('cluster-wide objects are stored or left out, whatever they say', () => {
     const listing = { ...CAPTURED, items: INSIDE, clusterWide };
     const reading = await describeNamespace(listing, { ...settings, kubernetes: 'works' }, async () => images);
     expectNoStrayValue(reading.deployment);
+  });
+});
+
+it('running values and finished Jobs are stored or left out, and no gap has a value', async () => {
+  const template = podTemplate('web', {
+    env: [{ name: 'KEY', valueFrom: { secretKeyRef: { name: 'app', key: 'key' } } }],
+  });
+  const containerStatuses = [{ name: 'web', state: { running: { startedAt: '2026-09-01T02:00:00Z' } } }];
+  const conditions = [{ type: 'Complete', status: 'True' }];
+  const managedFields = [{ operation: 'Apply', time: '2026-10-01T02:00:00Z', fieldsV1: { 'f:data': {} } }];
+  const objects = [
+    liveSecret('app', { key: 'hush-new' }, { managedFields }),
+    liveObject('Pod', 'web', { spec: template.spec, status: { phase: 'Running', containerStatuses } }),
+    liveObject('Job batch/v1', 'migrate', { spec: { template }, status: { conditions } }, { managedFields }),
+  ];
+  const environment = 'A=1\0KEY=hush-old\0';
+  const read = async (json: string, text: string) => {
+    const live = new LiveObjects(z.array(LiveObject).safeParse(parseJson(json)).data ?? []);
+    const running = await readRunningValues(
+      live,
+      () => true,
+      async () => text,
+    );
+    return { ...settleStaleValues(running), history: readHistory(live, []) };
+  };
+  expect(await read(JSON.stringify(objects), environment)).toMatchObject({ spares: [{}], history: [{ kind: 'Job' }] });
+  await fuzz(fc.tuple(withOtherJson(objects), damagedText(environment)), { rounds: 100 }, async ([json, text]) => {
+    const found = await read(String(json), text);
+    expectNoStrayValue(found);
+    expect(JSON.stringify(found.gaps)).not.toContain('hush');
+  });
+});
+
+it("a Helm release's manifest keeps its lines when it is adapted to the new cluster", async () => {
+  const { reading, releases } = await readCaptured();
+  const { record } = releases[0] ?? expect.fail();
+  const context = contextOf({ ...stored, ...reading.deployment }, reading, true);
+  const adapt = (manifest: string): string => {
+    const secret = secretOfRecord(context, { ...record, manifest, hooks: [] }, 'deployed');
+    const json = gunzipSync(Buffer.from(atob(textAt(secret, 'data', 'release') ?? ''), 'base64'));
+    return textAt(parseJson(String(json)), 'manifest') ?? '';
+  };
+  const sample = "---\nkind: Job\nmetadata: { namespace: shop }\n---\nsubjects:\n- namespace: 'shop' # a\n";
+  expect(adapt(sample)).not.toContain('shop');
+  await fuzz(damagedText(sample, ['$&', '"']), { rounds: 30 }, (text) => {
+    expect(adapt(text).split('\n')).toHaveLength(text.split('\n').length);
   });
 });

@@ -10,6 +10,8 @@ import { parseNode } from '../../../electron/engine/backups/formats/restic/list-
 import { parseSnapshots } from '../../../electron/engine/backups/formats/restic/snapshots.ts';
 import { parseEntry } from '../../../electron/engine/backups/target-fetch/fetched-tree.ts';
 import { CannotFetch } from '../../../electron/engine/backups/target-fetch/work-folder.ts';
+import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
+import { listArchive } from '../../../electron/engine/backups/formats/borg/borg.ts';
 import { chunksOf, fuzzText, streamOf, type TextParser } from '../../support/fuzz.ts';
 
 function readMysql(text: string, chunkBytes: number): unknown[] {
@@ -54,6 +56,13 @@ it.each<TextParser>([
     regressions: [['}}]', '']],
     refusals: [InconclusiveError],
     read: parseSnapshots,
+  },
+  {
+    name: "Borg's listing",
+    sample: 'd 0 healthy srv\0l 0 healthy srv/b\0- 12 healthy srv/a b\0p 0 healthy srv/pipe\0',
+    finds: '"specials":["srv/pipe"],"size":12',
+    refusals: [FaultError],
+    read: (text) => listArchive(async () => text, 'daily'),
   },
   {
     name: "Borg's list of owners",

@@ -54,7 +54,10 @@ const TYPES: Record<string, ListedEntry['type']> = { '-': 'file', h: 'file', d: 
  * Lists a Borg archive, which reads no file contents.
  * @throws FaultError if the archive cannot be restored safely
  */
-async function listArchive(run: BorgRunner, archive: string): Promise<BorgListing> {
+export async function listArchive(
+  run: (args: readonly string[]) => Promise<string>,
+  archive: string,
+): Promise<BorgListing> {
   const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
   const listing: BorgListing = { entries: [], specials: [], size: 0 };
   const links = new Set<string>();
