@@ -3,6 +3,7 @@ import { createInterface, type Interface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { attempt } from '../../engine/base/platform/attempt.ts';
 import type { ProcessContext } from '../terminal.ts';
 import { rewriteCommandHints } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
@@ -105,7 +106,10 @@ export class Questions {
     const rows = wrapWords(toPrintable(question), stderr.columns).split('\n');
     const prompt = rows.pop() ?? '';
     const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : stderr;
-    const lines = createInterface({ input: stdin, output, terminal: true, historySize: 0 });
+    const open = (): Interface => createInterface({ input: stdin, output, terminal: true, historySize: 0 });
+    const lines = stdin.readable ? attempt(open) : null;
+    // The terminal was closed. After any other error, a run would ask again at once, and forever.
+    if (lines === null) return Promise.reject(new QuestionCancelled('end of input'));
     // Print the prompt only after readline has taken over, because until then the terminal itself echoes input.
     for (const row of rows) stderr.write(`${row}\n`);
     this.#open = { lines, prompt, isHidden };
@@ -117,6 +121,7 @@ export class Questions {
       };
       signal?.addEventListener('abort', leave, { once: true });
       lines.once('SIGINT', leave);
+      lines.on('error', () => reject(new QuestionCancelled('end of input')));
       lines.once('close', () => {
         signal?.removeEventListener('abort', leave);
         reject(new QuestionCancelled('end of input')); // This is a no-op if the prompt was already answered.
