@@ -7,9 +7,9 @@ import { capitalize, pluralize, toSentence } from '../contract/wording.ts';
 import { rewriteCommandHints } from './own-command.ts';
 import { asEngineError } from './question-cancelled.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
-import { type CommandRunner, CliCommand, CliOption, descendants, wordsOf } from './cli-command.ts';
+import { type CommandRunner, CliCommand, CliOption, descendants, findSubcommand, wordsOf } from './cli-command.ts';
 import { COMMANDS, commandsNeededFor } from './command-table.ts';
-import { FORMER_NAMES } from './former-names.ts';
+import { FORMER_NAMES, REPLACEMENTS } from './former-names.ts';
 import { HELP_FORMAT } from './help-format.ts';
 import { unknownCommandError } from './unknown-command.ts';
 
@@ -46,7 +46,7 @@ export async function loadProgram(runAction: CommandRunner, args?: readonly stri
   for (const row of COMMANDS) {
     // A command that is not needed is only listed, in the help and in suggestions.
     const command = needed.includes(row) ? await row.load() : new CliCommand(row.name);
-    program.addCommand(command.summary(row.summary).helpGroup(row.group), { hidden: row.isHidden === true });
+    program.addCommand(command.summary(row.summary).helpGroup(row.group));
   }
   for (const command of descendants(program)) finish(command, runAction);
   return program;
@@ -58,8 +58,11 @@ function finish(command: Command, runner: CommandRunner): void {
   const words = wordsOf(command);
   const formerName = FORMER_NAMES.get(words.join(' '));
   if (formerName !== undefined) command.alias(formerName);
-  for (const option of command.options)
-    if (option instanceof CliOption) option.formerName = FORMER_NAMES.get([...words, option.long].join(' '));
+  for (const option of command.options) {
+    const path = [...words, option.long].join(' ');
+    if (option instanceof CliOption) option.formerName = FORMER_NAMES.get(path);
+    if (REPLACEMENTS.has(path)) option.hideHelp();
+  }
   command.configureHelp(HELP_FORMAT).exitOverride((error) => {
     throw new ParseStopped(error, command);
   });
@@ -113,6 +116,11 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
  */
 function usageError({ code, message }: CommanderError, intendedCommand: Command): EngineError {
   if (code === 'commander.unknownCommand') return unknownCommandError(intendedCommand, intendedCommand.args[0] ?? '');
+  // Commander passes a misspelled subcommand to the default subcommand, as an argument.
+  const { parent, registeredArguments } = intendedCommand;
+  const word = parent?.args[0] ?? '';
+  if (parent !== null && registeredArguments.length === 0 && /^\w/u.test(word) && !findSubcommand(parent, word))
+    return unknownCommandError(parent, word);
   const said = message
     .replace(/^error: /u, '')
     .replace(/\s+/gu, ' ')

@@ -10,8 +10,6 @@ export interface CommandRow {
   /** Shown in lists of commands, which load none of them. At most 56 characters, so it fits on one line. */
   summary: string;
   load(): Promise<CliCommand>;
-  /** Set for a released command that others have replaced. */
-  isHidden?: true;
   /** Set for a command that describes the other commands, so they must be loaded too. */
   needsAll?: true;
 }
@@ -51,7 +49,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'system',
     group: 'Systems:',
-    summary: 'list your systems and their runbooks',
+    summary: 'list, add, change and refresh your systems',
     load: async () => (await import('./commands/system.ts')).systemCommand(),
   },
   {
@@ -95,7 +93,6 @@ export const COMMANDS: readonly CommandRow[] = [
     group: 'Recover:',
     summary: 'start a run in any mode',
     load: async () => (await import('./commands/run.ts')).runCommand(),
-    isHidden: true,
   },
   {
     name: 'resume',
@@ -164,14 +161,20 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./commands/drill.ts')).drillCommand(),
   },
   {
+    name: 'kit',
+    group: 'Recovery kit and keys:',
+    summary: 'pack a recovery kit, or set up a laptop from one',
+    load: async () => (await import('./commands/kit.ts')).kitCommand(),
+  },
+  {
     name: 'keys',
-    group: 'Keys:',
+    group: 'Recovery kit and keys:',
     summary: 'split a recovery key into shares, and verify them',
     load: async () => (await import('./commands/escrow.ts')).escrowCommand(),
   },
   {
     name: 'credentials',
-    group: 'Keys:',
+    group: 'Recovery kit and keys:',
     summary: 'manage the credential store',
     load: async () => (await import('./commands/credentials.ts')).credentialsCommand(),
   },
@@ -216,12 +219,6 @@ export const COMMANDS: readonly CommandRow[] = [
     group: 'Settings:',
     summary: 'manage the people enrolled on this laptop',
     load: async () => (await import('./commands/people.ts')).peopleCommand(),
-  },
-  {
-    name: 'kit',
-    group: 'Settings:',
-    summary: 'manage the recovery kit',
-    load: async () => (await import('./commands/kit.ts')).kitCommand(),
   },
   {
     name: 'setup',

@@ -70,7 +70,7 @@ export function printComparisons(
   if (worst === undefined) return;
   const [item] = open.flatMap(({ difference }) => difference.data_item ?? []);
   if (item !== undefined) {
-    const select = command(['system', 'add', system, '--backup-for', `${item}=PATH`, '--replace-backup']);
+    const select = command(['system', 'set', system, '--backup-for', `${item}=PATH`]);
     terminal.line('', 'If another backup has the missing data, run:', `  ${select}`);
   }
   const accept = command(['system', 'accept', system, worst.difference.id, '--reason', 'REASON']);

@@ -21,7 +21,7 @@ import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';
 
 export interface CopyOptions {
   as?: string;
-  out?: string;
+  output?: string;
   param?: Record<string, string>;
 }
 
@@ -35,7 +35,7 @@ export async function copyExampleSystem(session: Session, example: string, optio
       hint: 'Add --as NAME, for example --as shop.',
     });
   const copy = copyExample(example, system, currentAuthor());
-  const folder = session.path(options.out ?? system);
+  const folder = session.path(options.output ?? system);
   requireFreeFolder(folder);
   for (const [name, value] of Object.entries(given)) setValue(copy, name, value);
   if (terminal.interactive) await askValues(session, copy);

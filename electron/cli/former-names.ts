@@ -1,6 +1,6 @@
 /**
- * Released names of commands and options that have since been renamed. They keep working, because scripts, runbooks,
- * installed schedules and printed share sheets use them. The help only shows the former names of options.
+ * Released names of commands and options that have since been renamed or replaced. They keep working, because scripts,
+ * runbooks, installed schedules and printed share sheets use them.
  */
 
 /** Maps the current path of a command or option to the former name of its last word. */
@@ -18,6 +18,7 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
   ['keys backup-set', 'set'],
   ['keys backup-set --canary', '--known-answer'],
   ['keys backup-set --latest', '--newest'],
+  ['keys combine --output', '--out'],
   ['keys custodian set --location', '--place'],
   ['keys mark-away', 'away'],
   ['keys mark-destroyed', 'destroyed'],
@@ -37,12 +38,31 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
   ['run --description', '--what'],
   ['run --incident-start', '--outage-at'],
   ['run --simulate-down', '--dead'],
+  ['runbook import --output', '--out'],
   ['runbook new --health-check', '--works'],
   ['runbook new --notify', '--tell'],
+  ['runbook new --output', '--out'],
   ['runbook new --system', '--what'],
   ['runbook new --target', '--onto'],
   ['service-status', 'outage'],
   ['service-status correct --incident-start', '--outage-at'],
   ['tabletop', 'scenario'],
   ['tabletop run', 'hold'],
+]);
+
+/** Maps the path of a command or option to what replaces it. Everything listed here is hidden. */
+export const REPLACEMENTS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['exercises first', ['demo']],
+  ['exercises prepare', ['demo prepare']],
+  ['recover --sudo', ['recover']],
+  ['run', ['recover', 'rehearse', 'tabletop']],
+  ['service-status correct', ['incident correct']],
+  ['system add --replace-backup', ['system set --backup-for']],
+  ['system depends-on', ['system set --depends-on']],
+  ['system not-needed', ['system set --not-needed']],
+  ['system objectives', ['system set --rto --rpo --link-speed']],
+  ['system sandbox', ['system set --sandbox']],
+  ['system set --sandbox-cluster', ['system set --sandbox kubernetes://CONTEXT']],
+  ['system set --without-master-key', ['system set --not-needed master-key=REASON']],
+  ['system show', ['status SYSTEM']],
 ]);

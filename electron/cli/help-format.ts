@@ -3,24 +3,18 @@ import { type Command, Help, type Option } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
 import { CliOption, wordsOf } from './cli-command.ts';
 import { optionDescription, visibleSubcommands } from './command-tree.ts';
+import { REPLACEMENTS } from './former-names.ts';
 
 type Row = readonly [term: string, text: string];
 
-/** The commands on the first page, which must fit a terminal of 80 by 24. */
-const FIRST_PAGE = [
-  'demo',
-  'prove PATH',
-  'status [SYSTEM]',
-  'system',
-  'timer set',
-  'rehearse SYSTEM',
-  'tabletop NAME',
-  'recover SYSTEM',
-  'resume RUN',
-  'restore BACKUP',
-  'report RUN',
-  'keys',
+const MAIN_JOB = [
+  'Protect a server, rebuild it when it is gone, and return to normal:',
+  '  system add --all --from ssh://USER@HOST --backups PATH',
+  '  recover --all --to ssh://USER@NEW-HOST',
+  '  normal',
 ];
+/** The other commands on the first page, which must fit a terminal of 80 by 24. */
+const FIRST_PAGE = ['demo', 'status [SYSTEM]', 'system', 'prove PATH', 'rehearse SYSTEM', 'resume RUN', 'kit'];
 const FIRST_PAGE_OPTIONS = ['--json', '--data-dir'];
 
 /** Each section has its own column width, so one long option does not squeeze the rest of the page. */
@@ -29,12 +23,18 @@ function section(help: Help, heading: string, rows: readonly Row[], least = 0): 
   return rows.length === 0 ? [] : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))];
 }
 
-/** Includes the former name, so that an option in an existing script can be looked up. */
-function optionRow(option: Option): Row {
-  const former = option instanceof CliOption ? option.formerName : undefined;
-  return [option.flags, `${optionDescription(option)}${former === undefined ? '' : ` (formerly ${former})`}`];
+/** Only names them, so that an option in an existing script is not taken for a mistake. */
+function formerOptions(help: Help, command: Command): string[] {
+  const flags = command.options.flatMap((option) => {
+    if (REPLACEMENTS.has([...wordsOf(command), option.long].join(' '))) return option.long ?? [];
+    return option instanceof CliOption ? (option.formerName ?? []) : [];
+  });
+  return flags.length === 0
+    ? []
+    : [help.boxWrap(`Former options still work: ${flags.join(', ')}`, help.helpWidth ?? 80)];
 }
 
+const optionRow = (option: Option): Row => [option.flags, optionDescription(option)];
 const commandRow = (command: Command): Row => [command.name(), command.summary() || command.description()];
 
 const usageOf = (command: Command): string => ['Usage: blackstart', ...wordsOf(command), command.usage()].join(' ');
@@ -51,7 +51,8 @@ function formatFirstPage(program: Command, help: Help): string {
   const others = program.options.filter((option) => !options.includes(option)).map(({ long }) => long);
   return joinParagraphs([
     [usageOf(program), descriptionOf(help, program)],
-    section(help, 'Commands:', commands, 16),
+    MAIN_JOB,
+    section(help, 'Other commands:', commands, 16),
     [
       ...section(help, 'Options:', options.map(optionRow)),
       help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  '),
@@ -62,10 +63,12 @@ function formatFirstPage(program: Command, help: Help): string {
 
 function formatFullPage(command: Command, help: Help): string {
   const commands = visibleSubcommands(command);
+  const replacements = REPLACEMENTS.get(wordsOf(command).join(' '));
   const nameWidth = Math.max(0, ...commands.map((one) => one.name().length));
   return joinParagraphs([
     [usageOf(command)],
     [descriptionOf(help, command)],
+    replacements === undefined ? [] : [`This command still works, but was replaced by: ${replacements.join(', ')}`],
     ...[...Map.groupBy(commands, (one) => one.helpGroup() || 'Commands:')].map(([heading, group]) =>
       section(help, heading, group.map(commandRow), nameWidth),
     ),
@@ -82,6 +85,7 @@ function formatFullPage(command: Command, help: Help): string {
       ),
     ].map(([heading, group]) => section(help, heading, group.map(optionRow))),
     section(help, 'Global options:', help.visibleGlobalOptions(command).map(optionRow)),
+    formerOptions(help, command),
   ]);
 }
 

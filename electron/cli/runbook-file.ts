@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import type { LintReport } from '../contract/runbook.ts';
 
-export const OUT_OPTION = ['--out <path>', 'output file or folder (default: the current folder)'] as const;
+export const OUT_OPTION = ['-o, --output <path>', 'output file or folder (default: the current folder)'] as const;
 
 export function newRunbookPath(session: Session, id: string, out = '.'): string {
   return session.path(out.endsWith('.md') ? out : join(out, `${id}${RUNBOOK_SUFFIX}`));

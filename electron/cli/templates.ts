@@ -38,11 +38,11 @@ function backupPattern(session: Session, typed: string): string {
   return path;
 }
 
-export function copyTemplate(session: Session, from: string, options: { backup?: string; out?: string }): void {
+export function copyTemplate(session: Session, from: string, options: { backup?: string; output?: string }): void {
   const starter = readTemplate(from);
   const { id, tried, untried } = starter;
   const backups = options.backup === undefined ? null : backupPattern(session, options.backup);
-  const path = newRunbookPath(session, id, options.out);
+  const path = newRunbookPath(session, id, options.output);
   const plan = planTemplate(starter, { path, id, author: currentAuthor(), backups });
   savePlan(plan);
   const system = join(dirname(path), plan.systemFile);

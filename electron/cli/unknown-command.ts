@@ -7,8 +7,8 @@ import { visibleSubcommands } from './command-tree.ts';
 
 /** Commands that users know from other tools, and what to run instead. */
 const EXPECTED_COMMANDS: readonly (readonly [words: readonly string[], hint: string])[] = [
-  [['init', 'add', 'new'], 'No setup is needed. To add a system from its backup, run: blackstart prove PATH --save'],
-  [['list', 'ls', 'systems'], 'To list your systems, run: blackstart system list'],
+  [['init', 'add', 'new'], 'To add a server, run: blackstart system add --all --from ssh://USER@HOST'],
+  [['list', 'ls', 'systems'], 'To list your systems, run: blackstart system'],
   [['verify', 'test', 'check'], 'To test a backup, run: blackstart prove PATH'],
   [['backup'], 'Blackstart does not create backups. To test an existing one, run: blackstart prove PATH'],
   [['schedule', 'cron'], 'To schedule nightly restore tests, run: blackstart timer set'],

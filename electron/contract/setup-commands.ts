@@ -6,7 +6,7 @@ export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
 /** Returns what a system still needs for a full rehearsal, as arguments of `blackstart`. */
 export const addSandboxArgs = (system: string): string[] => [
   'system',
-  'add',
+  'set',
   system,
   '--sandbox',
   'kubernetes://CONTEXT',
@@ -14,13 +14,23 @@ export const addSandboxArgs = (system: string): string[] => [
 
 /** The same for every system of a cluster. */
 export const shareSandboxArgs = (from: string, kubeconfig = ''): string[] => [
-  ...addSandboxArgs('--all'),
+  'system',
+  'add',
+  '--all',
+  '--sandbox',
+  'kubernetes://CONTEXT',
   '--from',
   from,
   ...(kubeconfig === '' ? [] : ['--kubeconfig', kubeconfig]),
 ];
 
-export const chooseSandboxArgs = (system: string): string[] => ['system', 'sandbox', system, 'ssh://USER@HOST'];
+export const chooseSandboxArgs = (system: string): string[] => [
+  'system',
+  'set',
+  system,
+  '--sandbox',
+  'ssh://USER@HOST',
+];
 
 export const howToChooseSandbox = (system = 'SYSTEM'): string =>
   `To choose a sandbox server, open the system's page or run "blackstart ${chooseSandboxArgs(system).join(' ')}".`;

@@ -86,6 +86,12 @@ it('moves a backup with its pattern, changes other settings, and saves nothing o
     ['--location', 'uploads=sftp://kim:secret@nas.invalid/shop'],
     ['--second-location', 'uploads=nas'],
     ['--sandbox-cluster', 'test'],
+    ['--sandbox', 'kubernetes://test'],
+    ['--sandbox', 'test'],
+    ['--sandbox', 'none'],
+    ['--sudo'],
+    ['--not-needed', 'dns=Unused'],
+    ['--not-needed', 'master-key=Unused', '--master-key', 'APP_KEY'],
     ['--check-command', 'curl https://shop.invalid/'],
   ])
     expect(['usage', 'refused'], wrong.join(' ')).toContain(
@@ -120,6 +126,20 @@ it('moves a backup with its pattern, changes other settings, and saves nothing o
   expect((await cli.system('list')).json()).toMatchObject({
     systems: [{ prerequisites: { backups: { state: expect.not.stringMatching(/^ok$/u) } } }],
   });
+});
+
+it('records and withdraws what is not needed, and selects this laptop as the sandbox', async () => {
+  const cli = await addShop();
+  await cli.set('--not-needed', 'TLS=Office only', '--not-needed', 'master-key=Unused');
+  expect(cli.file()).toMatchObject({ not_needed: { tls: 'Office only' }, master_key: { none: 'Unused' } });
+  await cli.set('--not-needed', 'tls=none', '--not-needed', 'master-key=none');
+  expect(cli.read()).not.toMatch(/not_needed|master_key/u);
+  await cli.set('--without-master-key', 'Retired');
+  expect(cli.file().master_key).toEqual({ none: 'Retired' });
+  await cli.set('--master-key', 'APP_KEY');
+  await cli.set('--not-needed', 'master-key=none');
+  expect(cli.file().master_key).toEqual({ secret: 'APP_KEY' });
+  expect(await cli.set('--sandbox', 'none')).toEqual(SAVED);
 });
 
 it('adds and removes a health check with its steps, and looks for its text in the existing backups', async () => {

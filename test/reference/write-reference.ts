@@ -6,7 +6,7 @@ import type { Command, Option } from 'commander';
 import { CliCommand, wordsOf } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { listCommands, type ListedCommand } from '../../electron/cli/command-tree.ts';
-import { FORMER_NAMES } from '../../electron/cli/former-names.ts';
+import { FORMER_NAMES, REPLACEMENTS } from '../../electron/cli/former-names.ts';
 import { capitalize, toSentence } from '../../electron/contract/wording.ts';
 import { createFieldReader, type Field, type HandlerLocation } from './json-fields.ts';
 
@@ -98,8 +98,13 @@ ${objectRows.toSorted().join('\n')}
 
 ## Former names
 
-These still work, as do \`run RUNBOOK --mode MODE\` (now \`recover\`, \`rehearse\` and \`tabletop\`), \`drill first\` (now \`demo\`) and
-\`outage correct\` (now \`incident correct\`).
+These commands and options still work with the same arguments and output, but the help no longer offers them.
+
+| replaced | by |
+|---|---|
+${[...REPLACEMENTS].map(([path, current]) => `| ${code([path])} | ${current.map((one) => code([one])).join(', ')} |`).join('\n')}
+
+These were only renamed:
 
 | former | current |
 |---|---|

@@ -16,7 +16,7 @@ import { isStoreId } from '../../contract/links.ts';
 
 async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
   if (state === 'unselected') await server.select(id, true);
-  if (state === 'added') dialog.say('To change an existing system, run: blackstart system add NAME');
+  if (state === 'added') dialog.say('To change an existing system, run: blackstart system set NAME');
   if (state === 'unreadable') dialog.say('Fix the problem in production, then run this command again.');
   if (state !== 'selected') return state === 'unselected';
   const draft = new Draft(server, id);

@@ -17,8 +17,8 @@ import { drillScoreCommand } from './drill-score.ts';
 export function drillCommand(): CliCommand {
   return new CliCommand('exercises')
     .description('show the exercise schedule, and print or score tabletop exercises')
-    .addCommand(drillFirstCommand(), { hidden: true })
-    .addCommand(demoPrepareCommand({ isReleased: true }), { hidden: true })
+    .addCommand(drillFirstCommand())
+    .addCommand(demoPrepareCommand({ isReleased: true }))
     .addCommand(dueCommand())
     .addCommand(scheduleCommand())
     .addCommand(drillPrintCommand())

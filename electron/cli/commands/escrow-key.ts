@@ -265,7 +265,7 @@ function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words:
 interface CombineOptions {
   scheme: string;
   shares: string[];
-  out: string;
+  output: string;
   iUnderstand?: boolean;
   key?: string;
   keyVersion?: number;
@@ -283,7 +283,7 @@ export function escrowCombineCommand(): CliCommand {
       '--shares <file...>',
       'share files or share sheet photos (one per share), or a folder of them; - to type the shares',
     )
-    .requiredOption('--out <file>', 'output file for the key; must not exist')
+    .requiredOption('-o, --output <file>', 'output file for the key; must not exist')
     .option('--i-understand', 'confirm that the key will be written to the file unencrypted')
     .option('--key <id>', 'ID of the enrolled key; default: detected from the shares')
     .option('--key-version <n>', 'key version', wholeNumber())
@@ -296,7 +296,7 @@ export function escrowCombineCommand(): CliCommand {
     .option('--passphrase-env <variable>', 'environment variable with the passphrase for the SLIP-39 shares')
     .option(...BY_OPTION)
     .example(
-      'blackstart keys combine --scheme vault --shares 1.share 3.share 4.share --out /dev/shm/master.key --i-understand',
+      'blackstart keys combine --scheme vault --shares 1.share 3.share 4.share -o /dev/shm/master.key --i-understand',
     )
     .handle(combine);
 }
@@ -320,7 +320,7 @@ async function combine(session: Session, options: CombineOptions) {
       threshold: options.threshold ?? null,
       diffusion: options.diffusion,
       passphrase,
-      out: session.path(options.out),
+      out: session.path(options.output),
       by: actorName(options.by),
     });
     const { terminal } = session;

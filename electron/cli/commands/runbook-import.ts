@@ -25,10 +25,10 @@ export function runbookImportCommand(): CliCommand {
     .argument('<file>', 'Markdown, wiki or HTML page, Runme notebook, shell script or Rundeck job')
     .option(...OUT_OPTION)
     .example('blackstart runbook import restore.sh')
-    .handle(async (session, file: string, { out }: { out?: string }) => {
+    .handle(async (session, file: string, { output }: { output?: string }) => {
       const { terminal } = session;
       const placed = await importDraft(session.path(file), true);
-      const path = newRunbookPath(session, placed.id, out);
+      const path = newRunbookPath(session, placed.id, output);
       const hasHosts = Object.keys(placed.places).length > 0;
       const system_file = hasHosts ? findFreeSystemFile(path, placed.id) : null;
       const isTaken = hasHosts && system_file === null;

@@ -83,7 +83,7 @@ export function runbookNewCommand(): CliCommand {
       const answers = await askMissing(session, options);
       const place = session.path(parseTypedPath(answers.backup, homedir()));
       const { known, plan } = await composeRunbook(session.writer, answers, place);
-      const path = (plan.path = newRunbookPath(session, plan.id, options.out));
+      const path = (plan.path = newRunbookPath(session, plan.id, options.output));
       savePlan(plan);
       terminal.document({ id: plan.id, path });
       terminal.line(`Created draft runbook ${path}.`);

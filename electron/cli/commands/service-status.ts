@@ -11,7 +11,7 @@ export function serviceStatusCommand(): CliCommand {
     .description('show or set which services are down')
     .addCommand(showCommand())
     .addCommand(markCommand())
-    .addCommand(incidentCorrectCommand(), { hidden: true }); // Released here; it is listed under `incident`.
+    .addCommand(incidentCorrectCommand());
 }
 
 function showCommand(): CliCommand {

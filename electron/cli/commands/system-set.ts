@@ -1,5 +1,6 @@
 import { NO_CHECK } from '../../contract/check-settings.ts';
 import { EngineError } from '../../contract/errors.ts';
+import { Prerequisite } from '../../contract/prerequisites.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import {
   describeSaved,
@@ -8,10 +9,18 @@ import {
   SystemEdit,
   type SystemSettings,
 } from '../../contract/system-settings.ts';
+import { invalid } from '../../engine/features/editing/edit-system.ts';
 import { changeSystem, requireStored } from '../../engine/features/system-settings/change-system.ts';
 import { viewSettings } from '../../engine/features/system-settings/view-settings.ts';
 import { contextOf } from '../add-system/context.ts';
-import { type CheckOptions, findData, readCheck, splitPair, withCheckOptions } from '../add-system/options.ts';
+import {
+  type CheckOptions,
+  findData,
+  readCheck,
+  readSandbox,
+  splitPair,
+  withCheckOptions,
+} from '../add-system/options.ts';
 import { CliCommand, givenFlags } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
@@ -19,8 +28,14 @@ import { sourceOf, type SourceOptions, withSourceOptions } from '../prove/open-b
 import { readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { requireSystem } from '../system-argument.ts';
+import {
+  SANDBOX_LOGIN_FLAGS,
+  type SandboxLoginOptions,
+  setSandboxServer,
+  withSandboxLoginOptions,
+} from './system-sandbox.ts';
 
-interface Options extends CheckOptions, SourceOptions {
+interface Options extends CheckOptions, SourceOptions, SandboxLoginOptions {
   rto?: string;
   rpo?: string;
   linkSpeed?: string;
@@ -33,17 +48,20 @@ interface Options extends CheckOptions, SourceOptions {
   dependsOn?: string;
   masterKey?: string;
   withoutMasterKey?: string;
+  notNeeded: string[];
+  sandbox?: string;
   sandboxCluster?: string;
   sandboxRegistry?: string;
   paused?: string;
   data?: string;
   exclude: string[];
   contact: string[];
-  by?: string;
 }
 
 /** The settings are only read if an option needs them, because a system need not have a system file. */
 type Settings = () => SystemSettings;
+
+const NOT_NEEDED = [...Prerequisite.options, 'master-key'];
 
 const orEmpty = (value: string): string => (value === 'none' ? '' : value);
 const listOf = (value: string | undefined) => (value === undefined ? undefined : splitList(orEmpty(value)));
@@ -67,21 +85,34 @@ export function systemSetCommand(): CliCommand {
     .option('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
     .option('--without-master-key <reason>', 'state why the system has no master key')
-    .option('--sandbox-cluster <context>', 'cluster that rehearses a namespace; for a server, see system sandbox')
-    .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that this cluster pulls from')
+    .repeatableOption(
+      '--not-needed <what=reason>',
+      `state why the system does not need one of: ${NOT_NEEDED.join(', ')}`,
+    )
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
-    .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call');
-  return withSourceOptions(withCheckOptions(command))
+    .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call')
+    .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
+    .option('--sandbox-cluster <context>', 'cluster that rehearses a namespace')
+    .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox cluster pulls from');
+  return withSourceOptions(withCheckOptions(withSandboxLoginOptions(command)))
     .option(...BY_OPTION)
     .note('The value "none" removes a setting, as in --health-check none or --exclude cache=none.')
+    .note(
+      'With --not-needed master-key, the other keys are still checked.\nA sandbox server also applies to the dependencies and dependents of the system.',
+    )
     .example('blackstart system set shop --second-location database=/media/usb/shop')
-    .handle((session, name: string, options: Options) => {
+    .handle(async (session, name: string, options: Options) => {
       session.shareFolder();
+      const folder = session.writer();
+      const { id: system } = requireSystem(folder.library, name);
+      const settings: Settings = () => viewSettings(requireStored(folder, system));
+      const server = readSandboxServer(options, givenFlags(command), settings);
+      if (server !== undefined) {
+        const { systems, signed } = await folder.exclusively(() => setSandboxServer(session, system, server, options));
+        return session.terminal.document({ system, signed, warnings: [], systems });
+      }
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
-        const folder = session.writer();
-        const { id: system } = requireSystem(folder.library, name);
-        const settings: Settings = () => viewSettings(requireStored(folder, system));
         const hasCheck = givenFlags(command).some((flag) => /^--(?:health-check|expect|check-)/u.test(flag));
         const edit = requireEdit({
           ...readGeneral(options, settings),
@@ -123,8 +154,8 @@ function readGeneral(options: Options, settings: Settings): SystemEdit {
     data_folders: options.data === undefined ? undefined : splitPaths(orEmpty(options.data)),
     paused: listOf(options.paused),
     exclude: exclude && Object.fromEntries(exclude),
-    sandbox_cluster: readSandbox(options, settings),
-    master_key: readMasterKey(options),
+    sandbox_cluster: readSandboxCluster(options, settings),
+    ...readNotNeeded(options, settings),
     contacts: pairsOf('--contact', options.contact)?.map(([name, value]) => {
       const ways = orEmpty(value).split(',');
       const email = ways.filter((way) => way.includes('@')).join(',');
@@ -133,18 +164,56 @@ function readGeneral(options: Options, settings: Settings): SystemEdit {
   };
 }
 
-function readSandbox({ sandboxCluster, sandboxRegistry }: Options, settings: Settings): SystemEdit['sandbox_cluster'] {
-  if ((sandboxCluster ?? sandboxRegistry) === undefined) return undefined;
-  const { sandbox = '', registry = '' } = settings().cluster ?? {};
-  return { context: orEmpty(sandboxCluster ?? sandbox), registry: orEmpty(sandboxRegistry ?? registry) };
+/**
+ * A sandbox server is saved in the files of several systems, so it cannot be part of another edit.
+ * @returns null for this laptop, and undefined if the options do not change the sandbox server.
+ */
+function readSandboxServer({ sandbox = '' }: Options, flags: string[], settings: Settings): string | null | undefined {
+  const isServer = sandbox === 'none' ? settings().cluster === null : sandbox.startsWith('ssh://');
+  if (!isServer) {
+    const stray = flags.find((flag) => SANDBOX_LOGIN_FLAGS.includes(flag));
+    if (stray === undefined) return undefined;
+    throw invalid(`The option ${stray} is for a sandbox server.`, 'Add --sandbox ssh://USER@HOST.');
+  }
+  const other = flags.find(
+    (flag) => !['--sandbox', '--accept-host-key', '--by', ...SANDBOX_LOGIN_FLAGS].includes(flag),
+  );
+  if (other === undefined) return sandbox === 'none' ? null : sandbox;
+  throw invalid(`A sandbox server cannot be changed together with ${other}.`, 'Run one command for each.');
 }
 
-function readMasterKey({ masterKey: secret, withoutMasterKey: none }: Options): SystemEdit['master_key'] {
-  if (secret === undefined) return none === undefined ? undefined : { none };
-  if (none === undefined) return secret === 'none' ? null : { secret };
-  throw new EngineError('usage', '--master-key and --without-master-key contradict each other.', {
-    hint: 'Remove one of them.',
-  });
+function readSandboxCluster(options: Options, settings: Settings): SystemEdit['sandbox_cluster'] {
+  const { sandbox: address, sandboxCluster, sandboxRegistry } = options;
+  if ((address ?? sandboxCluster ?? sandboxRegistry) === undefined) return undefined;
+  const context = address === undefined || address === 'none' ? address : readSandbox(address);
+  const { sandbox = '', registry = '' } = settings().cluster ?? {};
+  return { context: orEmpty(context ?? sandboxCluster ?? sandbox), registry: orEmpty(sandboxRegistry ?? registry) };
+}
+
+function readNotNeeded(options: Options, settings: Settings): SystemEdit {
+  const reasons = new Map<string, string>();
+  for (const [typed, reason] of pairsOf('--not-needed', options.notNeeded) ?? []) {
+    const what = typed.toLowerCase();
+    if (!NOT_NEEDED.includes(what))
+      throw invalid(`--not-needed does not accept "${typed}".`, `Use one of: ${NOT_NEEDED.join(', ')}.`);
+    reasons.set(what, orEmpty(reason));
+  }
+  const master_key = readMasterKey(options, reasons.get('master-key'), settings);
+  reasons.delete('master-key');
+  return { master_key, not_needed: reasons.size === 0 ? undefined : Object.fromEntries(reasons) };
+}
+
+/** @param reason An empty reason withdraws the statement that there is no master key, but keeps a named key. */
+function readMasterKey(options: Options, reason: string | undefined, settings: Settings): SystemEdit['master_key'] {
+  const { masterKey: secret } = options;
+  const none = reason || options.withoutMasterKey;
+  if (secret !== undefined && none !== undefined)
+    throw invalid('The options name a master key, and also state that there is none.', 'Remove one of them.');
+  if (secret !== undefined) return secret === 'none' ? null : { secret };
+  if (none !== undefined) return { none };
+  if (reason === undefined) return undefined;
+  const stored = settings().master_key;
+  return stored !== null && 'secret' in stored ? stored : null;
 }
 
 function readBackups(session: Session, options: Options, settings: Settings): SystemEdit {

@@ -20,9 +20,9 @@ import { systemSetCommand } from './system-set.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
-    .description('list systems, or show one with its runbooks')
+    .description('list, add, change and refresh your systems')
     .addCommand(systemAddCommand())
-    .addCommand(listCommand())
+    .addCommand(listCommand(), { isDefault: true })
     .addCommand(showCommand())
     .addCommand(systemSetCommand())
     .addCommand(systemRemoveCommand())
@@ -41,8 +41,8 @@ export function systemCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list your systems, then the built-in examples unless they are hidden')
-    .example('blackstart system list')
+    .description('list your systems, then the built-in examples unless they are hidden (default command)')
+    .example('blackstart system')
     .handle(async ({ terminal, command, reader }) => {
       const folder = reader();
       const listed = folder.library.inUse.list();

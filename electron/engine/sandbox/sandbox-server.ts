@@ -80,7 +80,8 @@ export class SandboxServer {
   async refuseProduction(snapshots: readonly Snapshot[]): Promise<void> {
     const refuse = (why: string, hint: string): EngineError =>
       new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { hint });
-    const another = 'Choose another server, or this laptop, with "blackstart system sandbox".';
+    const another =
+      'Choose another server with "blackstart system set SYSTEM --sandbox ADDRESS", or "none" for this laptop.';
     const moved = this.#laptop.listNewSites?.().find(({ address }) => this.#hasAddress(address));
     if (moved !== undefined) throw refuse(`System ${moved.system} was recovered onto it.`, another);
     const production = snapshots.flatMap(({ host }) => host?.host_keys ?? []);

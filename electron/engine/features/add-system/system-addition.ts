@@ -10,6 +10,7 @@ import {
   withUsedSnapshots,
 } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { TargetOf } from '../../../contract/system.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
@@ -426,6 +427,6 @@ function requireSameBackup(id: string, name: string, own: string, { at }: Backup
   const series = given.replace(/[^/]+$/u, (file) => seriesPattern(file));
   if ([given, series].includes(own) || own.startsWith(`${given}/`)) return;
   throw new EngineError('refused', `The backup ${name} at ${own} already covers ${id}, so nothing was added.`, {
-    hint: `To use ${at} instead, add --replace-backup.`,
+    hint: `To use ${at} instead, run: blackstart system set SYSTEM --backup-for ${shellWord(id)}=PATH`,
   });
 }

@@ -101,7 +101,7 @@ function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry
   const unsuited = systems.find((system) => findRebuildOnServer(folder, system) === undefined);
   if (unsuited !== undefined)
     throw new EngineError('refused', `System ${unsuited} has no rebuild that a sandbox server can rehearse.`, {
-      hint: 'Add a snapshot of its server with "blackstart system add --from". For a cluster, use "blackstart system add --sandbox".',
+      hint: 'Add a snapshot of its server with "blackstart system add --from". For a cluster, use --sandbox kubernetes://CONTEXT.',
     });
   const graph = readGraph(folder);
   const hosts = listHostedTogether(folder);

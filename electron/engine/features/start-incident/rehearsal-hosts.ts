@@ -105,7 +105,7 @@ export class RehearsalHosts {
     if (this.#groups.get(dependency) !== group)
       throw missing(
         dependency,
-        'which is rehearsed on another machine. Give both the same server with "blackstart system sandbox".',
+        'which is rehearsed on another machine. Give both the same server with "blackstart system set SYSTEM --sandbox ADDRESS".',
       );
     this.#requireRebuilt(dependency);
   }

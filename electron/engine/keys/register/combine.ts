@@ -48,7 +48,7 @@ export interface CombinedKey {
 export async function combineKeyToFile(host: EscrowRegisterHost, request: CombineRequest): Promise<CombinedKey> {
   if (existsSync(request.out))
     throw new EngineError('refused', `${request.out} already exists and will not be overwritten with the key.`, {
-      hint: 'Specify a different file with --out.',
+      hint: 'Specify a different file with --output.',
     });
   const found = await ownerOf(host, request);
   const id = newEscrowRecordId(host.clock.now());

@@ -21,7 +21,8 @@ import { isIngressController } from '../links/cluster-links.ts';
 
 const FAIL_DAYS = 14;
 const WARN_DAYS = 30;
-const NOT_NEEDED = 'If TLS ends elsewhere, give the reason in the system’s settings (blackstart system not-needed).';
+const NOT_NEEDED =
+  'If TLS ends elsewhere, give the reason in the system’s settings (blackstart system set SYSTEM --not-needed tls=REASON).';
 
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };
 type Subject = Pick<Snapshot, 'runtime' | 'certificates' | 'workloads' | 'data' | 'database_servers'>;

@@ -19,7 +19,7 @@ export function judgeUnknownData(snapshot: Deployment, probe: ProbeOf<'snapshot'
   const { system, restores = [], excluded = [] } = probe;
   if (restores.length > 0 || !isDataUnknown(snapshot, excluded)) return [];
   const naming = `name its data folders (blackstart system set ${system} --data PATH)`;
-  const stating = `state that it has none (blackstart system not-needed ${system} backups --reason TEXT)`;
+  const stating = `state that it has none (blackstart system set ${system} --not-needed backups=REASON)`;
   const text = `No data to back up was found, so a rebuild restores none. In the system’s settings, ${naming}, or ${stating}.`;
   return [notChecked(NO_DATA_FOUND, text)];
 }

@@ -241,7 +241,7 @@ describe('TLS', () => {
     const bundle = { ...issue('unused'), path: '/etc/ssl/ca.pem', chain: pem('ca'), key_path: null };
     const placeholder = issue('ssl-cert-snakeoil', { host: 'localhost', days: 1 });
     expect(await outcomeOf(bundle, placeholder)).toBe('unknown');
-    expect(shop.shown('tls').summary).toContain('system not-needed');
+    expect(shop.shown('tls').summary).toContain('--not-needed tls=');
     const others = [issue('replaced', { days: 2 }), issue('blog', { host: 'blog.example.com', days: 2 })];
     expect(await outcomeOf(bundle, placeholder, ...others, issue('site'))).toBe('pass');
   });

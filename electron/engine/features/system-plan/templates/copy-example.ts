@@ -182,6 +182,6 @@ export function planCopy({ system, files, author }: ExampleCopy, folder: string)
 export function requireFreeFolder(folder: string): void {
   if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
     throw new EngineError('refused', `${folder} already exists and is not an empty folder.`, {
-      hint: 'Specify a different folder with --out. Nothing was overwritten.',
+      hint: 'Specify a different folder with --output. Nothing was overwritten.',
     });
 }

@@ -54,7 +54,7 @@ interface Tally {
 }
 
 const howToSkip = ({ system }: Trial): string =>
-  `If nothing is encrypted, run: blackstart system add ${system} --not-needed master-key=REASON`;
+  `If nothing is encrypted, run: blackstart system set ${system} --not-needed master-key=REASON`;
 const howToCheck = (trial: Trial): string =>
   `To test it, add a query and an answer to master_key in the system file. ${howToSkip(trial)}`;
 
@@ -116,12 +116,10 @@ function findExcused(
 }
 
 function reportLocked(columns: readonly ColumnValues[], takesReason: boolean, { system, subject }: Trial): Statement {
-  const command = takesReason
-    ? `add ${system} --not-needed master-key=REASON`
-    : `not-needed ${system} keys --reason REASON`;
+  const what = takesReason ? 'master-key' : 'keys';
   return notChecked(
     'no-proof',
-    `No stored secret decrypts ${namesOf(columns)} in ${subject}. Add the key's file to snapshot.include in the system file, or describe the cipher under master_key. If the system never decrypts these values, give a new reason: blackstart system ${command}`,
+    `No stored secret decrypts ${namesOf(columns)} in ${subject}. Add the key's file to snapshot.include in the system file, or describe the cipher under master_key. If the system never decrypts these values, give a new reason: blackstart system set ${system} --not-needed ${what}=REASON`,
   );
 }
 

@@ -33,7 +33,7 @@ export function sandboxClusterOf(system: System): TargetOf<'kubernetes'> | strin
   const on = system.snapshot?.on ?? '';
   const sandbox = system.rehearsal?.places?.[on];
   if (typeof sandbox !== 'object' || !('kubernetes' in sandbox))
-    return `A sandbox cluster. Run: blackstart system add ${system.system} --sandbox kubernetes://CONTEXT`;
+    return `A sandbox cluster. Run: blackstart system set ${system.system} --sandbox kubernetes://CONTEXT`;
   const lacking = listOutsideDatabases(system).find(({ engine }) => databaseImageOf(system, engine) === undefined);
   if (lacking === undefined) return sandbox;
   const example = engineOf(lacking.engine).server?.remote?.exampleImage ?? '';
