@@ -2,11 +2,13 @@
 import { ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';
 import { say } from './places.mjs';
+import { recordBuild } from './record-build.mjs';
 import { runCommandLine } from './run-child.mjs';
 
 await ensureInstalled();
 await ensureBuilt(['engine']);
 const args = process.argv.slice(2);
+if (args.includes('--version') || args.includes('-V')) recordBuild();
 // A checkout has no installed window, so the Electron that prints the plan or shows a rebuilt site is set up here.
 const printsPlan = args.includes('plan') && args.some((word) => /\.pdf$/i.test(word));
 const hasDisplay = process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { withLock } from './lock.mjs';
 import { findNode } from './node.mjs';
 import { BUILD, MODULES, ROOT, say, stop } from './places.mjs';
+import { recordBuild } from './record-build.mjs';
 
 /** Inputs of each bundle. Folders are scanned recursively, and missing files are allowed. */
 const TARGETS = {
@@ -99,6 +100,7 @@ function buildTarget(target, { out, isShipping }) {
     if (status !== 0)
       stop(`failed to build ${target}${error === undefined ? '; see the output above' : ` (${error.message})`}`);
   }
+  if (target === 'engine') recordBuild(fresh);
   writeFileSync(join(fresh, '.stamp'), state);
   // Keep the old bundle intact until the new one is complete. A running command keeps its open files.
   rmSync(`${final}.old`, { recursive: true, force: true });

@@ -8,6 +8,7 @@ import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { findNode, READ_TYPESCRIPT } from './node.mjs';
 import { ROOT, say } from './places.mjs';
+import { recordBuild } from './record-build.mjs';
 import { stagePackage } from './stage-package.mjs';
 
 /**
@@ -17,6 +18,7 @@ import { stagePackage } from './stage-package.mjs';
 export async function makePackage(targets = []) {
   const out = join(ROOT, 'release', 'shipping');
   await ensureBuilt(['engine', 'renderer']);
+  recordBuild();
   await ensureBuilt(['shell'], { out, isShipping: true });
   const runtime = await ensureElectron();
   if (runtime.isStandIn)

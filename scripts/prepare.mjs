@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ALL, ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';
 import { ROOT } from './places.mjs';
+import { recordBuild } from './record-build.mjs';
 
 const { env } = process;
 const isGlobal = env.npm_config_global === 'true' || env.npm_config_location === 'global';
@@ -34,4 +35,5 @@ if (isFirstPassOfGit) {
 } else if (!isCheckoutInstall) {
   await ensureInstalled();
   await ensureBuilt(ALL);
+  recordBuild();
 }

@@ -5,6 +5,7 @@ import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit
 import { VERSION } from '../engine/base/platform/version.ts';
 import { capitalize, pluralize, toSentence } from '../contract/wording.ts';
 import { rewriteCommandHints } from './own-command.ts';
+import { printBuild } from './print-build.ts';
 import { asEngineError } from './question-cancelled.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
 import { type CommandRunner, CliCommand, CliOption, descendants, findSubcommand, wordsOf } from './cli-command.ts';
@@ -29,7 +30,7 @@ class ParseStopped extends Error {
 export async function loadProgram(runAction: CommandRunner, args?: readonly string[]): Promise<Command> {
   const program = new CliCommand('blackstart')
     .description('Offline disaster recovery console: test backups, rehearse and run recoveries.')
-    .version(VERSION, '-V, --version', 'print the version')
+    .version(VERSION, '-V, --version', 'print the version and the build')
     .option('--json', 'print results (stdout) and errors (stderr) as JSON')
     .option('--data-dir <dir>', 'data folder (or set BLACKSTART_DATA)')
     .option('--device-passphrase-env <variable>', 'read the device key passphrase from an environment variable')
@@ -97,6 +98,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     return status;
   } catch (thrown) {
     const stopped = thrown instanceof ParseStopped ? thrown : null;
+    if (stopped?.reason.code === 'commander.version') printBuild(io);
     if (stopped?.reason.exitCode === 0) return EXIT.good;
     if (stopped?.reason.code === 'commander.help' && !json) {
       io.stderr.write(`${rewriteCommandHints(help, io)}\nSpecify one of the commands above.\n`);

@@ -6,6 +6,7 @@ import { choiceFile, findProgramsDir } from '../engine/base/platform/data-dir.ts
 import { VERSION } from '../engine/base/platform/version.ts';
 import { enableCodeCache } from '../engine/base/tool/code-cache.ts';
 import { findInstallation } from '../engine/base/tool/installation.ts';
+import { printBuild } from './print-build.ts';
 import type { ProcessContext } from './terminal.ts';
 import { restoreProcessName, stopWithLauncher } from './watch-launcher.ts';
 
@@ -64,6 +65,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
   const line = io.argv.join(' ');
   if (line === '--version') {
     io.stdout.write(`${VERSION}\n`);
+    printBuild(io);
     return EXIT.good;
   }
   if (io.argv[0] === 'isolated') return runAsIsolatedTool(io);

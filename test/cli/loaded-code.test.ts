@@ -31,7 +31,7 @@ const LIST_LOADED = `
   registerHooks({ load: (url, context, next) => (console.error('loaded', url), next(url, context)) });`;
 
 /** Runs an installed copy, and returns its output and the size of the bundle files that it loaded. */
-function blackstart(args: readonly string[], home = folder): { stdout: string; kilobytes: number } {
+function blackstart(args: readonly string[], home = folder): { stdout: string; stderr: string; kilobytes: number } {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     ['--import', `data:text/javascript,${encodeURIComponent(LIST_LOADED)}`, join(engine, 'blackstart.mjs'), ...args],
@@ -39,7 +39,7 @@ function blackstart(args: readonly string[], home = folder): { stdout: string; k
   );
   const files = [...stderr.matchAll(/^loaded (file:.*\/build\/engine\/.*)$/gmu)].map(([, url = '']) => new URL(url));
   expect(files).not.toEqual([]);
-  return { stdout, kilobytes: files.reduce((sum, file) => sum + statSync(file).size / 1000, 0) };
+  return { stdout, stderr, kilobytes: files.reduce((sum, file) => sum + statSync(file).size / 1000, 0) };
 }
 
 beforeAll(async () => {
@@ -62,6 +62,12 @@ it.each([
   const { stdout, kilobytes } = blackstart(command.split(' '));
   expect(stdout.toLowerCase()).toContain(prints.toLowerCase());
   expect(kilobytes).toBeLessThan(limit);
+});
+
+it.each(['--version', '-V'])('%s names the build, and keeps the output that "kit update" compares', (flag) => {
+  const { stdout, stderr } = blackstart([flag]);
+  expect(stdout).toBe(`${VERSION}\n`);
+  expect(stderr).toContain(`Build: ${readFileSync(join(engine, 'build.txt'), 'utf8')}\n`);
 });
 
 it('never shows a cached runbook for changed files, and ignores a corrupt cache', () => {

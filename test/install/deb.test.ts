@@ -119,6 +119,7 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       expect(fresh.run('sh /media/kit/install-linux.sh')).toMatchObject({ status: 5 });
       expect(fresh.must(`sh /media/kit/install-linux.sh ${TRUST}`)).toContain('To start it, run: blackstart\n');
       expect(fresh.must('ls -A').split('\n')).toEqual(['.local', '']);
+      expect(fresh.must('blackstart --version')).toBe(first.must('blackstart --version'));
       expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
       expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
       expect(runDemo(fresh)).toContain('Demo: recover a web shop');
@@ -135,10 +136,10 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       first.must('next/blackstart-cli kit pack /media/kit && blackstart kit sign /media/kit && rm -r next');
       expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
       expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} ran the demo successfully`);
-      expect(first.must('blackstart --version')).toBe(`${NEWER}\n`);
+      expect(first.must('blackstart --version')).toMatch(`${NEWER}\nBuild: `);
       expect(first.driveWindow()).toContain('Demo: recover a web shop');
       first.must('blackstart kit rollback "It was only a test"');
-      expect(first.must('blackstart --version')).toBe(`${VERSION}\n`);
+      expect(first.run('blackstart --version').stdout).toBe(`${VERSION}\n`);
       first.must('blackstart record verify');
     });
   });

@@ -63,6 +63,8 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       ).toEqual([]);
     });
 
+    it('names its commit', () => expect(root.must('blackstart --version')).toMatch(/^Build: [\da-f]{7,} /mu));
+
     it('lists runnable commands if there is no display', () => {
       expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Usage: blackstart ') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');

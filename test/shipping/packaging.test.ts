@@ -160,7 +160,7 @@ describe('the packaged app', () => {
   it('prints its version on the command line offline', () => {
     const about: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     const { status, stdout, stderr } = runPackaged(['--version']);
-    expect(stderr).toBe('');
+    expect(stderr).toMatch(/^Build: (?!none).+\n$/u);
     expect(about).toMatchObject({ version: stdout.trim() });
     expect(status).toBe(0);
   });
