@@ -113,15 +113,9 @@ jobs:
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:platforms
 
   package:
-    name: Packages (${{ matrix.os }})
+    name: Build and start the packages
     if: github.ref_type == 'tag'
-    strategy:
-      matrix:
-        include:
-          - { os: ubuntu-24.04, targets: deb rpm AppImage }
-          - { os: macos-15, targets: dmg }
-          - { os: windows-2025, targets: nsis }
-    runs-on: ${{ matrix.os }}
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     env:
       # Without the variable and the secret the packages are not signed, and the build says so.
@@ -131,28 +125,24 @@ jobs:
       - uses: ./.github/prepare
       - name: The tag is the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
-      - if: runner.os == 'Linux'
-        run: sudo apt-get install -y --no-install-recommends rpm
+      - run: sudo apt-get install -y --no-install-recommends rpm
       - name: Build
         env:
           SIGNING_KEY: ${{ secrets.BLACKSTART_SIGNING_KEY }}
-          TARGETS: ${{ matrix.targets }}
         run: |
           if [ -n "$SIGNING_KEY" ]; then
             export BLACKSTART_SIGNING_KEY="$RUNNER_TEMP/signing-key"
             (umask 077 && printf '%s\n' "$SIGNING_KEY" > "$BLACKSTART_SIGNING_KEY")
           fi
           unset SIGNING_KEY
-          read -ra targets <<< "$TARGETS"
-          npm run package -- "${targets[@]}"
-      - if: runner.os == 'Linux'
-        run: npm pack --pack-destination release/shipping/dist
+          npm run package -- deb rpm
+      - run: npm pack --pack-destination release/shipping/dist
+      - run: sh scripts/start-packages.sh release/started release/shipping/dist/*.{deb,rpm,tgz}
+      - run: cp release/shipping/dist/*.cdx.json release/started
       - uses: actions/upload-artifact@v4
         with:
-          name: packages-${{ matrix.os }}
-          path: |
-            release/shipping/dist/blackstart*
-            !release/shipping/dist/*.blockmap
+          name: started-packages
+          path: release/started
           if-no-files-found: error
 
   release:
@@ -167,8 +157,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v4
         with:
-          pattern: packages-*
-          merge-multiple: true
+          name: started-packages
       - run: sha256sum -- blackstart* > SHA256SUMS
       - uses: actions/attest-build-provenance@v3
         with:

@@ -47,7 +47,9 @@ describe('the GitHub workflow', () => {
     if: z.string().optional(),
     needs: z.array(z.string()).default([]),
     strategy: z.object({ matrix: z.object({ shard: z.array(z.string()).optional() }) }).optional(),
-    steps: z.array(z.object({ run: z.string().optional() })),
+    steps: z.array(
+      z.object({ run: z.string().optional(), uses: z.string().optional(), with: z.looseObject({}).optional() }),
+    ),
   });
   const Workflow = z.object({ on: z.looseObject({}), jobs: z.record(z.string(), Job) });
   const { on, jobs } = Workflow.parse(parse(readFileSync(join(ROOT, '.github/workflows/ci.yml'), 'utf8')));
@@ -71,6 +73,18 @@ describe('the GitHub workflow', () => {
   it('runs every test file before a release', () => {
     const required = jobs['release']?.needs.flatMap((name) => jobs[name] ?? []);
     expect(filesMissedBy(required ?? [])).toEqual([]);
+  });
+
+  it('attaches only the packages that it has started, and their SBOM', () => {
+    const steps = Object.values(jobs).flatMap((job) => job.steps);
+    const downloads = jobs['release']?.steps.filter(({ uses }) => uses?.startsWith('actions/download-artifact'));
+    expect(downloads?.map((step) => step.with)).toEqual([{ name: 'started-packages' }]);
+    const uploads = steps.filter((step) => step.with?.['name'] === 'started-packages' && !downloads?.includes(step));
+    expect(uploads).toMatchObject([{ with: { path: 'release/started' } }]);
+    expect(steps.flatMap(({ run = '' }) => (run.includes('release/started') ? run : []))).toEqual([
+      expect.stringMatching(/^sh scripts\/start-packages\.sh release\/started \S+$/u),
+      expect.stringMatching(/^cp \S+\.cdx\.json release\/started$/u),
+    ]);
   });
 });
 
