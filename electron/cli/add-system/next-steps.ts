@@ -32,7 +32,7 @@ function adviseRehearsals(
   );
   const commands =
     lacking.length > 1 ? [shareSandboxArgs(options.from ?? '', options.kubeconfig)] : lacking.map(addSandboxArgs);
-  advise(session, 'To rehearse the whole rebuild on a sandbox cluster', ...commands);
+  advise(session, 'To choose a sandbox cluster for rehearsing the whole rebuild', ...commands);
   const due = systems.filter(({ system, rehearsal }) => rehearsal?.ok !== true && !lacking.includes(system));
   const names = due.map(({ system, runbook }) => (due.length === 1 ? runbook : system));
   const what = due.some(({ snapshot }) => snapshot === null) ? 'restore' : 'rebuild';

@@ -10,7 +10,7 @@ export interface SandboxLoginOptions {
   via?: string;
   identity?: string;
   sudo?: boolean;
-  acceptHostKey: string[];
+  acceptHostKey?: string[];
   by?: string;
 }
 

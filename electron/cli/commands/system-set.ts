@@ -103,13 +103,14 @@ export function systemSetCommand(): CliCommand {
     )
     .example('blackstart system set shop --second-location database=/media/usb/shop')
     .handle(async (session, name: string, options: Options) => {
-      session.shareFolder();
+      // A sandbox server is tested and saved under the folder lock.
+      if (options.sandbox === undefined) session.shareFolder();
       const folder = session.writer();
       const { id: system } = requireSystem(folder.library, name);
       const settings: Settings = () => viewSettings(requireStored(folder, system));
       const server = readSandboxServer(options, givenFlags(command), settings);
       if (server !== undefined) {
-        const { systems, signed } = await folder.exclusively(() => setSandboxServer(session, system, server, options));
+        const { systems, signed } = await setSandboxServer(session, system, server, options);
         return session.terminal.document({ system, signed, warnings: [], systems });
       }
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
