@@ -270,7 +270,7 @@ function brokenBy(then: CommandShape, now: CommandShape | undefined): string[] {
       );
       const takes = same.value === option.value || (option.value !== 'optional' && same.value === 'optional');
       return [
-        ...(takes && same.short === option.short && (same.many || !option.many)
+        ...(takes && [null, same.short].includes(option.short) && (same.many || !option.many)
           ? []
           : [`${then.words} ${option.long}: is written otherwise`]),
         ...choices.map((choice) => `${then.words} ${option.long} ${choice}: gone`),
