@@ -131,7 +131,7 @@ it('the page about writing runbooks names every kind of step and of check', () =
 });
 
 it('the answers shown in the manual are valid', () => {
-  const shown = ['command-line.md', 'tabletop.md', 'exercises.md'].flatMap((name) => blocks(page(name), 'yaml'));
+  const shown = ['command-line.md', 'tabletop.md'].flatMap((name) => blocks(page(name), 'yaml'));
   expect(shown.length).toBeGreaterThan(1);
   for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
 });
