@@ -275,6 +275,13 @@ describe('a BSON document', () => {
     );
   });
 
+  it.each([
+    ['a regular expression with the flag g', '0c0000000b61006100670000'],
+    ['an old binary value without its inner length', '1100000005610004000000026162636400'],
+  ])('is accepted with %s, which MongoDB stores', (_value, hex) => {
+    expect(readDocument(Buffer.from(hex, 'hex')).has('a')).toBe(true);
+  });
+
   it('that is corrupt is rejected with a clear error, without a crash', () => {
     const document = bson({
       _id: 1,

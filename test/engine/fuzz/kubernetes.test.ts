@@ -206,6 +206,8 @@ it('a damaged snappy file of CloudNativePG is refused, or gives nothing but its 
   const unpack = async (bytes: Buffer) =>
     (await Readable.from(unpackSnappy(new ByteSource(streamOf(bytes, 7)))).toArray()).map(String);
   expect(await unpack(sample)).toEqual([original]);
+  // As a signed number, the length of this literal points back to its own start.
+  await expect(unpack(Buffer.from('000a00000000000001fcfaffffff', 'hex'))).rejects.toThrow(ContentFault);
   await fuzz(damaged(sample), { rounds: 100, refusals: [ContentFault] }, async (bytes) => {
     for (const chunk of await unpack(bytes)) expect(chunk).toBe(original);
   });
