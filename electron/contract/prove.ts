@@ -149,7 +149,6 @@ export const RestoreTestProgress = z.object({
   level: ProofLevel,
   done_bytes: Count.nullable(),
   total_bytes: Count.nullable(),
-  elapsed_ms: Count,
   left_ms: Count.nullable(),
   tables: z.array(z.object({ name: z.string(), rows: Count.nullable(), is_done: z.boolean() })),
 });

@@ -69,7 +69,7 @@ export function runbookReviewCommand(): CliCommand {
         throw new EngineError('waiting', 'Reviewing steps requires an interactive terminal.', {
           hint: 'Alternatively, review each step in an editor and delete its "unreviewed: true" line.',
         });
-      let { text } = decodeTextOrThrow(bytes, runbook.path);
+      let text = decodeTextOrThrow(bytes, runbook.path);
       let digest = hash('sha256', bytes);
       const questions = new Questions(session.io);
       if (left.size > 0) questions.print(text.split('\n', (runbook.steps[0]?.line ?? 1) - 1).join('\n'));

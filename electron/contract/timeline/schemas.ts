@@ -154,8 +154,6 @@ export const SelectedBackup = z.object({
   point: TimelinePoint,
   /** Differs from the point's own status if a WAL archive is replayed into a suspect period. */
   status: PointStatus,
-  /** The time of the restored data: the WAL target, or else when the backup was made. */
-  data_at: Timestamp,
 });
 export type SelectedBackup = z.infer<typeof SelectedBackup>;
 

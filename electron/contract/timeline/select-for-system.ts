@@ -31,12 +31,7 @@ export function selectForSystem(system: TimelineSystem, at: number, outage: numb
   return {
     system: system.system,
     runbook: system.runbook,
-    backups: backups.map(({ track, point, status, dataAt }) => ({
-      title: track.title,
-      point,
-      status,
-      data_at: iso(dataAt),
-    })),
+    backups: backups.map(({ track, point, status }) => ({ title: track.title, point, status })),
     wal_target: iso(walTarget),
     snapshot,
     lost_s: lost,

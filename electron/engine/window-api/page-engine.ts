@@ -306,7 +306,7 @@ export class ConsoleEngine implements PageEngine {
         return {
           runbook,
           signature,
-          text: decodeTextOrThrow(bytes, null).text,
+          text: decodeTextOrThrow(bytes, null),
           called: real.library.calledBy(runbook),
         };
       },

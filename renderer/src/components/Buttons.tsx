@@ -32,20 +32,18 @@ interface PrimaryProps {
    */
   id: string;
   label: string;
-  icon?: ReactNode;
   /** Validation message shown next to the button. The button is disabled while this is set. */
   missing?: string | undefined;
   busy?: boolean;
 }
 
-export function PrimaryButton({ id, label, icon, missing, busy = false, ...does }: PrimaryProps & Press) {
+export function PrimaryButton({ id, label, missing, busy = false, ...does }: PrimaryProps & Press) {
   const disabled = missing !== undefined || busy;
   const press = usePress(does, disabled);
   usePrimaryShortcut(id, label, disabled, press);
   return (
     <>
       <button type="button" className="btn btn-primary" data-primary="" aria-disabled={disabled} onClick={press}>
-        {icon}
         {label} <EnterKey />
       </button>
       {/* Secret fields are cleared on submit, so showing the message while busy would look like a rejection. */}

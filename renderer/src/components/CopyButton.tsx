@@ -3,8 +3,6 @@ import { Button } from './Buttons.tsx';
 
 interface CopyButtonProps {
   text: string;
-  /** Accessible name, if several buttons have the same text. */
-  label?: string;
   children: string;
   onCopied(): void;
 }
@@ -12,7 +10,7 @@ interface CopyButtonProps {
 /**
  * The renderer has no clipboard permission, so this selects the text in a separate field and copies it as Ctrl C would.
  */
-export function CopyButton({ text, children, onCopied, ...named }: CopyButtonProps) {
+export function CopyButton({ text, children, onCopied }: CopyButtonProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const copy = (): void => {
     const back = document.activeElement;
@@ -22,9 +20,7 @@ export function CopyButton({ text, children, onCopied, ...named }: CopyButtonPro
   };
   return (
     <>
-      <Button {...named} onPress={copy}>
-        {children}
-      </Button>
+      <Button onPress={copy}>{children}</Button>
       <textarea ref={field} className="sr" aria-hidden="true" tabIndex={-1} readOnly value={text} />
     </>
   );

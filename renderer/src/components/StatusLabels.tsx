@@ -20,10 +20,10 @@ export function StatusWord({ state, children, badge = false }: StateWordProps) {
 }
 
 /** A status icon for a table cell. The label is exposed as a tooltip and to screen readers. */
-export function StatusIcon({ state, size }: { state: StatusLabel; size?: 12 | 16 | 24 }) {
+export function StatusIcon({ state }: { state: StatusLabel }) {
   return (
     <span className="mark-of" title={state.word}>
-      <Glyph shape={state.shape} tone={state.tone} size={size ?? 16} />
+      <Glyph shape={state.shape} tone={state.tone} />
       <span className="sr">{state.word}</span>
     </span>
   );

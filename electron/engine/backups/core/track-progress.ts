@@ -35,7 +35,6 @@ export function trackProgress(
       level: stage.level,
       done_bytes: bytes?.done ?? null,
       total_bytes: bytes?.total ?? null,
-      elapsed_ms: Math.round(now - start),
       // Indexes are built after the last byte is read, and there is no estimate for that.
       left_ms:
         bytes === null || passed < 1000 || bytes.done === 0 || bytes.done >= bytes.total

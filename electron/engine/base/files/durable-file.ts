@@ -80,8 +80,8 @@ export function syncFile(path: string): void {
 const RENAME_PAUSES_MS = [10, 20, 50, 100, 200, 400, 800];
 
 /** Retries briefly on Windows, where a rename fails while a reader or virus scanner has the file open. */
-export function renameWithRetry(from: string, to: string, platform: NodeJS.Platform = process.platform): void {
-  for (const pause of platform === 'win32' ? RENAME_PAUSES_MS : []) {
+export function renameWithRetry(from: string, to: string): void {
+  for (const pause of process.platform === 'win32' ? RENAME_PAUSES_MS : []) {
     try {
       return renameSync(from, to);
     } catch (thrown) {

@@ -4,7 +4,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { formatSizeLimit } from '../../../contract/limits.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { errorCode } from '../platform/attempt.ts';
-import { decodeText, type TextEncoding } from './decode-text.ts';
+import { decodeText } from './decode-text.ts';
 import { hintForReading } from './path-hint.ts';
 
 export interface TextFile {
@@ -12,7 +12,6 @@ export interface TextFile {
   bytes: Uint8Array;
   /** Decoded content with LF line endings and no byte order mark. */
   text: string;
-  encoding: TextEncoding;
 }
 
 export interface TextFileLimits {
@@ -40,7 +39,7 @@ export class TooLargeError extends EngineError {
  */
 export function readTextFile(path: string, limits: TextFileLimits): TextFile {
   const bytes = readBytesWithLimit(path, limits);
-  return { bytes, ...decodeTextOrThrow(bytes, limits.name ?? path) };
+  return { bytes, text: decodeTextOrThrow(bytes, limits.name ?? path) };
 }
 
 /**
@@ -48,9 +47,9 @@ export function readTextFile(path: string, limits: TextFileLimits): TextFile {
  * @param name file name for messages, or null for typed or pasted input
  * @throws EngineError `refused` with the line and how to save the file
  */
-export function decodeTextOrThrow(bytes: Uint8Array, name: string | null): Pick<TextFile, 'text' | 'encoding'> {
+export function decodeTextOrThrow(bytes: Uint8Array, name: string | null): string {
   const decoded = decodeText(bytes);
-  if (decoded.ok) return { text: decoded.text, encoding: decoded.encoding };
+  if (decoded.ok) return decoded.text;
   const { message, fix, line, column } = decoded.fault;
   throw new EngineError('refused', message, {
     hint: fix,

@@ -7,22 +7,19 @@ import { Readable } from 'node:stream';
 type Environment = Readonly<Record<string, string | undefined>>;
 const OUTPUT_BYTES = 16 * 1024 * 1024;
 
-export interface AttachedProgram {
-  /** Resolves to the exit code: 127 if the program failed to start, or 137 if it was killed. */
-  ended: Promise<number>;
-  kill(): void;
-}
-
 export interface ProgramAnswer {
   status: number;
   stdout: string;
   stderr: string;
 }
 
-/** The program inherits stdout and stderr. */
-export function startAttached([program = '', ...args]: readonly string[], env: Environment): AttachedProgram {
+/**
+ * The program inherits stdout and stderr.
+ * @returns the exit code: 127 if the program failed to start, or 137 if it was killed
+ */
+export function startAttached([program = '', ...args]: readonly string[], env: Environment): Promise<number> {
   const child = spawn(program, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
-  return { ended: endOf(child), kill: () => void child.kill('SIGKILL') };
+  return endOf(child);
 }
 
 /**

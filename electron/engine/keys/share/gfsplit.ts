@@ -95,7 +95,6 @@ const pointsOf = (shares: readonly Share[]): ReturnType<typeof splitVaultShares>
 export function gfsplit(programs: string): ShareSchemeReader<Share> {
   return {
     ...hashicorpVault,
-    maxBytes: MAX_BYTES,
     parse,
     threshold(shares, asked) {
       if (asked !== null) return asked;

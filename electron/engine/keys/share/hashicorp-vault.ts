@@ -96,7 +96,6 @@ export async function combineVaultShares(shares: readonly Buffer[]): Promise<Buf
 }
 
 export const hashicorpVault: ShareSchemeReader<Share> = {
-  maxBytes: MAX_BYTES,
   parse: (bytes) => parseWith(pointOf, bytes),
   faultsOfSet(shares) {
     const lengths = findOutliers(

@@ -129,7 +129,6 @@ function unstripe(shares: readonly HorcruxShare[]): Buffer | null {
 }
 
 export const horcrux: ShareSchemeReader<HorcruxShare> = {
-  maxBytes: MAX_BYTES,
   parse,
   faultsOfSet(shares) {
     const sets = findOutliers(

@@ -25,8 +25,6 @@ export interface CombineOptions {
 
 /** A secret sharing scheme. `fit`, `quorum`, `doubt` and `combine` expect valid shares. */
 export interface ShareSchemeReader<S extends Share> {
-  /** Maximum size of a share file in bytes. */
-  maxBytes: number;
   /** Returns every interpretation of ambiguous input, most likely first. */
   parse(bytes: Buffer): readonly S[] | ShareFault;
   /**

@@ -332,7 +332,6 @@ function decrypt(sealed: Buffer, passphrase: Buffer, share: Slip39Share): Buffer
 }
 
 export const slip39: ShareSchemeReader<Slip39Share> = {
-  maxBytes: MAX_BYTES,
   parse,
   faultsOfSet(shares) {
     const mixed = (known: boolean): ShareFault =>

@@ -161,7 +161,6 @@ function doubtOf(shares: readonly Share[], diffusion: boolean): string | null {
 /** @param diffusion false for shares created with -D */
 export function ssss(diffusion: boolean): ShareSchemeReader<SsssShare> {
   return {
-    maxBytes: MAX_BYTES,
     parse,
     faultsOfSet(shares) {
       const lengths = findOutliers(

@@ -147,7 +147,6 @@ export class Assembly {
       front: locate,
       former: former?.locate ?? locate,
       steps: this.steps,
-      statesNeeds: this.statesNeeds,
       checks: this.checks,
       audiences: audience.map((block) => block.locate),
       injects: inject.map((block) => block.locate),

@@ -18,8 +18,6 @@ export interface RunbookDraft {
   front: FieldLocator;
   former: FieldLocator;
   steps: ReadonlyMap<Step, FieldLocator>;
-  /** Steps that set `needs` explicitly. */
-  statesNeeds: ReadonlySet<Step>;
   checks: ReadonlyMap<Check, FieldLocator>;
   audiences: readonly FieldLocator[];
   injects: readonly FieldLocator[];

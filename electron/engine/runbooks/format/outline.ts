@@ -39,7 +39,7 @@ export interface Section {
 
 export interface Outline {
   lines: string[];
-  frontMatter: { text: string; contentLine: number; endLine: number } | null;
+  frontMatter: { text: string; contentLine: number } | null;
   sections: Section[];
   /** Fences inside lists and block quotes, where steps are not allowed. */
   nested: { info: string; line: number; column: number }[];
@@ -157,7 +157,7 @@ function withoutContent(text: string): string {
 function frontMatterOf(root: Root): Outline['frontMatter'] {
   const first = root.children[0];
   if (first?.type !== 'yaml' || first.position === undefined) return null;
-  return { text: first.value, contentLine: first.position.start.line + 1, endLine: first.position.end.line };
+  return { text: first.value, contentLine: first.position.start.line + 1 };
 }
 
 function sectionsOf(root: Root, lines: readonly string[]): Section[] {

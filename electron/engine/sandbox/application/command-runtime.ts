@@ -69,7 +69,7 @@ export function createCommandRuntime(spec: IsolationSpec, hasData: boolean): App
         `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`,
       );
       await writeInHost(host, '/etc/group', `root:x:0:\n${user}:x:${ACCOUNT}:\n`);
-      const { ended } = startAttached([...enterHost(host), 'sh', LAUNCHER, '', ...spec.argv], spec.tools);
+      const ended = startAttached([...enterHost(host), 'sh', LAUNCHER, '', ...spec.argv], spec.tools);
       return { ended: ended.then((status) => `${spec.argv[0] ?? ''} exited with status ${status}.`) };
     },
   };

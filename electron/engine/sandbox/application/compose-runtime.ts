@@ -166,7 +166,7 @@ export class ComposeRuntime implements AppRuntime {
       await this.#startService(needed, commands, [...waiting, service.name]);
       await this.#waitFor(needed, condition);
     }
-    this.#ends.set(service.name, startAttached(commands.get(service) ?? [], this.#spec.tools).ended);
+    this.#ends.set(service.name, startAttached(commands.get(service) ?? [], this.#spec.tools));
   }
 
   async #waitFor({ name, healthCheck }: ComposeService, condition: string): Promise<void> {

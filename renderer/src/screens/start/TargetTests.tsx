@@ -1,5 +1,4 @@
 /** Shows the results of the pre-flight checks on the targets. */
-import type { CopySlot } from '../../../../electron/contract/copies.ts';
 import { listFindings } from '../../../../electron/contract/place-tests.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
@@ -14,18 +13,16 @@ export const OUTCOME_TONES = { pass: 'green', warn: 'amber', fail: 'red', unknow
 
 interface TargetTestsProps {
   query: Query<MethodResult<'run.test-places'>>;
-  /** The selected restore points determine the required disk space. */
-  slots?: readonly CopySlot[];
 }
 
-export function TargetTests({ query: { result, error, reload }, slots = [] }: TargetTestsProps) {
+export function TargetTests({ query: { result, error, reload } }: TargetTestsProps) {
   if (error !== null) return <ErrorMessage error={error} />;
   if (result?.tests.length === 0) return null;
   return (
     <div className="row place-tests" role="status">
       <ul className="grow">
         {result === null && <li className="t2">{PLACES.testing}</li>}
-        {listFindings(result?.tests ?? [], slots).map(({ title, findings }) => (
+        {listFindings(result?.tests ?? [], []).map(({ title, findings }) => (
           <li key={title}>
             <span className="s13 t2">{capitalize(title)}</span>
             <ul className="place-findings">

@@ -12,8 +12,6 @@ import type { ParamValues } from './param-values.ts';
 export interface PreparedStart {
   /** The latest result for this runbook and mode, possibly for outdated parameters. Use it to render the form. */
   shown: MethodResult<'run.prepare'> | null;
-  /** The result for exactly these parameters, or null while the engine validates them. */
-  current: MethodResult<'run.prepare'> | null;
   error: ErrorEnvelope | null;
   reload(): void;
 }
@@ -26,7 +24,6 @@ export function usePreparedStart(runbook: string | null, mode: Mode, params: Par
     setKept({ form, result: asked.result });
   return {
     shown: asked.result ?? (kept?.form === form ? kept.result : null),
-    current: asked.result,
     error: asked.error,
     reload: asked.reload,
   };

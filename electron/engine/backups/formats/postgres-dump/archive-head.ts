@@ -16,8 +16,6 @@ export interface ArchiveHead {
   database: string | null;
   /** Source server version. */
   server: string | null;
-  /** pg_dump version. */
-  writer: string | null;
 }
 
 export const OLDEST_ARCHIVE_MINOR = 10;
@@ -54,7 +52,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   const madeAt = await readLocalTime(bytes);
   const database = await bytes.takeText();
   const server = await bytes.takeText();
-  const writer = await bytes.takeText();
+  await bytes.takeText(); // The version of pg_dump is not needed.
   return {
     version,
     offsetSize,
@@ -63,7 +61,6 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
     madeAt,
     database: database?.toString() ?? null,
     server: server?.toString() ?? null,
-    writer: writer?.toString() ?? null,
   };
 }
 
