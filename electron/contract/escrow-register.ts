@@ -3,7 +3,7 @@
  * against which backups, due dates and verification records. None of this is secret.
  */
 import { z } from 'zod';
-import { EscrowFormat, EscrowLevel, KmsKeyRecord } from './escrow.ts';
+import { EscrowFormat, EscrowLevel, KmsKeyRecord, ShareAgreement } from './escrow.ts';
 import { ProofStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
 import { SheetLayout, SheetProgress } from './escrow-sheets.ts';
@@ -309,13 +309,6 @@ export type ShareResult = z.infer<typeof ShareResult>;
  * The L2 result, by share number. If `certain` is false, the same number of forged shares could have implicated the
  * wrong ones.
  */
-export const ShareAgreementView = z.object({
-  state: z.enum(['agree', 'disagree', 'cannot-tell']),
-  bad: z.array(z.int()),
-  certain: z.boolean(),
-  detail: z.string(),
-});
-export type ShareAgreementView = z.infer<typeof ShareAgreementView>;
 
 /** The L3 result. */
 export const QuorumResult = z.object({
@@ -379,7 +372,7 @@ export const VerificationRecord = z.object({
   began_at: Instant,
   ended_at: Instant,
   shares: z.array(VerifiedShare),
-  agreement: ShareAgreementView.nullable(),
+  agreement: ShareAgreement.nullable(),
   quorum: QuorumResult.nullable(),
   proofs: z.array(SampleProof),
   level: EscrowLevel.nullable(), // highest level reached, or null if none
@@ -489,7 +482,7 @@ export const CeremonyView = z.object({
   network: NetworkStatus,
   shares: z.array(CeremonyShare),
   entered: z.int(), // shares that matched and are held in memory
-  agreement: ShareAgreementView.nullable(),
+  agreement: ShareAgreement.nullable(),
   quorum: QuorumResult.nullable(),
   proofs: z.array(SampleProof),
   deviations: z.array(z.string()),

@@ -16,6 +16,7 @@ import { defaultsOf, fillValues } from '../runbooks/system-file/health-check-add
 import { dataItemOfTarget } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
 import { ancestorsOf } from '../runbooks/format/rules/order-rules.ts';
+import { sum } from '../../contract/sum.ts';
 
 /** A streamed restore keeps only small files and caches on the laptop. */
 const WORKING_BYTES = 64 * 1024 * 1024;
@@ -60,8 +61,6 @@ export interface RecoverySizes {
   /** Also true if only the dump of a database has been measured. */
   isSpaceLowerBound: boolean;
 }
-
-const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
 
 export interface ImageBytes {
   /** Shared layers count once. */

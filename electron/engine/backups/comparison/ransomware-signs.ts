@@ -7,6 +7,7 @@ import { countOf } from '../../../contract/wording.ts';
 import { NO_EXTENSION, OTHER_FILES } from '../names/file-groups.ts';
 import { formatCount, type FoundChange } from './change.ts';
 import type { ContentCounts, FileCounts } from './counts.ts';
+import { sum } from '../../../contract/sum.ts';
 
 /** Below this count, affected files are only reported if they make up most of the backup. */
 const MIN_FILES = 5;
@@ -17,7 +18,6 @@ const LARGE_SHARE = 0.2;
 
 const NO_FILES = { files: 0, leastNoise: 0, mostNoise: 0 };
 
-const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 const countFiles = ({ groups }: ContentCounts): number => sum(groups.map(({ files }) => files));
 const isLargePart = (count: number, all: number): boolean => count >= Math.min(MANY_FILES, all * LARGE_SHARE);
 const isEnough = (count: number, all: number): boolean =>

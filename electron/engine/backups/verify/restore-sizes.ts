@@ -8,12 +8,12 @@ import { pathPattern } from '../names/selection.ts';
 import type { BackupNode, OpenedNode } from '../tree/node.ts';
 import { folderOfInput } from '../core/backup-input.ts';
 import { FORMATS } from '../formats/formats.ts';
+import { sum } from '../../../contract/sum.ts';
 
 const DISK_BLOCK = 4096;
 const TAR_BLOCK = 512;
 
 const roundUp = (size: number, block: number): number => Math.ceil(size / block) * block;
-const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
 
 interface Selection {
   /** The path of the archive that has the files. Empty for the backup itself. */

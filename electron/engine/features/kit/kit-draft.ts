@@ -22,6 +22,7 @@ import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
 import { KIT_PATHS, staysOnDrive } from '../../runbooks/kit/kit-layout.ts';
 import { THIS_SYSTEM } from '../../data-folder/installation/find-kit-program.ts';
+import { sum } from '../../../contract/sum.ts';
 
 export interface CopiedFile {
   from: string;
@@ -39,8 +40,6 @@ const NOTICE = 'This kit is incomplete. Run "blackstart kit pack" again. It may 
 const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
 /** For the manifest, block rounding and the temporary copy of a file that is replaced. */
 const RESERVE_BYTES = 1024 * 1024;
-
-const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0);
 
 export class KitDraft {
   readonly written = new Map<string, Uint8Array | string>();

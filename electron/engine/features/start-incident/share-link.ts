@@ -2,6 +2,7 @@
 import { speedToSend } from '../../../contract/link-speed.ts';
 import { dependsOnAll } from '../../../contract/recovery-order.ts';
 import { secondsToSend, type Transfer, type TransferForecast } from '../../../contract/transfer-forecast.ts';
+import { sum } from '../../../contract/sum.ts';
 
 export interface Upload {
   system: string;
@@ -14,7 +15,6 @@ export interface Upload {
 }
 
 const bytesOf = ({ transfer }: Upload): number => transfer?.bytes ?? 0;
-const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + b, 0);
 
 /** Returns the total, and for each system the seconds by which uploads delay its end. */
 export function shareLink(uploads: readonly Upload[]): { total?: TransferForecast; delays: Map<string, number> } {

@@ -1,6 +1,5 @@
 /** Builds the per-share results and the summary text of a verification. */
 import type {
-  ShareAgreementView,
   NetworkStatus,
   QuorumResult,
   SampleProof,
@@ -8,7 +7,13 @@ import type {
   VerificationPurpose,
   VerifiedShare,
 } from '../../../contract/escrow-register.ts';
-import type { EscrowLevel, EscrowVerdict, ShareCommitment, ShareVerdict } from '../../../contract/escrow.ts';
+import {
+  type EscrowLevel,
+  type EscrowVerdict,
+  type ShareCommitment,
+  type ShareVerdict,
+  type ShareAgreement,
+} from '../../../contract/escrow.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import {
@@ -187,7 +192,7 @@ export function describeMixedGenerations(shares: readonly VerifiedShare[]): stri
   ];
 }
 
-export function agreementOf({ verdict, verdicts }: ShareFindings): ShareAgreementView | null {
+export function agreementOf({ verdict, verdicts }: ShareFindings): ShareAgreement | null {
   if (verdict?.agreement == null) return null;
   const { state, bad, certain, detail } = verdict.agreement;
   return { state, certain, detail, bad: bad.flatMap((index) => verdicts[index]?.x ?? []) };

@@ -24,6 +24,7 @@ import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
+import { formatCount } from '../../backups/comparison/change.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MAX_ROWS = 10;
@@ -306,4 +307,3 @@ function shorten(text: string, most: number): string {
 }
 
 const formatMinute = (instant: string): string => formatUtcDateTime(instant).slice(0, 16);
-const formatCount = (count: number): string => count.toLocaleString('en-US');

@@ -26,7 +26,7 @@ const runsOrRoutes = ({ kind, mode, path }: ConfigFile): boolean =>
   ((mode & 0o111) !== 0 ||
     /\/(?:cron[^/]*|sites-\w+|conf\.d|systemd|sudoers\.d|\.?ssh)\/|\.sh$|\/sudoers$/u.test(path));
 
-export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
+export const sortedByPath = <T extends { path: string }>(files: readonly T[]): T[] =>
   files.toSorted((a, b) => compareCodeUnits(a.path, b.path));
 
 const sortedEntries = <T>(record: Record<string, T>): [string, T][] =>

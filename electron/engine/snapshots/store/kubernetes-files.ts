@@ -4,7 +4,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { ClusterWideEntry, HelmRelease, KubernetesNamespace, ObjectEntry } from '../../../contract/snapshot.ts';
 import { entriesAt } from '../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
-import type { ConfigFile, OpenedSnapshot } from './source.ts';
+import { type ConfigFile, type OpenedSnapshot, privateFileOfRoot } from './source.ts';
 
 const Texts = z.record(z.string(), z.string());
 
@@ -64,11 +64,8 @@ export const releasePaths = (name: string) => ({
   release: `/kubernetes/helm/${name}/release.json`,
 });
 
-function fileOf(path: string, text: string): ConfigFile {
-  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o600, content: Buffer.from(text) };
-}
-
-const jsonFile = (path: string, value: unknown): ConfigFile => fileOf(path, `${JSON.stringify(value, null, 2)}\n`);
+const jsonFile = (path: string, value: unknown): ConfigFile =>
+  privateFileOfRoot(path, `${JSON.stringify(value, null, 2)}\n`);
 
 export function storeObject(content: KubernetesObject, more: Pick<ObjectEntry, 'release' | 'is_cluster_wide'>) {
   const { apiVersion, kind, metadata } = content;
@@ -91,7 +88,7 @@ export function storeClusterWide(
   const id = objectIdOf(apiVersion, kind, name);
   const path = `${CLUSTER_WIDE_FOLDER}${id}.json`;
   const entry: ClusterWideEntry = { id, api_version: apiVersion, kind, name, is_cluster_wide: true, ...more, path };
-  return { entry, file: fileOf(path, `${JSON.stringify(content)}\n`) };
+  return { entry, file: privateFileOfRoot(path, `${JSON.stringify(content)}\n`) };
 }
 
 export const entriesOf = (runtime: KubernetesNamespace): ClusterWideEntry[] => [
@@ -104,7 +101,7 @@ export function filesOfRelease({ chart, config, manifest, ...rest }: HelmRecord)
   return [
     jsonFile(paths.chart, chart),
     jsonFile(paths.values, config ?? {}),
-    fileOf(paths.manifest, manifest),
+    privateFileOfRoot(paths.manifest, manifest),
     jsonFile(paths.release, rest),
   ];
 }

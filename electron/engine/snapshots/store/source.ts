@@ -138,3 +138,7 @@ export interface SnapshotSource {
   /** Required if a reading has `layers`. */
   fetchFiles?: FetchFiles;
 }
+
+export function privateFileOfRoot(path: string, text: string): ConfigFile {
+  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o600, content: Buffer.from(text) };
+}

@@ -3,7 +3,6 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { z } from 'zod';
 import type { Deployment } from '../../../../contract/snapshot.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
 import { isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
@@ -15,9 +14,9 @@ import {
 } from '../../../snapshots/sources/measure/services/instance.ts';
 import { readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
 import { labelOf } from '../read/container-labels.ts';
+import { jsonOf } from '../read/inspect.ts';
 
 export const HEALTH_VERB = scriptFile(new URL('./health.sh', import.meta.url));
 
@@ -59,8 +58,6 @@ type RunningContainer = z.infer<typeof RunningContainer>;
 
 const Volume = z.object({ Name: Text, Options: z.object({ o: Text, device: Text }).nullable().catch(null) });
 type Volume = z.infer<typeof Volume>;
-
-const jsonOf = ({ stdout }: HostAnswer): unknown => attempt((): unknown => JSON.parse(stdout.toString()));
 
 /** A volume's options never change, so a login that polls reads them once. */
 const volumesOfLogin = new WeakMap<ProductionHost, Volume[]>();

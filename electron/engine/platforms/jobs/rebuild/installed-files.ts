@@ -4,7 +4,7 @@ import { shellText } from '../../../../contract/quoting.ts';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
-import type { ConfigFile } from '../../../snapshots/store/source.ts';
+import { type ConfigFile, privateFileOfRoot } from '../../../snapshots/store/source.ts';
 import { isUserCrontab, withPauses } from '../crontab.ts';
 import {
   jobsOf,
@@ -23,15 +23,6 @@ const COPIES = `${STATE_FOLDER}/shared`;
 
 type IsShared = (path: string) => boolean;
 
-const ofRoot = (path: string, text: string): ConfigFile => ({
-  path,
-  kind: 'file',
-  uid: 0,
-  gid: 0,
-  mode: 0o600,
-  content: Buffer.from(text),
-});
-
 export function listInstalledFiles(
   deployment: Deployment,
   files: readonly ConfigFile[],
@@ -48,11 +39,11 @@ export function listInstalledFiles(
     return file.kind === 'folder' ? [] : { ...file, path: COPIES + path };
   });
   return [
-    { ...ofRoot(STATE_FOLDER, ''), kind: 'folder', mode: 0o700 },
+    { ...privateFileOfRoot(STATE_FOLDER, ''), kind: 'folder', mode: 0o700 },
     ...stored,
     ...jobs.flatMap((job) => [
-      ofRoot(recordOf(job.name), JSON.stringify(PausedRecord.parse(job))),
-      ofRoot(releaseScriptOf(job.name), releaseScript(job, deployment, isShared)),
+      privateFileOfRoot(recordOf(job.name), JSON.stringify(PausedRecord.parse(job))),
+      privateFileOfRoot(releaseScriptOf(job.name), releaseScript(job, deployment, isShared)),
     ]),
   ];
 }

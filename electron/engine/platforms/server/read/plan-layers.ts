@@ -8,6 +8,7 @@ import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { PlannedLayer } from '../../../snapshots/store/source.ts';
 import { ancestorsOf, type DiskClasses, type FileGroup, isReviewed } from './disk-classes.ts';
 import { type DiskEntry, ownerOfEntry } from './disk-listing.ts';
+import { sortedByPath } from '../../../snapshots/store/digest-reading.ts';
 
 export interface DiskPlan {
   layers: PlannedLayer[];
@@ -23,8 +24,6 @@ const REVIEW_LIMITS = { fileBytes: 1_000_000, groupFiles: 2_000, files: 8_000, b
 /** Each is measured and looked for in the backups. */
 const MAX_SMALL_ITEMS = 100;
 
-const byPath = <T extends { path: string }>(items: readonly T[]): T[] =>
-  items.toSorted((a, b) => compareCodeUnits(a.path, b.path));
 const isFolder = ({ type }: DiskEntry): boolean => type === 'd';
 const isState = ({ limit }: FileGroup): boolean => limit === SERVER_LIMITS.state;
 
@@ -35,7 +34,7 @@ function digestOf(entries: readonly DiskEntry[], describe: (entry: DiskEntry) =>
 }
 
 function toLayer(kind: PlannedLayer['kind'], name: string, entries: readonly DiskEntry[]): PlannedLayer[] {
-  const files = byPath(entries);
+  const files = sortedByPath(entries);
   // The ctime of a folder also changes with its content, which would make every night's snapshot a new one.
   const describe = ({ type, stamp, size, modified }: DiskEntry): string =>
     type === 'd' && name === '' ? stamp.replace(/[^:]*$/u, '') : `${stamp} ${size} ${modified}`;
@@ -50,9 +49,9 @@ export function selectReviewed(classes: DiskClasses, isPackaged: (path: string) 
     path.isWellFormed() &&
     !path.includes('/.git/') &&
     (isReviewed(path) || isPackaged(path));
-  const lists = byPath([...classes.groups.values()])
+  const lists = sortedByPath([...classes.groups.values()])
     .filter(({ isSettings }) => isSettings)
-    .map(({ entries }) => byPath(entries?.filter(isListed) ?? []).slice(0, REVIEW_LIMITS.groupFiles));
+    .map(({ entries }) => sortedByPath(entries?.filter(isListed) ?? []).slice(0, REVIEW_LIMITS.groupFiles));
   const selected: DiskEntry[] = [];
   let bytes = 0;
   for (const entry of lists.flat().toSorted((a, b) => a.size - b.size)) {
@@ -92,7 +91,7 @@ function toProgram({ path, isSettings }: FileGroup, entries: readonly DiskEntry[
   const counts = (entry: DiskEntry): boolean =>
     entry.type === 'f' &&
     ((ownerOfEntry(entry).mode & 0o111) !== 0 || (isSettings && /^\/etc\/(?!\.git\/)|\.so[.\d]*$/u.test(entry.path)));
-  const files = byPath(entries.filter(counts));
+  const files = sortedByPath(entries.filter(counts));
   const digest = digestOf(files, ({ size, modified }) => `${size} ${modified}`);
   return files.length === 0 ? [] : [{ path: path.toWellFormed(), digest }];
 }
@@ -107,7 +106,7 @@ export function planLayers(classes: DiskClasses, listed: ReadonlySet<string>): D
     .slice(-MAX_SMALL_ITEMS);
   const folders = new Map(classes.folders.map((entry) => [entry.path, entry]));
   const ofSettings: DiskEntry[] = [];
-  for (const group of byPath(groups)) {
+  for (const group of sortedByPath(groups)) {
     const { path, top, entries } = group;
     const part = { path: path.toWellFormed(), bytes: group.diskBytes, files: group.files };
     if (entries === null && top === null) {

@@ -51,8 +51,8 @@ export async function readOperator(host: ProductionHost): Promise<{ account: str
   return { account, port };
 }
 
-export function fileOfRoot(path: string, content: string | Buffer, mode = 0o644): ConfigFile {
-  return { path, kind: 'file', uid: 0, gid: 0, mode, content: Buffer.from(content) };
+export function fileOfRoot(path: string, content: string | Buffer): ConfigFile {
+  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o644, content: Buffer.from(content) };
 }
 
 /** The lists that the script after `stage` reads, with one entry on each line. */
