@@ -68,15 +68,7 @@ export const METHODS = {
   'finding.change': { params: ActionItemCorrection, result: ActionItem },
   'runbook.list': { params: none, result: z.object({ runbooks: z.array(RunbookRow) }) },
   /** `called` lists the runbooks that it calls, at any depth. Missing ones are omitted. */
-  'runbook.get': {
-    params: id,
-    result: z.object({
-      runbook: Runbook,
-      signature: SignatureState,
-      text: z.string(),
-      called: z.array(Runbook).optional(),
-    }),
-  },
+  'runbook.get': { params: id, result: z.object({ runbook: Runbook, called: z.array(Runbook).optional() }) },
   'runbook.lint': { params: id, result: LintReport },
   'readiness.view': { params: z.strictObject({ id: z.string(), params: givenValues }), result: ReadinessReport },
   /**

@@ -200,7 +200,6 @@ export const SnapshotChoice = z.object({
       taken_at: z.string(),
       is_accepted: z.boolean(),
       is_suspect: z.literal(true).optional(),
-      changes: RebuildCheck.shape.changes,
     }),
   ),
 });

@@ -14,7 +14,6 @@ import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
 import { createExerciseCalendar } from '../data-folder/exercises/calendar.ts';
 import { listDueExercises } from '../data-folder/exercises/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
-import { decodeTextOrThrow } from '../base/files/read-text-file.ts';
 import { readTimer } from '../data-folder/open/read-timer.ts';
 import { createHomeView, type HomeFacts } from '../features/status/home-view.ts';
 import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
@@ -302,13 +301,8 @@ export class ConsoleEngine implements PageEngine {
         return { runbooks: rows.sort((a, b) => compareCodeUnits(a.system, b.system) || compareTitles(a, b)) };
       },
       'runbook.get': ({ id }) => {
-        const { runbook, signature, bytes } = this.#folders.findRunbook(id);
-        return {
-          runbook,
-          signature,
-          text: decodeTextOrThrow(bytes, null),
-          called: real.library.calledBy(runbook),
-        };
+        const { runbook } = this.#folders.findRunbook(id);
+        return { runbook, called: real.library.calledBy(runbook) };
       },
       'runbook.lint': ({ id }) =>
         lintPaths([this.#folders.findRunbook(id).path], {

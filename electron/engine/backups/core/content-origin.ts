@@ -19,6 +19,7 @@ export interface ContentOrigin {
   depth: number;
   /** The path of a later part in its series, or in that of an archive around it. */
   successor: string | undefined;
+  isEssential: boolean;
   /** A live database has the time of the backup around it. */
   time: ContentTime;
   /** The folders that a repository's snapshot was taken of. */

@@ -4,7 +4,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import type { BackupTiming } from '../core/reading.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
-import { type FoundPart } from '../parts/find-parts.ts';
+import { type FoundPart, isEssential } from '../parts/find-parts.ts';
 
 export interface Enclosure {
   outer: ContentOrigin;
@@ -22,7 +22,7 @@ export function originOf(
   const savedPaths = savedPathsOf(facts);
   if (enclosure === undefined) {
     const time = timing ?? { at: now, atLatest: now, source: 'file' };
-    return { path: '', depth: 0, successor: undefined, time, savedPaths };
+    return { path: '', depth: 0, successor: undefined, isEssential: true, time, savedPaths };
   }
   const { outer, found } = enclosure;
   const own = timeOfPart(found, timing);
@@ -30,6 +30,7 @@ export function originOf(
     path: posix.join(outer.path, found.name),
     depth: outer.depth + 1,
     successor: found.rank > 0 ? posix.join(outer.path, found.series) : outer.successor,
+    isEssential: isEssential(found),
     time: own === undefined || own.at > outer.time.atLatest ? outer.time : own,
     savedPaths,
   };

@@ -9,7 +9,7 @@
 import { isUtf8 } from 'node:buffer';
 import { detectForeignContent } from './foreign-content.ts';
 
-export type TextEncoding = 'UTF-8' | 'UTF-16LE' | 'UTF-16BE';
+type TextEncoding = 'UTF-8' | 'UTF-16LE' | 'UTF-16BE';
 
 /** A decoding error and how to fix it. Line and column are 1-based. */
 export interface TextFault {

@@ -20,7 +20,6 @@ interface Tool {
   needs: readonly string[];
   /** Maps an option to its former name, which is still accepted. */
   formerNames?: Readonly<Record<string, string>>;
-  does: string;
   run: (option: Options, print: (text: string) => void) => Promise<void>;
 }
 
@@ -29,17 +28,14 @@ const SERVICE = ['program', 'database', 'certificate', 'key', 'master-key-file',
 export const DEMO_TOOLS: Readonly<Record<string, Tool>> = {
   'make-database': {
     needs: ['file', 'until', 'master-key-file'],
-    does: 'write the sample database as of a given time',
     run: makeDatabaseFile,
   },
   restore: {
     needs: ['backup', 'identity-file', 'to'],
-    does: 'decrypt a backup and restore its database',
     run: restoreBackup,
   },
   query: {
     needs: ['database', 'sql'],
-    does: 'run a read-only query against a database',
     run: async (option, print) => {
       print(await queryDatabase(option('database'), option('sql')));
     },
@@ -47,25 +43,21 @@ export const DEMO_TOOLS: Readonly<Record<string, Tool>> = {
   'open-credential': {
     needs: ['database', 'name', 'master-key-file'],
     formerNames: { name: RELEASED_NAME_OPTION },
-    does: 'verify that the master key decrypts a stored credential, without printing it',
     run: openCredential,
   },
-  unpack: { needs: ['image', 'to'], does: 'verify and unpack an OCI image', run: unpack },
+  unpack: { needs: ['image', 'to'], run: unpack },
   serve: {
     needs: SERVICE,
-    does: 'run the service until it is stopped',
     run: async (option, print) => serveProgram(serviceFiles(option), print),
   },
   where: {
     needs: ['state'],
-    does: 'show the address of the running service',
     run: async (option, print) => {
       print(json(readServiceAddress(option('state'))));
     },
   },
   stop: {
     needs: ['state', 'ca'],
-    does: 'stop the service',
     run: async (option, print) => {
       print(json({ service: await stopService(option('state'), option('ca')) }));
     },

@@ -21,7 +21,6 @@ export interface BackupShape {
   parts: readonly RestoreTestNode[];
   /** The top-level paths. That of a folder ends in a slash. */
   roots: readonly string[];
-  databases: readonly string[];
   /** Some restore points depend on earlier ones. */
   isChained: boolean;
   /** The key is an OpenPGP private key instead of a passphrase. */
@@ -75,7 +74,6 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
   if (engine === null || !isVerified(outcome)) return [];
   const {
     roots = [],
-    databases = [],
     sha256,
     depends_on: chain = [],
     barman_cloud: isCloud = false,
@@ -92,7 +90,6 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
       level,
       parts: tree?.parts ?? [],
       roots,
-      databases,
       isChained: chain.length > 0,
       hasPrivateKey: cipher?.kind === 'openpgp' && source.key_file !== undefined,
     },
@@ -145,5 +142,5 @@ export function guessShape(
   const engine = given ?? parseRepositoryAddress(at)?.program ?? engineOfName(at, staging);
   if (engine === undefined || (key !== undefined && !('repository' in FORMATS[engine]))) return undefined;
   const level = levelOfName(engine, at);
-  return { pattern: at, level, parts: [], roots: [], databases: [], isChained: false, hasPrivateKey: false };
+  return { pattern: at, level, parts: [], roots: [], isChained: false, hasPrivateKey: false };
 }

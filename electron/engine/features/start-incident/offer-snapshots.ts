@@ -2,7 +2,7 @@
 import type { SnapshotChoice } from '../../../contract/rebuild.ts';
 import type { StartRequest } from '../../recovery/run/manager/start.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
-import { changesSinceAccepted, selectSnapshot } from '../../rebuild/select-snapshot.ts';
+import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { timeOfData } from '../../../contract/copies.ts';
@@ -35,7 +35,6 @@ export async function offerSnapshots(
         taken_at: snapshot.taken_at,
         is_accepted: snapshot.id === accepted,
         ...(findSuspicion(suspicions, Date.parse(snapshot.taken_at)) && { is_suspect: true as const }),
-        changes: changesSinceAccepted(catalog, snapshot),
       })),
   };
 }

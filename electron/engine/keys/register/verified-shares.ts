@@ -7,12 +7,12 @@ import type {
   VerificationPurpose,
   VerifiedShare,
 } from '../../../contract/escrow-register.ts';
-import {
-  type EscrowLevel,
-  type EscrowVerdict,
-  type ShareCommitment,
-  type ShareVerdict,
-  type ShareAgreement,
+import type {
+  EscrowLevel,
+  EscrowVerdict,
+  ShareAgreement,
+  ShareCommitment,
+  ShareVerdict,
 } from '../../../contract/escrow.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';

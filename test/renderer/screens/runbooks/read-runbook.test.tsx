@@ -12,9 +12,7 @@ const ROOT = join(import.meta.dirname, '..', '..', '..', '..');
 function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): string {
   const runbook = loadRunbook(join(folder, file));
   const numbers = new Map(runbook.steps.map((step, index) => [step.id, index + 1]));
-  const facts = (
-    <RunbookFacts read={{ runbook, text: '', signature: { state: 'unsigned', signers: [] } }} numbers={numbers} />
-  );
+  const facts = <RunbookFacts read={{ runbook }} numbers={numbers} />;
   const markup = renderToStaticMarkup(
     <>
       {runbook.front.scenario}

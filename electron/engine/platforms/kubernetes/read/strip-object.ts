@@ -5,7 +5,6 @@ import type { KubernetesObject } from '../../../snapshots/store/kubernetes-files
 import type { LiveObject } from './kubectl.ts';
 import { controllerOf, isCustom, type LiveObjects } from './live-objects.ts';
 import { definesPods, podTemplateOf } from '../pod-spec.ts';
-import { removeFields } from '../rebuild/objects.ts';
 
 /** Labels and annotations that controllers and kubectl write. The last applied configuration can repeat secrets. */
 const RUNTIME_KEY = new RegExp(
@@ -24,12 +23,16 @@ const RUNTIME_KEY = new RegExp(
   'u',
 );
 
+function remove(from: unknown, ...fields: string[]): void {
+  if (isRecord(from)) for (const field of fields) Reflect.deleteProperty(from, field);
+}
+
 function stripMetadata(metadata: unknown): void {
-  removeFields(metadata, 'creationTimestamp');
+  remove(metadata, 'creationTimestamp');
   for (const field of ['labels', 'annotations']) {
     const keys = entriesAt(metadata, field).map(([key]) => key);
-    removeFields(valueAt(metadata, field), ...keys.filter((key) => RUNTIME_KEY.test(key)));
-    if (entriesAt(metadata, field).length === 0) removeFields(metadata, field);
+    remove(valueAt(metadata, field), ...keys.filter((key) => RUNTIME_KEY.test(key)));
+    if (entriesAt(metadata, field).length === 0) remove(metadata, field);
   }
 }
 
@@ -37,16 +40,16 @@ function stripMetadata(metadata: unknown): void {
 function stripService(spec: unknown, original: LiveObject): void {
   const managed = listAt(original, 'metadata', 'managedFields').map((one) => valueAt(one, 'fieldsV1', 'f:spec'));
   const isChosen = (...path: string[]): boolean => managed.some((fields) => valueAt(fields, ...path) !== undefined);
-  if (textAt(spec, 'clusterIP') !== 'None') removeFields(spec, 'clusterIP');
-  removeFields(spec, 'clusterIPs', ...['ipFamilies', 'healthCheckNodePort'].filter((field) => !isChosen(`f:${field}`)));
+  if (textAt(spec, 'clusterIP') !== 'None') remove(spec, 'clusterIP');
+  remove(spec, 'clusterIPs', ...['ipFamilies', 'healthCheckNodePort'].filter((field) => !isChosen(`f:${field}`)));
   for (const port of listAt(spec, 'ports')) {
     const key = JSON.stringify({ port: valueAt(port, 'port'), protocol: valueAt(port, 'protocol') });
-    if (!isChosen('f:ports', `k:${key}`, 'f:nodePort')) removeFields(port, 'nodePort');
+    if (!isChosen('f:ports', `k:${key}`, 'f:nodePort')) remove(port, 'nodePort');
   }
 }
 
 function stripPod(spec: unknown): void {
-  removeFields(spec, 'nodeName', 'priority', 'preemptionPolicy', 'ephemeralContainers');
+  remove(spec, 'nodeName', 'priority', 'preemptionPolicy', 'ephemeralContainers');
   const withoutToken = (owner: unknown, field: string): void => {
     const kept = listAt(owner, field).filter((one) => textAt(one, 'name')?.startsWith('kube-api-access-') !== true);
     if (isRecord(owner)) Object.assign(owner, { [field]: kept });
@@ -58,19 +61,19 @@ function stripPod(spec: unknown): void {
 
 const BY_KIND: Readonly<Record<string, (copy: KubernetesObject, original: LiveObject) => void>> = {
   Service: (copy, original) => stripService(copy['spec'], original),
-  PersistentVolumeClaim: (copy) => removeFields(copy['spec'], 'volumeName', 'dataSource', 'dataSourceRef'),
-  Namespace: (copy) => removeFields(copy, 'spec'),
+  PersistentVolumeClaim: (copy) => remove(copy['spec'], 'volumeName', 'dataSource', 'dataSourceRef'),
+  Namespace: (copy) => remove(copy, 'spec'),
   Pod: (copy) => stripPod(copy['spec']),
-  ServiceAccount: (copy) => removeFields(copy, 'secrets'),
+  ServiceAccount: (copy) => remove(copy, 'secrets'),
   Job(copy) {
-    if (valueAt(copy, 'spec', 'manualSelector') !== true) removeFields(copy['spec'], 'selector');
+    if (valueAt(copy, 'spec', 'manualSelector') !== true) remove(copy['spec'], 'selector');
   },
   Secret(copy) {
-    if (copy['type'] === 'kubernetes.io/service-account-token') removeFields(copy, 'data');
+    if (copy['type'] === 'kubernetes.io/service-account-token') remove(copy, 'data');
   },
   StatefulSet(copy) {
     for (const claim of listAt(copy, 'spec', 'volumeClaimTemplates')) {
-      removeFields(claim, 'status');
+      remove(claim, 'status');
       stripMetadata(valueAt(claim, 'metadata'));
     }
   },
@@ -90,7 +93,7 @@ export function stripObject(original: LiveObject, live: LiveObjects): Kubernetes
   const { metadata, ...body } = structuredClone(original);
   const { name, labels, annotations } = metadata;
   const copy: KubernetesObject = { ...body, metadata: { name, labels, annotations } };
-  removeFields(copy, 'status');
+  remove(copy, 'status');
   stripMetadata(copy.metadata);
   if (definesPods(copy)) stripMetadata(valueAt(podTemplateOf(copy), 'metadata'));
   if (!isCustom(original)) BY_KIND[copy.kind]?.(copy, original);
@@ -103,8 +106,8 @@ export function stripFinishedJob(original: LiveObject, live: LiveObjects): Kuber
   const copy = stripObject(original, live);
   if (valueAt(copy, 'spec', 'manualSelector') === true) return copy;
   const template = podTemplateOf(copy);
-  removeFields(valueAt(template, 'metadata', 'labels'), 'job-name', 'batch.kubernetes.io/job-name');
+  remove(valueAt(template, 'metadata', 'labels'), 'job-name', 'batch.kubernetes.io/job-name');
   stripMetadata(valueAt(template, 'metadata'));
-  if (entriesAt(template, 'metadata').length === 0) removeFields(template, 'metadata');
+  if (entriesAt(template, 'metadata').length === 0) remove(template, 'metadata');
   return copy;
 }
