@@ -62,20 +62,16 @@ export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
       {dns.length === 0 ? (
         <p className="body t2">{DNS_TEXTS.none}</p>
       ) : (
-        <Table
-          columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.seen, HANDOVER.preview]}
-        >
+        <Table columns={incident === undefined ? DNS_TEXTS.columns : [...DNS_TEXTS.columns, HANDOVER.preview]}>
           {dns.map(({ name, type, old, new: now }) => (
             <tr key={`${name} ${type} ${now}`}>
-              <td className="med">{name}</td>
+              <td>
+                <div className="med">{name}</div>
+                {incident !== undefined && <RecordState incident={incident} record={{ name, type, old, new: now }} />}
+              </td>
               <td className="t2 nw">{type}</td>
               <td className={old === '' ? 't2' : 'mono t2'}>{old || DNS_TEXTS.noOld}</td>
               <td className={now === '' ? 'med' : 'mono semi'}>{now || DNS_TEXTS.noNew}</td>
-              {incident !== undefined && (
-                <td>
-                  <RecordState incident={incident} record={{ name, type, old, new: now }} />
-                </td>
-              )}
               {incident !== undefined && <td>{now !== '' && <Preview runs={runs} name={name} />}</td>}
             </tr>
           ))}
