@@ -8,8 +8,6 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 const DYNAMIC_IDS = { first: 61_184, last: 65_519 };
 const NOBODY = 65_534;
 
-export const isDynamicId = (id: number): boolean => id >= DYNAMIC_IDS.first && id <= DYNAMIC_IDS.last;
-
 /** Owners are reported with the snapshot's ids, because an account can have another id on a rebuilt server. */
 export async function measureFiles(host: ProductionHost, request: MeasureRequest): Promise<MeasuredFiles> {
   const items = itemsToMeasure(request).map((item) => ({ item, path: item.path, detached: [] }));
@@ -41,5 +39,5 @@ async function readIdMap(
     if (!ids.has(original)) ids.set(original, NOBODY);
     ids.set(Number(id), original);
   }
-  return (id) => ids.get(id) ?? (isDynamicId(id) ? NOBODY : id);
+  return (id) => ids.get(id) ?? (id >= DYNAMIC_IDS.first && id <= DYNAMIC_IDS.last ? NOBODY : id);
 }

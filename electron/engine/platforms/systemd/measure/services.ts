@@ -9,7 +9,9 @@ import { type ProcessUser, readProcesses } from '../../../snapshots/sources/meas
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { parseListen, portsAmong } from '../read/sockets.ts';
 import { kindOfUnit, Properties } from '../read/units.ts';
-import { isDynamicId } from './files.ts';
+
+/** systemd gives a unit with `DynamicUser` any free id in this range. */
+const DYNAMIC_IDS = { first: 61_184, last: 65_519 };
 
 export async function listUnitInstances(host: ProductionHost, deployment: Deployment): Promise<Instances> {
   const units = await Promise.all(
@@ -41,7 +43,8 @@ function exitStatusOf(unit: Properties): number | null {
 
 /** An account can get another id on the new host. */
 async function withAccountName(host: ProductionHost, user: ProcessUser): Promise<ProcessUser> {
-  if (isDynamicId(Number(user.uid))) return { ...user, name: 'dynamic' };
+  if (Number(user.uid) >= DYNAMIC_IDS.first && Number(user.uid) <= DYNAMIC_IDS.last)
+    return { ...user, name: 'dynamic' };
   const { stdout } = await host.ask('accounts', [user.uid]);
   return { ...user, name: /^[^:\n]{1,256}/u.exec(stdout.toString())?.[0] ?? user.name };
 }
