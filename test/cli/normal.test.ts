@@ -89,7 +89,7 @@ beforeAll(async () => {
     { name: 'backup', release: `echo backup >>${at('log')}`, backup: { destination: '/mnt/nas/restic' } },
     {
       name: 'mailer',
-      release: `cat ${cli.write('.env', SECRET)} >&2; printf '\\nblackstart: The %s is new.' spool >&2; cd ${at('spool')} && echo mailer >>../log`,
+      release: `cat ${cli.write('.env', SECRET)} >&2; printf '\\nblackstart: The %s is new.\\n' spool >&2; cd ${at('spool')} && echo mailer >>../log`,
     },
   ];
   const comparison = { differences: [{ id: row.difference.id, item: row.item }], is_complete: true };
