@@ -49,6 +49,9 @@ function RecordState({ incident, record }: { incident: string; record: SiteHando
   );
 }
 
+/** An IPv4 address is short enough for one line. */
+const addressClass = (type: string): string => (type === 'A' ? 'mono nw' : 'mono');
+
 export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
   const incident = runs[0]?.incident?.id;
   const [isCopied, setCopied] = useState(false);
@@ -70,8 +73,8 @@ export function DnsRecords({ dns, isPending, runs = [] }: DnsRecordsProps) {
                 {incident !== undefined && <RecordState incident={incident} record={{ name, type, old, new: now }} />}
               </td>
               <td className="t2 nw">{type}</td>
-              <td className={old === '' ? 't2' : 'mono t2'}>{old || DNS_TEXTS.noOld}</td>
-              <td className={now === '' ? 'med' : 'mono semi'}>{now || DNS_TEXTS.noNew}</td>
+              <td className={old === '' ? 't2' : `${addressClass(type)} t2`}>{old || DNS_TEXTS.noOld}</td>
+              <td className={now === '' ? 'med' : `${addressClass(type)} semi`}>{now || DNS_TEXTS.noNew}</td>
               {incident !== undefined && <td>{now !== '' && <Preview runs={runs} name={name} />}</td>}
             </tr>
           ))}

@@ -18,7 +18,7 @@ export const HANDOVER = {
   preview: 'New site',
   withoutName: (system: string) => `${system} has a site without a known DNS name.`,
   noAnswer: 'No DNS answer',
-  switched: 'Switched, as this laptop sees it',
+  switched: 'Switched here',
   still: (values: readonly string[]) => `Still ${values.join(', ')}`,
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],
