@@ -92,6 +92,13 @@ export function programsStartedBy(argv: readonly string[]): StartedProgram[] {
   return collect(argv, programIndex(argv), []);
 }
 
+/** Like `programsStartedBy`, but only follows local wrappers. It parses no script, which is the slow part. */
+export function localProgramsOf(argv: readonly string[]): StartedProgram[] {
+  return collect(argv, programIndex(argv), [], { skipsScripts: true }).filter(({ inside }) =>
+    inside.every(isLocalWrapper),
+  );
+}
+
 const programIndex = (argv: readonly string[]): number =>
   Math.max(
     0,
@@ -109,7 +116,13 @@ function commandsOf(script: string): readonly ShellCommand[] {
   return commands;
 }
 
-function collect(argv: readonly string[], index: number, inside: readonly string[], input?: string): StartedProgram[] {
+function collect(
+  argv: readonly string[],
+  index: number,
+  inside: readonly string[],
+  options: { input?: string | undefined; skipsScripts?: boolean } = {},
+): StartedProgram[] {
+  const { input, skipsScripts } = options;
   const word = argv[index];
   if (word === undefined || inside.length > 8) return [];
   const program = programBaseName(word);
@@ -119,13 +132,15 @@ function collect(argv: readonly string[], index: number, inside: readonly string
     program === 'eval' ? args.join(' ') : (inlineShellScript(program, args) ?? remoteScript(program, argv, index));
   const script = given ?? (isShell(program) || program === 'ssh' ? (input ?? null) : null);
   if (script !== null) {
-    const commands = OTHER_LANGUAGES.has(program) ? guessCommands(script) : commandsOf(script);
+    const parse = OTHER_LANGUAGES.has(program) ? guessCommands : commandsOf;
+    const commands = skipsScripts === true ? [] : parse(script);
     const started = commands.flatMap(({ words, input: own }) =>
-      collect(words, programIndex(words), [...inside, program], own ?? (given === null ? undefined : input)),
+      collect(words, programIndex(words), [...inside, program], { input: own ?? (given === null ? undefined : input) }),
     );
     // `sh -c '… exec "$@"' NAME PROGRAM …` executes its remaining arguments.
+    const shifted = Number(/\bshift (\d+); exec "\$@"$/u.exec(script)?.[1] ?? 0);
     const handedOn = script.endsWith('exec "$@"')
-      ? collect(argv, argv.indexOf(script, index) + 2, [...inside, 'exec'], input)
+      ? collect(argv, argv.indexOf(script, index) + 2 + shifted, [...inside, 'exec'], options)
       : [];
     return [here, ...started.map((inner) => ({ ...inner, index })), ...handedOn];
   }
@@ -134,7 +149,7 @@ function collect(argv: readonly string[], index: number, inside: readonly string
   if (inner === null) return [here];
   const name =
     program === 'kubectl' || program === 'docker' || program === 'podman' ? `${program} ${firstWord(args)}` : program;
-  return [here, ...collect(argv, inner, [...inside, name], input)];
+  return [here, ...collect(argv, inner, [...inside, name], options)];
 }
 
 function firstWord(args: readonly string[]): string {

@@ -3,7 +3,7 @@
  * as `sudo`, and those in a simple script.
  */
 import { programBaseName } from '../../base/shell/placed-command.ts';
-import { ASSIGNMENT, programsStartedBy, isShell, inlineShellScript, isLocalWrapper } from './commands.ts';
+import { ASSIGNMENT, localProgramsOf, isShell, inlineShellScript } from './commands.ts';
 
 /** Shell builtins and keywords. */
 const SHELL_BUILTINS: ReadonlySet<string> = new Set([
@@ -72,8 +72,7 @@ const PLAIN_SCRIPT = /^[\w\s./:=@%+,~$<>&|;*?^-]*$/u;
 
 /** Returns the programs as written, so paths are preserved. */
 export function neededPrograms(argv: readonly string[]): string[] {
-  const here = programsStartedBy(argv).filter(({ inside }) => inside.every(isLocalWrapper));
-  return here.flatMap(({ program, args, index }) => {
+  return localProgramsOf(argv).flatMap(({ program, args, index }) => {
     const script = isShell(program) ? inlineShellScript(program, args) : null;
     return [argv[index] ?? program, ...(script === null ? [] : programsOfScript(script))];
   });
@@ -84,7 +83,8 @@ export function neededPrograms(argv: readonly string[]): string[] {
  * run.
  */
 function programsOfScript(script: string): string[] {
-  const plain = script.replace(PLAIN_QUOTES, 'Q');
+  // A quoted string becomes a variable, so that it is never taken for a program.
+  const plain = script.replace(PLAIN_QUOTES, () => '$quoted');
   if (!PLAIN_SCRIPT.test(plain)) return [];
   const commands = plain.split(/\n|;|&&|\|\|?|(?<![<>])&(?![<>\d])/u).map((text) =>
     text
@@ -105,6 +105,6 @@ function programsOfScript(script: string): string[] {
       SHELL_BUILTINS.has(programBaseName(name))
     )
       return [];
-    return neededPrograms(words.slice(first));
+    return neededPrograms(words.slice(first)).filter((program) => !program.includes('$'));
   });
 }

@@ -21,6 +21,14 @@ it.each([
   ],
   [['sh', '-c', 'for name in a b; do restore-one "$name"; done'], ['sh']], // The programs cannot be determined statically.
   [['sh', '-c', 'echo "$(date) done"; $TOOL x'], ['sh']],
+  [
+    ['sh', '-c', `sh -c 'date'; sudo "my tool"`],
+    ['sh', 'sh', 'sudo'],
+  ],
+  [
+    ['sh', '-c', 'cd "$1/$2"; shift 2; exec "$@"', 'sh', 'shop', 'web', 'docker', 'ps'],
+    ['sh', 'docker'],
+  ],
   [['ssh', 'db1', 'systemctl', 'restart', 'postgresql'], ['ssh']],
   [['kubectl', 'exec', 'db-0', '--', 'psql'], ['kubectl']],
 ])('of %j this laptop needs %j', (argv, programs) => {
