@@ -99,6 +99,7 @@ it('reads a shared repository once for an addition and once a night, and judges 
   run('truncate', '-s', '9000', databaseOf('notes'));
   backUp();
   expect(await night()).toEqual([expect.stringMatching(/^notes newest (?:fail|warn)$/u), 'tasks newest pass']);
+  expect(readFileSync(log, 'utf8').match(/ stats /gu)).toHaveLength(1);
   expect(takeReads()).toEqual(['check', 'dump']);
   expect(problems).toEqual([expect.stringContaining('notes.runbook.md was changed')]);
 
@@ -135,6 +136,23 @@ it('reads again after a cancelled test, and fetches from a streamed read after i
     }
   });
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
+it('shares the listing of a repository only for the same password and the same snapshots', async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  const at = join(cli.folder, 'nas');
+  resticInitStandIn(at, PASSWORD);
+  cli.write('a.txt', 'Some text');
+  const env = { ...process.env, RESTIC_PASSWORD: PASSWORD };
+  const { proofs } = openFolder(cli);
+  await withSharedReads(cli.data, async (reads) => {
+    for (const count of [1, 2]) {
+      execFileSync('restic', ['backup', '-q', '--no-cache', '-r', at, 'a.txt'], { cwd: cli.folder, env });
+      expect((await proofs.recognise({ at }, { reads, passphrase: PASSWORD })).copies).toHaveLength(count);
+    }
+    expect((await proofs.recognise({ at }, { reads, passphrase: 'another password' })).copies).toEqual([]);
+  });
 });
 
 it('shares an archive only between tests with the same key and checksum', async () => {

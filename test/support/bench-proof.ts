@@ -46,7 +46,7 @@ export function measureProof(folder: string, backup: string, expected: string): 
 export async function measureCommand(
   words: readonly string[],
   expected: string,
-  { cwd, env }: { cwd?: string; env: object },
+  { cwd, env, mayFail = false }: { cwd?: string; env: object; mayFail?: boolean },
 ): Promise<Measurement> {
   const start = performance.now();
   // Under `npm run`, Blackstart resolves relative paths from INIT_CWD.
@@ -59,7 +59,7 @@ export async function measureCommand(
   }, 50);
   const [printed, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   clearInterval(watch);
-  if (child.exitCode !== 0 || !printed.includes(expected))
+  if ((child.exitCode !== 0 && !mayFail) || !printed.includes(expected))
     throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
   return { seconds: (performance.now() - start) / 1000, megabytes, printed };
 }

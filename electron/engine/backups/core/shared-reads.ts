@@ -1,8 +1,15 @@
 /** Keeps restore points open, so that the tests of several systems read their shared backup once. */
+import { createHmac, randomBytes } from 'node:crypto';
 import { freeBytes } from '../../base/files/file-access.ts';
+import type { ToolOutcome } from '../../base/tool/tool.ts';
 
 /** Kept files must leave this many times their size free for other work. */
 const HEADROOM = 4;
+
+const SALT = randomBytes(32);
+
+/** Only tests with the same secret may share a read, so its key has this digest. */
+export const digestSecret = (secret: Uint8Array): string => createHmac('sha256', SALT).update(secret).digest('hex');
 
 export interface KeptRead {
   /** The number of tests that are using it. */
@@ -18,6 +25,8 @@ export interface KeptRead {
 export class SharedReads {
   /** The addresses of the repositories in which all data has been verified. */
   readonly intact = new Set<string>();
+  /** What a repository's program has printed. The key has everything that the output depends on. */
+  readonly outputs = new Map<string, ToolOutcome>();
   readonly #dataDir: string;
   readonly #kept = new Map<string, KeptRead>();
 
@@ -57,6 +66,7 @@ export class SharedReads {
     const reads = [...this.#kept.values()];
     this.#kept.clear();
     this.intact.clear();
+    this.outputs.clear();
     await Promise.all(reads.map((read) => read.release()));
   }
 }

@@ -1,9 +1,8 @@
 /** Decides which tests can share one read of a file repository's restore point, an archive or a dump. */
-import { createHmac, randomBytes } from 'node:crypto';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { CheckVerdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
-import type { KeptRead, SharedReads } from '../core/shared-reads.ts';
+import { digestSecret, type KeptRead, type SharedReads } from '../core/shared-reads.ts';
 import { BACKUP_SECRET, isListed } from '../core/spec.ts';
 import { FORMATS, isFileRepository } from '../formats/formats.ts';
 import { type Read, SuspendedRead } from './suspended-read.ts';
@@ -16,7 +15,6 @@ import { CopiedDump } from './copied-dump.ts';
 
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
-const SALT = randomBytes(32);
 
 function findOpen(reads: SharedReads, key: string): SuspendedRead | undefined {
   const kept = reads.find(key);
@@ -29,7 +27,7 @@ function digestSecrets({ spec: { engine, cipher }, context }: ReadTask): (string
   if (engine !== 'tar') names.push(context.passwordSecret ?? BACKUP_SECRET);
   return names.map((name) => {
     const secret = context.secrets.get(name);
-    return secret && createHmac('sha256', SALT).update(secret.bytes()).digest('hex');
+    return secret && digestSecret(secret.bytes());
   });
 }
 

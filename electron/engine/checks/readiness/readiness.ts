@@ -300,7 +300,8 @@ export class ReadinessChecks {
       evidence: this.#storable(finding.evidence),
       duration_ms: duration,
     });
-    this.#changed(run.plan);
+    // Without a listener, no report is built.
+    this.#deps.onChanged?.(this.#report(run.plan));
   }
 
   async #probe(check: PlannedCheck, run: CheckRun): Promise<ProbeResult> {
@@ -348,6 +349,10 @@ export class ReadinessChecks {
     const env = processEnv === undefined ? this.#deps.env : toolEnvironment(processEnv, runbook.front.env_pass ?? []);
     const scratchDir = join(dataDir, 'scratch');
     mkdirSync(scratchDir, { recursive: true, mode: 0o700 });
+    // Each listing verifies every runbook, so a check makes at most one.
+    const list = this.#deps.runbooks;
+    let listed: readonly Runbook[] | undefined;
+    const runbooks = list && (() => (listed ??= list()));
     return {
       clock,
       runTool,
@@ -356,10 +361,10 @@ export class ReadinessChecks {
       lastClock: run.lastClock,
       pinned: this.#pins,
       hosts: run.hostsOf?.(runbook),
-      runbooks: this.#deps.runbooks,
+      runbooks,
       asSystem: (system, work) => this.#asSystem(check, run, system, work),
       acceptances: (system) => readAcceptances(this.#deps.journal, system),
-      otherBackups: () => listOtherBackups(this.#deps.runbooks?.() ?? [], runbook),
+      otherBackups: () => listOtherBackups(runbooks?.() ?? [], runbook),
       ...(escrow === undefined ? {} : { escrow }),
       ...(snapshots === undefined ? {} : { snapshot: (probe, context) => snapshots.probe(probe, context, runbook) }),
       secrets: run.secrets(scope),

@@ -37,6 +37,7 @@ export interface BackupAccess {
   /** The secrets that `key` and `source.credentials` refer to. */
   secrets?: SecretStore | undefined;
   hosts?: BackupContext['hosts'];
+  reads?: BackupContext['reads'];
   signal?: AbortSignal | undefined;
 }
 
@@ -68,6 +69,7 @@ export async function withProofContext<T>(
       marker: `prove/${process.pid}`,
       resolve: (path) => resolve(path),
       hosts: access.hosts,
+      reads: access.reads,
       progress: () => {},
       signal: access.signal ?? new AbortController().signal,
     };

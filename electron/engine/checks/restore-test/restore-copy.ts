@@ -35,7 +35,6 @@ export interface RestoreTestRequest
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   scope?: BackupContext['scope'];
   witnesses?: BackupContext['witnesses'];
-  reads?: BackupContext['reads'];
   digestsFile?: BackupContext['digestsFile'];
   onOpened?: BackupContext['onOpened'];
   productionImages?: BackupContext['productionImages'];
@@ -55,7 +54,6 @@ export async function restoreCopy(
     hidesData: true,
     scope: request.scope,
     witnesses: request.witnesses,
-    reads: request.reads,
     digestsFile: request.digestsFile,
     onOpened: request.onOpened,
     productionImages: request.productionImages,

@@ -449,7 +449,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
     const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
     const hosts = hostsOfSystem(folder.dataDir, own.runbook.system?.definition);
-    const access = { secrets, signal, hosts, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
+    const access = { secrets, signal, hosts, reads, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack, or one that failed while it was the latest, must not alert again.
@@ -472,7 +472,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const result = await proveCopy(
       folder,
       own,
-      { ...access, scope, reads, backup, copy, by, choice: { by: 'chance', among } },
+      { ...access, scope, backup, copy, by, choice: { by: 'chance', among } },
       'lowered',
     );
     return withoutAcceptedWarnings(folder, own, result);

@@ -24,6 +24,7 @@ import { errorOfOutput } from './restic-errors.ts';
 import { parseRepositoryAddress, withoutLocalScheme } from '../../../../contract/repository-address.ts';
 import { type Backend, withBackend } from '../../sources/repository/with-backend.ts';
 import { hasRepository, keyVariablesOf, locateRemote, type ResticLocation, resticOptions } from './remote-location.ts';
+import { digestSecret } from '../../core/shared-reads.ts';
 
 const ASK_EVERY_MS = 60_000;
 
@@ -33,6 +34,8 @@ export interface Repository {
   /** Facts about the repository location. */
   facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
+  /** Like `call`, but tests that share their reads also share the output, for as long as `state` is the same. */
+  callOnce(state: string, ...args: string[]): Promise<ToolOutcome>;
   location: ResticLocation;
   /** Yields restic's output unmasked. Throws FaultError or InconclusiveError if restic fails. */
   print(host: BackupContext, ...args: string[]): AsyncIterable<Buffer>;
@@ -164,6 +167,12 @@ async function withUnlocked<T>(
     const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
     const call: Repository['call'] = (host, ...args) =>
       runProgram(host, { argv: [program, ...always, ...args], cwd: scratch, env });
+    const callOnce: Repository['callOnce'] = async (state, ...args) => {
+      const key = JSON.stringify([program, place.repository, digestSecret(secret.bytes()), state, args]);
+      const outcome = context.reads?.outputs.get(key) ?? (await call(context, ...args));
+      if (outcome.ok) context.reads?.outputs.set(key, outcome);
+      return outcome;
+    };
     const printer = (...args: string[]) => ({
       program,
       words: [...always, ...args],
@@ -178,6 +187,7 @@ async function withUnlocked<T>(
       location: place,
       scratch,
       call,
+      callOnce,
       print: (host, ...args) => printedBy(printer(...args), host),
       passOver: (id, folder = '') => streamTarOutput(printer('dump', '--archive', 'tar', id, `/${folder}`)),
     });

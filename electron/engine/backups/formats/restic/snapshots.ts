@@ -1,4 +1,5 @@
 /** Lists the snapshots of a restic repository, and groups them into series. */
+import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
@@ -10,6 +11,8 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type SelectedSeries, selectSeries } from '../select-series.ts';
 import type { Repository } from './repository.ts';
 import { classifyResticError, outputOf } from './restic-errors.ts';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
 
 const Snapshots = z
   .array(
@@ -76,14 +79,24 @@ export function factsOfSnapshot(
   };
 }
 
+/**
+ * Each start of restic derives the key again. It names its files after their content, so the listing of a local
+ * repository is current until a name changes. A remote one also has to accept each test's own login.
+ */
+function listSnapshots({ call, callOnce, location, context }: Repository): Promise<ToolOutcome> {
+  const args = ['snapshots', '--json'];
+  if (!isAbsolute(location.repository)) return call(context, ...args);
+  const names = ['keys', 'snapshots'].map((folder) => namesInFolder(join(location.repository, folder)));
+  return callOnce(JSON.stringify(names), ...args);
+}
+
 /** Returns the snapshots that match the check's series and snapshot ID, latest first. */
-export async function fetchSnapshots({
-  call,
-  spec,
-  context,
-}: Repository): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
+export async function fetchSnapshots(
+  repository: Repository,
+): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
+  const { spec, context } = repository;
   context.progress('opening the repository');
-  const outcome = await call(context, 'snapshots', '--json');
+  const outcome = await listSnapshots(repository);
   if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
   const { copies, hostNote } = selectSeries(parseSnapshots(outcome.stdout.text), spec, context);
   const wanted = copies.filter(({ id }) => id.startsWith(spec.restore?.set ?? ''));
@@ -91,10 +104,10 @@ export async function fetchSnapshots({
 }
 
 export async function askStats(
-  { call, spec, context }: Repository,
+  { callOnce, spec }: Repository,
   { id }: Snapshot,
 ): Promise<z.infer<typeof Stats> | LevelResult> {
-  const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
+  const outcome = await callOnce(id, 'stats', '--json', '--mode', 'restore-size', id);
   if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
   return Stats.parse(JSON.parse(outcome.stdout.text));
 }
