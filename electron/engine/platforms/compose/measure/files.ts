@@ -101,10 +101,11 @@ export async function measureFiles(
   const uses = listUses(deployment, containers);
   const items = itemsToMeasure(request).map((item) => locateItem(item, uses));
   const entries = await measureTrees(host, request, items);
-  for (const { name } of deployment.workloads) {
+  const layers = deployment.workloads.flatMap(({ name }) => {
     const container = containers.get(name);
-    if (container !== undefined) entries.push(...(await measureLayer(host, request, name, container)));
-  }
+    return container === undefined ? [] : measureLayer(host, request, name, container);
+  });
+  entries.push(...(await Promise.all(layers)).flat());
   const isExcluded = isExcludedBy(settings);
   // A rebuild creates a mounted log file empty.
   const binds = uses.filter(
