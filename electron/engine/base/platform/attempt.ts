@@ -11,6 +11,8 @@ export function attempt<T>(work: () => T): T | null {
 
 /** Returns undefined if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
+  // Callers pass this for a missing file, and an exception is slow.
+  if (text === '') return undefined;
   try {
     return JSON.parse(text);
   } catch {

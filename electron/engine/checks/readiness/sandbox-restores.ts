@@ -61,6 +61,9 @@ export function afterSandboxRestores<T extends Result>(result: T, restores: read
       };
 }
 
+const Resolved = z.array(z.literal('not-restored')).min(1);
+const ResolvedForKeys = z.array(z.enum(['not-restored', 'no-proof'])).min(1);
+
 /** Completes a snapshot check that only lacked the loaded database. */
 export function withSandboxData(
   check: CheckResult,
@@ -71,8 +74,8 @@ export function withSandboxData(
   if (kind !== 'snapshot' || outcome !== 'unknown') return check;
   if (backupComparisonOf([check])?.rows.some(isOpenDifference) === true) return check;
   const isOfKeys = id === `${SNAPSHOT_CHECK_PREFIX}keys`;
-  const resolved = isOfKeys ? ['not-restored', 'no-proof'] : ['not-restored'];
-  if (!z.array(z.enum(resolved)).min(1).safeParse(evidence['open_reasons']).success) return check;
+  const resolved = isOfKeys ? ResolvedForKeys : Resolved;
+  if (!resolved.safeParse(evidence['open_reasons']).success) return check;
   const backups = beside.filter((one) => one.kind === 'backup');
   const loaded = backups.filter((one) => one.evidence['is_restored_in_sandbox'] === true);
   if (loaded.length === 0 || backups.some((one) => one.outcome === 'unknown' || one.outcome === 'fail')) return check;

@@ -12,7 +12,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
 import { viewKit } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
-import { readinessJudge, readSystems, type SystemsReader } from './systems-reader.ts';
+import { readSystems, type SystemsReader } from './systems-reader.ts';
 import { createRecordReader, type RecordReader } from './record-keeper.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
 import type { KitOverview } from '../../../contract/kit.ts';
@@ -59,7 +59,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
         record: (id) => readVerificationRecord(registerState, reader, id),
       };
     },
-    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, library, clock, options.dataDir)),
+    kit: () => viewKit(options, { journal: reader, library }, systems.readinessJudge()),
     credentials,
     deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
     reports: createReportReader(source, (name) => systems.runs.view(name)),

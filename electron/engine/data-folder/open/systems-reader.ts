@@ -31,6 +31,8 @@ export interface SystemsReader extends RunsReader {
   people(): Person[];
   outage(): OutageStatus;
   readiness(runbook: Runbook): ReadinessReport;
+  /** Like `readiness`, but reads the journal once for any number of runbooks. */
+  readinessJudge(): (runbook: Runbook) => ReadinessReport;
   improvementPlan(): ImprovementPlan;
 }
 
@@ -45,6 +47,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
     people: () => withoutKeys(readPeople(reader)),
     outage: () => readOutageStatus(reader),
     readiness: (runbook) => readinessJudge(reader, library, clock, dataDir)(runbook),
+    readinessJudge: () => readinessJudge(reader, library, clock, dataDir),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
     incidents: createIncidentReader({
       journal: reader,
@@ -55,7 +58,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
 }
 
 /** Replays the journal once and reuses the result for all runbooks. */
-export function readinessJudge(
+function readinessJudge(
   reader: JournalReader,
   library: RunbookLibrary,
   clock: Clock,
@@ -65,6 +68,8 @@ export function readinessJudge(
   const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
   const { dead } = readOutageStatus(reader);
   const findings = readActionItems(reader);
+  const revise = currentResultsIn(dataDir, reader);
+  const clockStatus = judgeClock(reader, clock);
   return (runbook) =>
     buildReadinessReport(
       planChecks(runbook, library.calledBy(runbook)),
@@ -72,7 +77,7 @@ export function readinessJudge(
       now,
       dead,
       actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
-      currentResultsIn(dataDir, reader),
-      judgeClock(reader, clock),
+      revise,
+      clockStatus,
     );
 }

@@ -23,6 +23,7 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
   const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
   const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
   const runs = folder.runs.summaries();
+  const readinessOf = folder.readinessJudge();
   return judgeHome({
     ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
     // What the other systems have would seem to be unprotected.
@@ -31,12 +32,12 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     unloaded: listUnloaded(entries),
     linked: readLinkedFacts(folder.dataDir, runbooks, ownRunbooksIn(all), {
       invalid: listInvalidSystems(all),
-      readinessOf: (runbook) => folder.readiness(runbook),
+      readinessOf,
     }),
     runs,
     now,
     examples: { hidden: true, runbooks: [] },
-    readiness: new Map(runbooks.map((runbook) => [runbook.front.id, folder.readiness(runbook)])),
+    readiness: new Map(runbooks.map((runbook) => [runbook.front.id, readinessOf(runbook)])),
     drills: listDueExercises(runbooks, runs, now),
     people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
     hasVerifiedBackup: hasVerifiedBackup(folder.journal),

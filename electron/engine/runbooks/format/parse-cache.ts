@@ -4,13 +4,14 @@
  */
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { attempt } from '../../base/platform/attempt.ts';
 import { digestOf, type Input, type ReadBeside, recordingInputs } from './includes.ts';
 import { parseOrReuse } from './parse-recent.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { fromPrepared, toPrepared } from './prepared-form.ts';
+import { type ByUse, type Reference, REFERENCES, referencesOf } from './file-references.ts';
 
 const CIPHER = 'aes-256-gcm';
 /** The name of a bundle file has a digest of its code and of all that it imports, which includes the parser. */
@@ -18,6 +19,8 @@ const BUILD = import.meta.url;
 
 /** The first line of an entry. The ciphertext follows. */
 const Header = z.object({ files: z.array(z.string()), nonce: z.string(), tag: z.string() });
+
+const StoredReferences = z.custom<ByUse<Reference>>();
 
 let folder: string | null = null;
 
@@ -29,13 +32,28 @@ export function enableParseCache(codeCache: string | null): void {
 /** An entry that is missing, corrupt or unwritable only costs time. */
 export function loadOrParse(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
   if (folder === null) return parseOrReuse(bytes, path, readBeside);
-  const entry = join(folder, hash('sha256', path));
-  const stored = attempt(() => fromPrepared(readEntry(entry, bytes, readBeside), path));
+  const entry = join(folder, hash('sha256', `${path}\n${resolve(path)}`));
+  const stored = attempt(() => decode(readEntry(entry, bytes, readBeside), path));
   if (stored != null) return stored;
   const inputs: Input[] = [];
   const read = parseRunbook(bytes, path, recordingInputs(readBeside, inputs));
-  const prepared = toPrepared(read);
+  const prepared = encode(read);
   if (prepared !== null) attempt(() => writeEntry(entry, bytes, inputs, prepared));
+  return read;
+}
+
+/** The first line has the runbook's references. Which files they match is never stored. */
+function encode(read: RunbookReadResult): Buffer | null {
+  const prepared = toPrepared(read);
+  if (prepared === null || read.runbook === null) return null;
+  return Buffer.concat([Buffer.from(`${JSON.stringify(referencesOf(read.runbook))}\n`), prepared]);
+}
+
+function decode(content: Buffer, path: string): RunbookReadResult {
+  const end = content.indexOf('\n');
+  const references = StoredReferences.parse(JSON.parse(content.toString('utf8', 0, end)));
+  const read = fromPrepared(content.subarray(end + 1), path);
+  if (read.runbook !== null) REFERENCES.set(read.runbook, references);
   return read;
 }
 

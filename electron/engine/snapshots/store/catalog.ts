@@ -53,6 +53,16 @@ export function snapshotIdOf(takenAt: string, manifestText: string): string {
 export const timeOfSnapshotId = (id: string): number =>
   Date.parse(id.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ).*/u, '$1-$2-$3:$4:$5'));
 
+/** The last manifest of each system. Validating one costs far more than reading and hashing it again. */
+const MANIFESTS = new Map<string, { text: string; manifest: SnapshotManifest | undefined }>();
+
+/** The result is shared and must not be changed. */
+function parseManifest(system: string, text: string): SnapshotManifest | undefined {
+  if (MANIFESTS.get(system)?.text !== text)
+    MANIFESTS.set(system, { text, manifest: SnapshotManifest.safeParse(parseJson(text)).data });
+  return MANIFESTS.get(system)?.manifest;
+}
+
 export class SnapshotCatalog {
   readonly dataDir: string;
 
@@ -79,7 +89,7 @@ export class SnapshotCatalog {
   find(system: string, id: string): Snapshot | null {
     if (!SnapshotId.safeParse(id).success) return null;
     const text = this.#manifestText(system, id);
-    const manifest = SnapshotManifest.safeParse(parseJson(text)).data;
+    const manifest = parseManifest(system, text);
     return manifest?.system === system && snapshotIdOf(manifest.taken_at, text) === id ? { ...manifest, id } : null;
   }
 
