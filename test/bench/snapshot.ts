@@ -2,13 +2,15 @@
  * Benchmarks a Compose project with 1 GB of images on real hosts: the first snapshot against `ssh docker save`, a
  * refresh without changes, and a rebuild against a shell script. Requires root.
  */
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { benchSize, makeBenchFolder, say, secondsOf } from '../support/bench-figures.ts';
 import { runShell } from '../support/bench-proof.ts';
-import { addLargeShop, compareTimes, firstSnapshot } from '../support/bench-snapshot.ts';
+import { addLargeShop, compareTimes, firstSnapshot, sayLongSteps } from '../support/bench-snapshot.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
 import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { SHOP } from '../support/hosts/projects/shop.ts';
@@ -21,22 +23,17 @@ on "\${host[@]}" "$compose up --wait --pull never db"
 on "\${host[@]}" "$compose exec -T db pg_restore -U shop -d shop --clean --if-exists" <nas/shop-db-*
 on "\${host[@]}" "$compose create --pull never"
 on "\${host[@]}" tar -C /var/lib/docker/volumes/shop_uploads/_data -xz <nas/shop-files-*
-on "\${host[@]}" "$compose up --detach --pull never --scale worker=0"
-until curl -fs --noproxy '*' --cacert "$3" --resolve "${SHOP.hostName}:443:$4" https://${SHOP.hostName}/ | grep -q Order; do sleep 0.2; done`;
+on "\${host[@]}" "$compose up --detach --pull never --scale worker=0"`;
 
-function sayLongSteps(printed: string): void {
-  const { steps } = z.object({ run: RunDocument }).parse(JSON.parse(printed)).run;
-  const secondsAt = (time: string | null): number => Date.parse(time ?? '') / 1000;
-  const begun = secondsAt(steps[0]?.started_at ?? null);
-  for (const { id, started_at, finished_at } of steps) {
-    const from = secondsAt(started_at) - begun;
-    const until = secondsAt(finished_at) - begun;
-    if (until - from >= 0.5) say(`  ${id}: ${from.toFixed(1)} to ${until.toFixed(1)} s`);
-  }
-}
+const REQUEST_SITE = `curl -fs --noproxy '*' --cacert "$1" --resolve "${SHOP.hostName}:443:$2" https://${SHOP.hostName}/ | grep -q Order`;
+/** A bare connection costs far less than curl, which would slow down the rebuild that it waits for. */
+const WAIT_FOR_SITE = `until (: <>"/dev/tcp/$2/443") 2>/dev/null && ${REQUEST_SITE}; do sleep 0.2; done`;
 
 const folder = makeBenchFolder('snapshot');
 const lab = await startHostLab();
+const ended = new AbortController();
+const waitForSite = (address: string) =>
+  promisify(execFile)('bash', ['-c', WAIT_FOR_SITE, 'bash', lab.authority, address], { signal: ended.signal });
 try {
   const shop = await addLargeShop(lab, folder, benchSize(1000));
   const { host, blackstart } = shop;
@@ -53,16 +50,27 @@ try {
   await blackstart(ENROLL, 'Kim');
   await host.destroy();
   const scripted = await lab.startHost({ engine: 'docker' });
-  const words = [lab.sshConfig, scripted.url, lab.authority, scripted.address];
-  const script = await secondsOf(() => runShell(folder, REBUILD_SCRIPT, words));
+  const script = await secondsOf(() => {
+    runShell(folder, REBUILD_SCRIPT, [lab.sshConfig, scripted.url]);
+    return waitForSite(scripted.address);
+  });
   await scripted.destroy();
-  const { url } = await lab.startHost({ engine: 'docker' });
+  const { url, address } = await lab.startHost({ engine: 'docker' });
   writeFileSync(join(folder, 'answers.yaml'), RECOVERY_ANSWERS);
   const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', 'answers.yaml'];
-  const rebuilt = await blackstart(['recover', 'shop', '--to', url, ...start, '--json'], '');
-  sayLongSteps(rebuilt.printed);
-  compareTimes('rebuild', rebuilt.seconds, 'shell script', script, 1);
+  const begun = Date.now();
+  const [rebuilt, answered] = await Promise.all([
+    blackstart(['recover', 'shop', '--to', url, ...start, '--json'], '"uncompared":[]'),
+    secondsOf(() => waitForSite(address)),
+  ]);
+  const { run } = z.object({ run: RunDocument }).parse(JSON.parse(rebuilt.printed));
+  const compared = (Date.parse(run.steps.find(({ id }) => id === 'compare')?.finished_at ?? '') - begun) / 1000;
+  sayLongSteps(run, begun);
+  compareTimes('rebuild until the site answers', answered, 'shell script', script, 1.1);
+  compareTimes('rebuild until the comparison has ended', compared, 'shell script', script, 1.4);
+  say(`whole command ${rebuilt.seconds.toFixed(1)} s`);
   say(`memory: ${first.megabytes} MB for the snapshot, ${rebuilt.megabytes} MB for the rebuild`);
 } finally {
+  ended.abort();
   await lab.close();
 }

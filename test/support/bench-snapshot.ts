@@ -1,5 +1,6 @@
 /** Sets up the snapshot benchmarks: a Compose project with large images, added as a system. */
 import { rmSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { imagesFolder, systemsFolder } from '../../electron/engine/snapshots/store/paths.ts';
@@ -33,8 +34,18 @@ export function commandsIn(lab: HostLab, folder: string): Commands {
 }
 
 export function compareTimes(what: string, ours: number, peer: string, theirs: number, goal: number): void {
-  say(`${what} ${ours.toFixed(1)} s   ${peer} ${theirs.toFixed(1)} s`);
+  say(`${what} ${ours.toFixed(1)} s   ${peer} ${theirs.toFixed(1)} s   load ${loadavg()[0]?.toFixed(1)}`);
   printGoal(`${what} at most ${goal} × (${(ours / theirs).toFixed(2)} ×)`, ours / theirs <= goal);
+}
+
+/** @param begun The time at which the command was started. */
+export function sayLongSteps({ steps }: RunDocument, begun: number): void {
+  const secondsAt = (time: string | null): number => (Date.parse(time ?? '') - begun) / 1000;
+  for (const { id, started_at, finished_at } of steps) {
+    const from = secondsAt(started_at);
+    const until = secondsAt(finished_at);
+    if (until - from >= 0.5) say(`  ${id}: ${from.toFixed(1)} to ${until.toFixed(1)} s`);
+  }
 }
 
 /** The backups are in `FOLDER/nas`. */
