@@ -9,23 +9,58 @@ import { answerTimeoutSignal } from '../base/platform/answer-timeout.ts';
 import { BEHIND_JUMP_HOST, findSshRoute } from '../base/tool/ssh/ssh-route.ts';
 
 const PATIENCE_MS = 2_000;
+const SILENCE_VALID_MS = 5_000;
 const MAX_PORTS = 20;
 const MAX_ADDRESSES = 4;
 
 /** These errors say nothing about the host: its name has no address, or this laptop has no route to it. */
 const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
 
-/** Returns null if this laptop cannot tell. */
-export function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
+/** These errors only come after a wait. */
+const SILENT = ['ABORT_ERR', 'EHOSTUNREACH'];
+
+type PortState = 'open' | 'closed' | 'silent' | 'unknown';
+type ProbePort = (host: string, port: number, signal: AbortSignal) => Promise<PortState>;
+
+function stateAfter(error: Error): PortState {
+  const code = errorCode(error);
+  if (UNTOLD.includes(code)) return 'unknown';
+  return SILENT.includes(code) ? 'silent' : 'closed';
+}
+
+function probePort(host: string, port: number, signal: AbortSignal): Promise<PortState> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, signal: AbortSignal.any([signal, answerTimeoutSignal(PATIENCE_MS)]) });
-    socket.once('error', (error) => resolve(UNTOLD.includes(errorCode(error)) ? null : false));
+    socket.once('error', (error) => resolve(stateAfter(error)));
     socket.once('connect', () => {
       socket.destroy();
-      resolve(true);
+      resolve('open');
     });
   });
 }
+
+/** Returns null if this laptop cannot tell. */
+export async function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
+  const state = await probePort(host, port, signal);
+  return state === 'unknown' ? null : state === 'open';
+}
+
+/** The pre-flight check and two steps can probe within moments. They wait for a lost host only once. */
+export function rememberSilence(probe: ProbePort, now: () => number): ProbePort {
+  const silentAt = new Map<string, number>();
+  return async (host, port, signal) => {
+    const key = `${host} ${port}`;
+    const age = now() - (silentAt.get(key) ?? -Infinity);
+    if (age >= 0 && age < SILENCE_VALID_MS) return 'silent';
+    const state = await probe(host, port, signal);
+    if (state === 'silent' && !signal.aborted) silentAt.set(key, now());
+    else silentAt.delete(key);
+    return state;
+  };
+}
+
+// The wall clock also advances while the laptop sleeps.
+const probeOldPort = rememberSilence(probePort, Date.now);
 
 /** Returns why a direct connection may fail although the host is up, or null. */
 async function whyIndirect(
@@ -56,8 +91,8 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
   // Without a published port, only a host that is off or fenced shows that nothing runs there.
   const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MAX_PORTS);
   const probe = async (host: string) => {
-    const results = await Promise.all(ports.map((port) => answers(host, port, signal)));
-    return { host, isTold: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
+    const results = await Promise.all(ports.map((port) => probeOldPort(host, port, signal)));
+    return { host, isTold: !results.includes('unknown'), open: ports.filter((_, index) => results[index] === 'open') };
   };
   const byName = await probe(old.host);
   const targetAddress = await request.findTargetAddress();
