@@ -20,7 +20,8 @@ import { listBaselineGaps, measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
 import { platformOf } from './registry.ts';
 import { listPagesWithOldAddress } from './old-address.ts';
-import type { WithReaders } from './measuring.ts';
+import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
+import type { Readers } from './measuring.ts';
 import { compareServer } from './server/measure/compare-server.ts';
 
 type RebuildContext = Pick<
@@ -48,7 +49,8 @@ const UNMEASURED = {
 
 /** Compares the rebuilt server itself, and which of a system's ports answer from this laptop. */
 async function compareHost(
-  withReaders: WithReaders,
+  readers: Readers,
+  instances: Instances,
   request: MeasureRequest,
   selected: SelectedBaseline,
   occasion: Occasion,
@@ -57,7 +59,7 @@ async function compareHost(
   if (expected === undefined && (reachability === undefined || request.site !== 'live'))
     return { rows: [], uncompared: [] };
   try {
-    const measured = await withReaders(request.signal, async (readers) => readers.host?.(request));
+    const measured = await readers.host?.(request, instances);
     const rows = compareReachability(reachability, measured?.reachability);
     const found = measured?.server;
     if (expected === undefined || found === undefined) return { rows, uncompared: [] };
@@ -113,19 +115,13 @@ export async function measureRebuild(
   const meanwhile = (): Promise<DataRows> => (early = examineData());
   try {
     const expected = { ...baseline.measurement, files: [], databases: [] };
-    const settled = await settleServices(withReaders, request, {
-      expected,
-      history,
-      occasion,
-      accepted,
-      clock,
-      mask,
-      print,
-      meanwhile,
+    const options = { expected, history, occasion, accepted, clock, mask, print, meanwhile };
+    const { settled, host } = await withReaders(request.signal, async (readers) => {
+      const { instances, ...found } = await settleServices(readers, request, options);
+      return { settled: found, host: await compareHost(readers, instances, request, selected, occasion) };
     });
     const first = await early;
     const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
-    const host = await compareHost(withReaders, request, selected, occasion);
     const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };
     const gaps = listBaselineGaps(baseline.measurement, occasion.deployment, context.settings);
     const uncompared = new Set([

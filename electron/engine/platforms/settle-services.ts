@@ -18,7 +18,7 @@ import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
 import { selectInstance } from '../snapshots/sources/measure/services/measure-services.ts';
 import { lacksHealthResult } from './early-health.ts';
-import type { Readers, WithReaders } from './measuring.ts';
+import type { Readers } from './measuring.ts';
 
 type Settled = Pick<Measurement, 'services' | 'sites'>;
 
@@ -41,17 +41,15 @@ const LONGEST_PAUSE_SECONDS = 5;
 
 /** @throws EngineError if the site cannot be read */
 export async function settleServices(
-  withReaders: WithReaders,
+  readers: Readers,
   request: MeasureRequest,
   options: SettleOptions,
-): Promise<Settled> {
-  return withReaders(request.signal, async (readers) => {
-    const { instances, sites } = await waitUntilSettled(readers, request, options);
-    const measured = await readers.services(request, instances);
-    if ('unmeasured' in instances) return { services: measured, sites };
-    const services = await withLogs(readers, instances, measured, options);
-    return { services, sites: await explainSites(readers, instances, { services, sites }, options) };
-  });
+): Promise<Settled & { instances: Instances }> {
+  const { instances, sites } = await waitUntilSettled(readers, request, options);
+  const measured = await readers.services(request, instances);
+  if ('unmeasured' in instances) return { instances, services: measured, sites };
+  const services = await withLogs(readers, instances, measured, options);
+  return { instances, services, sites: await explainSites(readers, instances, { services, sites }, options) };
 }
 
 function pairsOf(found: MeasuredServices, { expected, history }: SettleOptions): ServicePair[] {

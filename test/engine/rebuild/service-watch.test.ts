@@ -125,6 +125,8 @@ it('starts what waits for a failed side service, but not for a failed database',
     inputs.push(input);
     return { ...failure, ok: true };
   };
+  await startRemaining({ ...context, run, values: { compose_started: names.join(' '), compose_all_started: 'true' } });
+  expect(inputs).toEqual([]);
   await startRemaining({ ...context, run, values: { compose_started: names.join(' ') } });
   expect(inputs).toEqual([nulSeparated(['proxy', 'db', 'web'])]);
   expect((await judgeStart(standInHost('db', true, ['web']).context, failure, names)).problem).toContain('Log of db');

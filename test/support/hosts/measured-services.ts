@@ -41,18 +41,21 @@ export async function measureServicesOn(access: HostAccess, settings: SnapshotSe
 
   /** Returns the rows that differ or were not compared. */
   async function listFindings(): Promise<string[]> {
-    const found = await settleServices(
-      connect({ ...access, identity: undefined }),
-      { ...request, site: 'live', references: [baseline] },
-      {
-        expected: baseline,
-        history: [],
-        occasion,
-        accepted: [],
-        clock: systemClock(),
-        mask: (text) => text,
-        print: () => undefined,
-      },
+    const withReaders = connect({ ...access, identity: undefined });
+    const found = await withReaders(request.signal, (readers) =>
+      settleServices(
+        readers,
+        { ...request, site: 'live', references: [baseline] },
+        {
+          expected: baseline,
+          history: [],
+          occasion,
+          accepted: [],
+          clock: systemClock(),
+          mask: (text) => text,
+          print: () => undefined,
+        },
+      ),
     );
     const rows = [
       ...compareServices({ expected: baseline.services, found: found.services, history: [] }, occasion),

@@ -64,13 +64,18 @@ const up: Runner<'compose-up'> = async (context) => {
   if (args.services === '') return {};
   // An error message of Compose can quote a secret.
   await open();
-  const judge = args.services === findValue(values, 'compose_started') ? judgeStart : explainStart;
-  return judge(context, await run(undefined, UP_MS), args.services.split(' '));
+  const result = await run(undefined, UP_MS);
+  const services = args.services.split(' ');
+  if (args.services !== findValue(values, 'compose_started')) return explainStart(context, result, services);
+  // podman-compose also succeeds if it could not start a service.
+  const isComplete = result.ok && projectOf(context.snapshot()).engine === 'docker';
+  return { ...(await judgeStart(context, result, services)), captures: { compose_all_started: String(isComplete) } };
 };
 
 /** Compose gives up at the first service that fails. The others are started without it, as they are after a reboot. */
 export const startRemaining: RebuildTask = async (context) => {
   const { values, services, open, print, run } = context;
+  if (findValue(values, 'compose_all_started') === 'true') return {};
   let candidates = readValue(values, 'compose_started').split(' ');
   for (;;) {
     const listed = (await services?.list()) ?? [];

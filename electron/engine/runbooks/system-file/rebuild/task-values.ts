@@ -17,7 +17,7 @@ type CaptureName =
   | typeof IS_ISOLATED
   | typeof SITE_HANDOVER
   | `health_${'endpoint' | 'scheme' | 'url' | 'forward'}`
-  | `compose_${'folder' | 'project' | 'options' | 'pause_folder' | 'preparers' | 'started'}`
+  | `compose_${'folder' | 'project' | 'options' | 'pause_folder' | 'preparers' | 'started' | 'all_started'}`
   | `${'uid' | 'gid'}_map`
   | `pinned_${'database' | 'others'}`
   | `${'tool' | 'probe'}_image`
