@@ -1,6 +1,7 @@
 /** Prints the progress of the runs that this process executes. */
 import type { RunStepDocument } from '../../contract/run.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
+import { isWithinStep } from '../../contract/run/events.ts';
 import { hasLines } from '../../engine/recovery/run/state/line-pace.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -87,9 +88,6 @@ export function watchRuns(
     if (news.kind === 'output') showOutput(keyOf(news.run, news.step), news.bytes);
     if (news.kind === 'fault') questions.say(news.message);
     if (news.kind !== 'event' || !(news.event.type.startsWith('step.') || news.event.type === 'comms.sent')) return;
-    const step = news.event.data['step'];
-    const own = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;
-    if (own === null) return;
     const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
     const prefix = namesSystems ? `${systemName(run.created.system)}: ` : '';
     const roles = news.event.type === 'step.row-done' ? run.createdRoles.map(describeCreatedRole) : [];
@@ -97,6 +95,10 @@ export function watchRuns(
       if (!warned.has(warning)) questions.say(terminal.paint('amber', warning));
       warned.add(warning);
     }
+    if (isWithinStep(news.event)) return;
+    const step = news.event.data['step'];
+    const own = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;
+    if (own === null) return;
     const changed = { ...own, id: keyOf(news.run, own.id), title: `${prefix}${own.title}` };
     titles.set(changed.id, changed.title);
     // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.

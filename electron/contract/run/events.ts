@@ -400,3 +400,7 @@ export function readRunEvent(stored: StoredEvent): RunEvent | null {
 }
 
 const RUN_EVENT_TYPES: ReadonlySet<string> = new Set(RunEventBody.options.map((option) => option.shape.type.value));
+
+/** Most events of a rebuild are of these types, which never change the status of a step. */
+export const isWithinStep = ({ type }: { type: string }): boolean =>
+  type === 'step.row-intent' || type === 'step.process' || type === 'step.row-done';

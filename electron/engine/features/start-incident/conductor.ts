@@ -6,7 +6,7 @@ import { describeError, EngineError, toEnvelope } from '../../../contract/errors
 import { type IncidentEvent, SystemPlan } from '../../recovery/incident/incident-schema.ts';
 import type { IncidentHandover, IncidentResume, IncidentStart, SystemStart } from '../../../contract/incident-start.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
-import { readRunEvent } from '../../../contract/run/events.ts';
+import { isWithinStep, readRunEvent } from '../../../contract/run/events.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import { admitRun } from '../../recovery/incident/admit-run.ts';
 import { findIncident, requireOpenIncident, toEntry } from '../../recovery/incident/incidents.ts';
@@ -24,7 +24,7 @@ import {
   type IncidentRecord,
   isJointRehearsal,
   type PlanRecord,
-  readIncidents,
+  createIncidentReader,
 } from '../../recovery/incident/read-incidents.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
@@ -64,6 +64,7 @@ export class IncidentConductor {
   readonly #starting = new Map<string, Promise<StartFailure>>();
   readonly #resuming = new Set<string>();
   readonly #rehearsals: JointRehearsals;
+  readonly #readIncidents: () => readonly IncidentRecord[];
   readonly #news: JournalEvent[] = [];
   readonly #unsubscribe: () => void;
   #isDue = false;
@@ -73,8 +74,9 @@ export class IncidentConductor {
     this.#folder = folder;
     this.#options = options;
     this.#rehearsals = new JointRehearsals(folder, options);
+    this.#readIncidents = createIncidentReader(folder.journal);
     this.#unsubscribe = folder.runs.subscribe((update) => {
-      if (update.kind !== 'event' || this.#conducted.size === 0) return;
+      if (update.kind !== 'event' || isWithinStep(update.event) || this.#conducted.size === 0) return;
       this.#news.push(update.event);
       this.advance();
     });
@@ -223,8 +225,8 @@ export class IncidentConductor {
   #advanceOnce(news: readonly JournalEvent[]): void {
     if (this.#isClosed) return;
     for (const entry of news) this.#learn(entry);
-    const { journal, runs } = this.#folder;
-    for (const incident of readIncidents(journal)) {
+    const { runs } = this.#folder;
+    for (const incident of this.#readIncidents()) {
       const inputs = this.#conducted.get(incident.id);
       if (inputs === undefined) continue;
       const states = runsOf(incident, runs.incidentStates());

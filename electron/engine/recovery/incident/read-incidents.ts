@@ -55,6 +55,19 @@ export function readIncidents(journal: Pick<JournalReader, 'events'>): IncidentR
   return [...incidents.values()];
 }
 
+/** For a caller that asks after every event of a run. It only parses the incidents again when one has changed. */
+export function createIncidentReader(journal: Pick<JournalReader, 'events'>): () => readonly IncidentRecord[] {
+  let incidents: IncidentRecord[] = [];
+  let after = 0;
+  return () => {
+    const latest = [...journal.events({ types: TYPES, after })].at(-1);
+    if (latest === undefined) return incidents;
+    incidents = readIncidents(journal);
+    after = latest.seq;
+    return incidents;
+  };
+}
+
 function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): void {
   const event = IncidentEvent.parse({ type: stored.type, data: stored.data });
   const { type, data } = event;
