@@ -169,11 +169,21 @@ class ParamExposer {
   }
 }
 
+/** The start of a recovery asks many times, and exposing compiles every step. */
+const fullyExposed = new WeakMap<Runbook, Runbook>();
+
 /**
- * Idempotent.
+ * Idempotent. The result is shared and must not be changed.
  * @param only The parameters to expose. Defaults to all.
  */
 export function withExposedParams(runbook: Runbook, only?: readonly string[]): Runbook {
+  if (only !== undefined) return exposeParams(runbook, only);
+  const exposed = fullyExposed.get(runbook) ?? exposeParams(runbook);
+  fullyExposed.set(runbook, exposed);
+  return exposed;
+}
+
+function exposeParams(runbook: Runbook, only?: readonly string[]): Runbook {
   const { system, front } = runbook;
   if (system === undefined || system.opened !== undefined) return runbook;
   const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
