@@ -17,6 +17,8 @@ import { TRANSFER_LINE, WAITING_FOR_HOST } from '../../contract/transfer-progres
 import type { Questions } from './questions.ts';
 import { StageProgress } from './stage-progress.ts';
 
+const isOfStep = ({ type }: JournalEvent): boolean => type.startsWith('step.') || type === 'comms.sent';
+
 export interface WatchOptions {
   jsonLines?: boolean;
   /** See `TerminalPrompt`. */
@@ -87,7 +89,7 @@ export function watchRuns(
   const stopWatching = folder.runs.subscribe((news) => {
     if (news.kind === 'output') showOutput(keyOf(news.run, news.step), news.bytes);
     if (news.kind === 'fault') questions.say(news.message);
-    if (news.kind !== 'event' || !(news.event.type.startsWith('step.') || news.event.type === 'comms.sent')) return;
+    if (news.kind !== 'event' || !isOfStep(news.event)) return;
     const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
     const prefix = namesSystems ? `${systemName(run.created.system)}: ` : '';
     const roles = news.event.type === 'step.row-done' ? run.createdRoles.map(describeCreatedRole) : [];
