@@ -107,7 +107,7 @@ async function checkSystem(
     if (isRebuild(runbook)) {
       const provided = [
         ...listProvidedEarlier(folder.dataDir, all, planned),
-        ...listServerPackages(folder.dataDir, planned),
+        ...listServerPackages(folder.dataDir, all, planned),
       ];
       const rebuild = await checkRebuildTarget(folder, id, params, provided);
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');

@@ -32,17 +32,27 @@ export function listReachedBeforeCutover(
 }
 
 /** Returns the packages that the target will have from the server system. The run checks them again. */
-export function listServerPackages(dataDir: string, { server, runbook }: PlannedSystem): string[] {
+export function listServerPackages(
+  dataDir: string,
+  all: readonly PlannedSystem[],
+  { server }: PlannedSystem,
+): string[] {
   const snapshot = server === undefined ? null : new SnapshotCatalog(dataDir).latest(server);
-  const settings = runbook.system?.definition.snapshot;
-  if (snapshot === null || settings === undefined) return [];
+  if (snapshot === null) return [];
   const { storedPackages = [] } = runtimeFacts(snapshot);
   const names = storedPackages.map(({ name }) => name.replace(/:.*|(?<=^docker-compose)-.*/u, ''));
   const isSnap = snapshot.gaps.some(({ exclusion }) => exclusion === 'snap:docker');
-  if (!('compose' in settings) || isSnap) return names;
-  // Production ran the system with these, so they are stored even if no package owns them.
+  if (isSnap) return names;
+  const tenants = all.filter((one) => one.server === server);
+  return [...new Set([...names, ...tenants.flatMap(listUsedPrograms)])];
+}
+
+/** Production ran the system with these, so they are stored even if no package owns them. */
+function listUsedPrograms({ runbook }: PlannedSystem): string[] {
+  const settings = runbook.system?.definition.snapshot;
+  if (settings === undefined || !('compose' in settings)) return [];
   const { engine = 'docker', container } = settings;
-  return [...names, engine, ...(container === undefined ? [`${engine}-compose`] : [])];
+  return container === undefined ? [engine, `${engine}-compose`] : [engine];
 }
 
 /** Returns the volumes and folders that another system of the site has too. Two restores into one must take turns. */

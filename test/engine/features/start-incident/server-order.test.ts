@@ -18,11 +18,12 @@ async function createHost() {
   const stage = formatStages([{ title: 'Rebuild', steps: ['fence', 'check-target', 'start', 'compare'] }]);
   const systems = [
     { system: 'shop', snapshot: { compose: 'shop', on: 'server' } },
+    { system: 'wiki', snapshot: { compose: 'wiki', container: 'wiki', on: 'server' } },
     { system: 'app1', snapshot: { server: 'all', on: 'server' }, depends_on: ['shop'] },
   ];
   for (const fields of systems) {
     const { system } = fields;
-    await storeSnapshot(cli.data, await (system === 'shop' ? sampleReading() : serverReading()), { system });
+    await storeSnapshot(cli.data, await (system === 'app1' ? serverReading() : sampleReading()), { system });
     const text = runbookText(`${system}-rebuild`, [], { system, pace: 'lines' }).replace('## Steps', stage);
     writeSystem(
       at('books', system),
@@ -42,9 +43,23 @@ it('selects the server by the names of its parts, and orders it first without ma
     { system: 'app1', after: [] },
     { system: 'shop', after: ['app1'], depends_on: [] },
   ]);
-  expect(both.flatMap((one) => listServerPackages(folder.dataDir, one))).toEqual(['curl', 'docker', 'docker-compose']);
+  expect(both.flatMap((one) => listServerPackages(folder.dataDir, both, one))).toEqual([
+    'curl',
+    'docker',
+    'docker-compose',
+  ]);
   expect(await plan('shop')).toMatchObject([{ after: [], assumed_up: [] }]);
   await expect(plan('dovecot')).rejects.toThrow('was not found');
+});
+
+it('gives a container without a Compose file the Compose program of its neighbour', async () => {
+  const { folder } = await createHost();
+  const listForWiki = async (...systems: string[]): Promise<string[]> => {
+    const all = (await planIncident(folder, { mode: 'live', systems }, new Map())).systems;
+    return all.flatMap((one) => (one.system === 'wiki' ? listServerPackages(folder.dataDir, all, one) : []));
+  };
+  expect(await listForWiki('app1', 'wiki')).toEqual(['curl', 'docker']);
+  expect(await listForWiki('app1', 'wiki', 'shop')).toContain('docker-compose');
 });
 
 it('starts the project after the services of the server, whose comparison waits unless that start fails', async () => {
