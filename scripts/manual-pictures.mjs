@@ -5,7 +5,6 @@
  * @type {Record<string, { isLong?: boolean, folder?: string, shots: Record<string, string> }>}
  */
 export const PICTURES = {
-  demo: { shots: { recovery: 'end-dark' } },
   prove: {
     shots: {
       'restore-test': 'came-back-dark',
