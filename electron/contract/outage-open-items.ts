@@ -113,13 +113,13 @@ function describeOpenRotation({ action_items, rotation }: IncidentFacts, name: t
   ];
 }
 
-/** The rotation has its own entry. Page one counts the jobs, because a server can have dozens. */
 /** The server may be down, although its recovery succeeded. */
 export function describeFailedReboots({ incident }: IncidentSummary): string[] {
   const failed = incident?.normal?.filter(({ kind, is_done }) => kind === 'reboot' && !is_done) ?? [];
   return failed.map(({ title, detail }) => `“${title}” has not passed. ${detail}`);
 }
 
+/** The rotation and reboots have their own entries. Page one counts the jobs, because a server can have dozens. */
 function describeReturnToNormal(items: NonNullable<IncidentFacts['normal']>, isComplete: boolean): string[] {
   const open = items.filter(({ kind, is_done }) => !is_done && kind !== 'rotation' && kind !== 'reboot');
   if (isComplete) return open.map(({ title, detail }) => `${title}. ${detail}`);
