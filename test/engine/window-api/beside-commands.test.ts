@@ -1,8 +1,8 @@
-// @integration
+// @needs postgres
 /** Runs the window's engine and real CLI commands concurrently on one data folder. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -64,7 +64,7 @@ function startInTerminal(...argv: string[]) {
   const child = spawn(BLACKSTART, [...argv, '--data-dir', cli.data], { stdio: 'ignore' });
   const ended = once(child, 'exit');
   onTestFinished(() => void child.kill());
-  return { stop: (signal: NodeJS.Signals) => (child.kill(signal), ended) };
+  return { pid: child.pid ?? 0, stop: (signal: NodeJS.Signals) => (child.kill(signal), ended) };
 }
 
 it('allows commands and the nightly run, and shows their results', async () => {
@@ -99,6 +99,8 @@ it('starts a run while a terminal tests a backup', async () => {
     `--\n-- PostgreSQL database dump\n--\n\n${dump}\n\n--\n-- PostgreSQL database dump complete\n--\n`,
   );
   const night = startInTerminal('prove', slow);
+  // The folder already changes when the command opens it. The server's socket shows that the test has started.
+  await expect.poll(() => globSync(`/tmp/bs-*-${night.pid}-*/s/.s.*`)).not.toEqual([]);
   await expect.poll(() => news).toContain('folder.changed');
   const { run } = await call('run.start', { id: waitsForPerson(), mode: 'rehearsal', params: {} });
   expect((await call('prove.list', {})).proofs).toEqual([]);
