@@ -1,19 +1,18 @@
 // @needs conda, root, sshd
 // @long variant of test/cli/ssh-places.test.ts
 /** Goes from two backups to a live recovery on another host, using only the interactive prompts. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { installPrograms, programFolder } from '../support/conda-programs.ts';
 import { GITEA_ADDRESS, GiteaHost } from '../support/gitea-host.ts';
 import { CAN_RUN_SSHD, type JumpedHost, type SshHost, SshLab } from '../support/ssh-host.ts';
-import { tmpdir } from 'node:os';
 
-const PREFIX = join(tmpdir(), 'bs-test-gitea');
+const PREFIX = dirname(programFolder('gitea'));
 const ATTACHMENT = 'The lamp is lit.';
 const RESTORES = ['restore-db', 'restore-gitea', 'restore-settings'];
 const OPERATOR = {
@@ -53,8 +52,7 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
 it.runIf(CAN_RUN_SSHD)(
   'recovers a destroyed Gitea live, despite a dropped connection and a changed host key',
   async () => {
-    if (!existsSync(join(PREFIX, 'bin', 'gitea')))
-      execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);
+    await installPrograms('gitea');
     const lab = new SshLab();
     const cli = commandFolder({ HOME: lab.home, PASS: 'a long passphrase of Kim' });
     onTestFinished(() => {

@@ -4,21 +4,15 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  folderOfTest,
-  listenOnHost,
-  processesNaming,
-  rehearse,
-  WORKS_STEP,
-} from '../support/application/rehearse-application.ts';
+import { folderOfTest, listenOnHost, processesNaming, rehearse, WORKS_STEP } from '../support/application/rehearse-application.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
+import { installPrograms, programFolder } from '../support/conda-programs.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
 
-const PREFIX = join(tmpdir(), 'bs-test-gitea');
+const PREFIX = dirname(programFolder('gitea'));
 const GITEA = join(PREFIX, 'bin', 'gitea');
 const COMMON =
   '[security]\nINSTALL_LOCK = true\n[log]\nLEVEL = Warn\n[database]\nDB_TYPE = postgres\nNAME = gitea\nUSER = gitea\n';
@@ -67,7 +61,7 @@ async function backUpGitea(cli: CommandFolder): Promise<void> {
 }
 
 it('serves a file of a restored repository, and fails with an emptied database', { timeout: 900_000 }, async () => {
-  if (!existsSync(GITEA)) execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);
+  await installPrograms('gitea');
   const cli = folderOfTest({ PATH: `${process.env['PATH'] ?? ''}:${PREFIX}/bin` });
   await backUpGitea(cli);
   const live = await listenOnHost();
