@@ -43,9 +43,7 @@ export async function rehearseSeveral(
 ): Promise<ExitStatus> {
   const folder = await session.signing();
   const systems = listNames(folder, names, options);
-  const selected = await folder.library.withOneListing(async () =>
-    selectSystems(folder, { systems, mode: 'rehearsal' }),
-  );
+  const selected = selectSystems(folder, { systems, mode: 'rehearsal' });
   const hosted = selected.flatMap(({ system, runbook }) => (hostSpecOf(runbook) === undefined ? [] : system));
   await selectSandbox(session, hosted.length > 0 ? hosted : selected.map(({ system }) => system), options);
   const given = groupParams(folder, selected, options.param ?? {});
@@ -114,7 +112,7 @@ function statusOfFailure(rehearsed: readonly Rehearsed[]): ExitStatus {
 }
 
 async function attend(session: Session, folder: DataFolder, request: Request, options: RunOptions) {
-  const selected = await folder.library.withOneListing(async () => selectRehearsed(folder, request));
+  const selected = selectRehearsed(folder, request);
   const answersOf = readAnswers(session, options.answers, selected);
   const dependencies = selected.filter(({ isDependency }) => isDependency).map(({ system }) => system);
   if (dependencies.length > 0)

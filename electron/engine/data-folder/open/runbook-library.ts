@@ -35,6 +35,7 @@ export interface RunbookLibrary {
    * runbook. Other callers still see the current files.
    */
   withOneListing<T>(work: () => Promise<T>): Promise<T>;
+  withOneListingSync<T>(work: () => T): T;
 }
 
 /** Maps each library to its listing, for as long as the work of `withOneListing` lasts. */
@@ -78,6 +79,7 @@ export function openLibrary(
       // A timer that `work` leaves behind keeps its context.
       return listings.run(own, work).finally(() => own.clear());
     },
+    withOneListingSync: (work) => listings.run(new Map([[options, list()]]), work),
   };
 }
 

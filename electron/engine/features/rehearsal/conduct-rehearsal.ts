@@ -43,7 +43,7 @@ export const selectRehearsed = (folder: DataFolder, { systems }: Request): Selec
  * @throws EngineError if nothing could be started.
  */
 export async function conductRehearsal(folder: DataFolder, request: Request, options: Options): Promise<Rehearsed[]> {
-  const selected = await folder.library.withOneListing(async () => selectRehearsed(folder, request));
+  const selected = selectRehearsed(folder, request);
   const [first, ...others] = selected;
   if (first === undefined) return [];
   const runSeveral = request.incident === undefined ? runTogether : runInTurn;

@@ -124,6 +124,10 @@ export function listChoices(folder: DataFolder): SystemChoice[] {
  * @throws EngineError `not-found`, `refused` for an invalid runbook, or `usage` for two runbooks of one system.
  */
 export function selectSystems(folder: DataFolder, request: IncidentRequest): SelectedSystem[] {
+  return folder.library.withOneListingSync(() => selectWithDependencies(folder, request));
+}
+
+function selectWithDependencies(folder: DataFolder, request: IncidentRequest): SelectedSystem[] {
   const graph = readGraph(folder);
   const select = (name: string): SelectedSystem => selectSystem(folder, request, name, graph);
   const names = request.systems.map((name) => (graph.has(name) ? name : resolveServerPart(folder.library, name)));

@@ -139,6 +139,10 @@ export interface SnapshotSource {
   fetchFiles?: FetchFiles;
 }
 
+export function fileOfRoot(path: string, content: string | Buffer): ConfigFile {
+  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o644, content: Buffer.from(content) };
+}
+
 export function privateFileOfRoot(path: string, text: string): ConfigFile {
-  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o600, content: Buffer.from(text) };
+  return { ...fileOfRoot(path, text), mode: 0o600 };
 }

@@ -5,7 +5,8 @@ import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/sys
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { SANDBOX_IDS } from '../../systemd/rebuild/accounts.ts';
 import { ACCOUNT_FILES, formatTable, mergeAccounts, parseAccounts, withPasswordLocks } from '../account-files.ts';
-import { fileOfRoot, onTarget, planFiles, readOperator, readRequired, serverOf } from './target.ts';
+import { onTarget, planFiles, readOperator, readRequired, serverOf } from './target.ts';
+import { fileOfRoot } from '../../../snapshots/store/source.ts';
 
 /** A capture is too small for thousands of accounts, and an id that it lacks stays as it is. */
 const formatChanged = (ids: ReadonlyMap<number, number>): string =>

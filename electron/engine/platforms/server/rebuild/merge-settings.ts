@@ -6,14 +6,14 @@ import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts
 import { type RebuildTask, resultOf, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
-import type { ConfigFile } from '../../../snapshots/store/source.ts';
+import { type ConfigFile, fileOfRoot } from '../../../snapshots/store/source.ts';
 import { withNewOwners } from '../../systemd/rebuild/accounts.ts';
 import { ACCOUNT_FILES } from '../account-files.ts';
 import { PATIENCE_MS } from './merge-software.ts';
 import { listReleaseScripts } from './releases.ts';
 import { sendLayers } from './send-layers.ts';
 import { listSettings, withNewInterface } from './settings-files.ts';
-import { fileOfRoot, onTarget, openSetup, planFiles, readOperator, serverOf, STATE_FOLDER } from './target.ts';
+import { onTarget, openSetup, planFiles, readOperator, serverOf, STATE_FOLDER } from './target.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 
 /** The target undoes the policy well before this. */

@@ -13,8 +13,9 @@ import {
 import { type PackagePlan, planPackages } from '../dpkg/plan-packages.ts';
 import { isOwnPackage } from '../name-patterns.ts';
 import { sendLayers } from './send-layers.ts';
-import { fileOfRoot, onTarget, openSetup, planFiles, readRequired, serverOf } from './target.ts';
+import { onTarget, openSetup, planFiles, readRequired, serverOf } from './target.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
+import { fileOfRoot } from '../../../snapshots/store/source.ts';
 
 export const PATIENCE_MS = 30 * 60_000;
 

@@ -4,10 +4,10 @@ import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
-import type { ConfigFile } from '../../../snapshots/store/source.ts';
+import { type ConfigFile, fileOfRoot } from '../../../snapshots/store/source.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
-import { fileOfRoot, serverOf, STATE_FOLDER } from './target.ts';
+import { serverOf, STATE_FOLDER } from './target.ts';
 import { PASSWORD_LOCK } from '../account-files.ts';
 import { isJobsOnly } from './jobs-only.ts';
 

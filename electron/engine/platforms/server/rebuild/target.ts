@@ -5,7 +5,7 @@ import { scriptFile } from '../../../base/shell/script-file.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import type { ConfigFile, ServerSetup } from '../../../snapshots/store/source.ts';
+import { type ConfigFile, type ServerSetup, fileOfRoot } from '../../../snapshots/store/source.ts';
 
 export const TARGET_VERBS = scriptFile(new URL('./target-verbs.sh', import.meta.url));
 const SUBJECT = { verbs: TARGET_VERBS, variables: {} };
@@ -49,10 +49,6 @@ export async function readRequired(host: ProductionHost, path: string): Promise<
 export async function readOperator(host: ProductionHost): Promise<{ account: string; port: string }> {
   const [account = 'root', port = '22'] = (await host.ask('operator')).stdout.toString().trim().split(' ');
   return { account, port };
-}
-
-export function fileOfRoot(path: string, content: string | Buffer): ConfigFile {
-  return { path, kind: 'file', uid: 0, gid: 0, mode: 0o644, content: Buffer.from(content) };
 }
 
 /** The lists that the script after `stage` reads, with one entry on each line. */

@@ -3,9 +3,9 @@ import type { MeasuredFiles } from '../../../baselines/files/measured.ts';
 import { itemsToMeasure, measureTrees } from '../../../snapshots/sources/measure/files/measure-trees.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { isDynamicId } from '../read/units.ts';
 
-/** DynamicUser= picks one of these ids at each start. Newer versions of systemd store its files as nobody. */
-const DYNAMIC_IDS = { first: 61_184, last: 65_519 };
+/** Newer versions of systemd store the files of a dynamic user as nobody. */
 const NOBODY = 65_534;
 
 /** Owners are reported with the snapshot's ids, because an account can have another id on a rebuilt server. */
@@ -39,5 +39,5 @@ async function readIdMap(
     if (!ids.has(original)) ids.set(original, NOBODY);
     ids.set(Number(id), original);
   }
-  return (id) => ids.get(id) ?? (id >= DYNAMIC_IDS.first && id <= DYNAMIC_IDS.last ? NOBODY : id);
+  return (id) => ids.get(id) ?? (isDynamicId(id) ? NOBODY : id);
 }

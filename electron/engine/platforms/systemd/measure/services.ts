@@ -8,10 +8,7 @@ import {
 import { type ProcessUser, readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { parseListen, portsAmong } from '../read/sockets.ts';
-import { kindOfUnit, Properties } from '../read/units.ts';
-
-/** systemd gives a unit with `DynamicUser` any free id in this range. */
-const DYNAMIC_IDS = { first: 61_184, last: 65_519 };
+import { kindOfUnit, Properties, isDynamicId } from '../read/units.ts';
 
 export async function listUnitInstances(host: ProductionHost, deployment: Deployment): Promise<Instances> {
   const units = await Promise.all(
@@ -43,8 +40,7 @@ function exitStatusOf(unit: Properties): number | null {
 
 /** An account can get another id on the new host. */
 async function withAccountName(host: ProductionHost, user: ProcessUser): Promise<ProcessUser> {
-  if (Number(user.uid) >= DYNAMIC_IDS.first && Number(user.uid) <= DYNAMIC_IDS.last)
-    return { ...user, name: 'dynamic' };
+  if (isDynamicId(Number(user.uid))) return { ...user, name: 'dynamic' };
   const { stdout } = await host.ask('accounts', [user.uid]);
   return { ...user, name: /^[^:\n]{1,256}/u.exec(stdout.toString())?.[0] ?? user.name };
 }

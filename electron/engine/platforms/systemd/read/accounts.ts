@@ -2,13 +2,13 @@
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { SystemdServices } from '../../../../contract/snapshot.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { isDynamicId } from './units.ts';
 
 type Key = string | number;
 export type Accounts = Pick<SystemdServices, 'accounts' | 'groups'>;
 
-/** systemd assigns these ids for `DynamicUser`, and changes the owner of the service's folders itself. */
-const isDynamic = (id: number): boolean => id >= 61_184 && id <= 65_519;
-const isStored = (id: number): boolean => Number.isSafeInteger(id) && id > 0 && !isDynamic(id);
+/** systemd itself changes the owner of a dynamic user's folders. */
+const isStored = (id: number): boolean => Number.isSafeInteger(id) && id > 0 && !isDynamicId(id);
 
 const rowsOf = (output: Buffer): string[][] =>
   output

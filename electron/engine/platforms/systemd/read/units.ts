@@ -117,3 +117,8 @@ async function askUnits(host: ProductionHost): Promise<UnitList> {
   );
   return { version, units: units.map((unit) => ({ ...unit, package: packages.get(unit.file) ?? null })) };
 }
+
+/** At each start, systemd gives a unit with `DynamicUser` any free id in this range. */
+export function isDynamicId(id: number): boolean {
+  return id >= 61_184 && id <= 65_519;
+}

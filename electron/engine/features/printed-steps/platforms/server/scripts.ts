@@ -5,13 +5,7 @@ import { OWN_PACKAGE_PATTERN } from '../../../../platforms/server/name-patterns.
 import { MAX_PEOPLE } from '../../../../platforms/server/rebuild/inspect-server.ts';
 import { listStagedSettings } from '../../../../platforms/server/rebuild/merge-settings.ts';
 import { withNewInterface } from '../../../../platforms/server/rebuild/settings-files.ts';
-import {
-  fileOfRoot,
-  openSetup,
-  planFiles,
-  serverOf,
-  TARGET_VERBS,
-} from '../../../../platforms/server/rebuild/target.ts';
+import { openSetup, planFiles, serverOf, TARGET_VERBS } from '../../../../platforms/server/rebuild/target.ts';
 import { SERVER } from '../../../../platforms/server/rebuild/tasks.ts';
 import { ownAddresses } from '../../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../../rebuild/task.ts';
@@ -24,7 +18,7 @@ import type { RebuildTarget } from '../../../../runbooks/system-file/rebuild/reb
 import { archiveOf, filesOfArchive, type OwnerNames } from '../../../../snapshots/store/files-archive.ts';
 import { listStoredLayers } from '../../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
-import type { ConfigFile } from '../../../../snapshots/store/source.ts';
+import { type ConfigFile, fileOfRoot } from '../../../../snapshots/store/source.ts';
 import { demand, NOT_ROOT, refuse } from '../../check-script.ts';
 import { type HostScripts, replaceAddresses, type ScriptParts } from '../../host-scripts.ts';
 import type { OpenSnapshot } from '../../procedure.ts';
