@@ -39,7 +39,7 @@ it('reaches Ready with six answers, and changes nothing in production', { timeou
   ] as const;
   for (const [question, answer] of answers) await terminal.at(question, answer);
   const { shown, status } = await terminal.end();
-  expect([status, /Shop: ([\w ]+)\./u.exec(shown)?.[1]], shown).toEqual([0, 'Ready']);
+  expect([status, /Shop: (?!Note\.)([\w ]+)\./u.exec(shown)?.[1]], shown).toEqual([0, 'Ready']);
   expect(shown).toContain('system access shop');
 
   const files = readdirSync(cli.folder).filter((name) => name.startsWith('shop'));

@@ -49,7 +49,9 @@ it("adds the namespaces that only have a Secret or an operator's database", SLOW
   expect(added).toContain('Found 2 systems');
   expect(added).toContain('Keys: Not rehearsed');
   expect(added).toContain('No backup covers the database books');
-  expect(added).not.toContain('Not protected');
+  expect(added).toContain('Accepted. Not protected: namespace scratch.');
+  expect(added).not.toMatch(/(?<!Accepted\. )Not protected/u);
+  expect(added).toContain('The software and config will be copied');
   expect(await blackstart('system', 'inventory', 'kubernetes://prod')).toMatch(/kube-system +Part of Kubernetes/u);
 });
 
@@ -59,7 +61,7 @@ it('installs the roles with one command, and the nightly run then finds what is 
   await create('namespace wiki');
   await create('deployment agent -n kube-system --image=agent.invalid/agent --replicas=0');
   const night = await blackstart('prove', '--all');
-  expect(night).toContain('2 new items are not protected');
+  expect(night.split('New:')[1]?.match(/At risk\. Not protected/gu), night).toHaveLength(2);
   const status = await blackstart('status');
   for (const id of ['namespace:wiki', 'object:kube-system/deployment/agent']) expect(status).toContain(id);
   expect(await blackstart('system', 'refresh', 'keys', '--check', '--skip-checks')).toContain('has not changed');

@@ -88,7 +88,7 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   const selected = selectedDetails(proposal);
   if (selected.length === 0) return;
   const { copy_bytes: bytes, free_bytes: free } = proposal;
-  const amount = bytes === null ? 'The' : `Up to ${formatBytes(bytes)} of`;
+  const amount = bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`;
   const folders = new Set(selected.map(({ settings }) => settings.into));
   for (const one of selected)
     for (const line of describeLogins(one.proposal, one.settings, `${systemIdOf(one.settings.name)}/`))

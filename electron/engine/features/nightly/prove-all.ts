@@ -69,7 +69,7 @@ import { readServerStatus } from '../servers/server-status.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
-  'None of your runbooks has a backup to test. To create one, run: blackstart prove PATH --save';
+  'None of your runbooks has a backup to test. Add a system, or save a restore test (blackstart prove PATH --save).';
 
 export interface NightlyRunRequest {
   by: string;
