@@ -1,6 +1,7 @@
 /** Classifies a run's steps by the fidelity of the programs that they started in the lab. */
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
+import { skipFolderPrefix } from '../../electron/engine/base/shell/placed-command.ts';
 import type { RunAnswer, CommandResult } from '../integration/command-line.ts';
 import type { Rehearsal } from './rehearsal.ts';
 import type { Fidelity } from './unit.ts';
@@ -112,9 +113,10 @@ function programsOf({ run, pipe, wait_until, background, verify = [], modes, act
   );
 }
 
-/** Skips the `env` wrapper, which is used to set a working directory or variables. */
+/** Skips the wrappers that set a working directory or variables. */
 function programIn(argv: readonly string[]): string {
-  const words = argv[0] === 'env' ? argv.slice(argv[1] === '-C' ? 3 : 1) : argv;
+  const inFolder = argv.slice(skipFolderPrefix(argv, 0) ?? 0);
+  const words = inFolder[0] === 'env' ? inFolder.slice(1) : inFolder;
   return words.find((word) => !/^\w+=/u.test(word)) ?? '';
 }
 
