@@ -78,7 +78,7 @@ function judgements(): number {
 
 async function round(ends: string): Promise<void> {
   const before = judgements();
-  await press(page, page.getByRole('button', { name: 'Run check' }));
+  await press(page, page.getByRole('button', { name: 'Run check', exact: true }));
   await expect.poll(judgements).toBe(before + 1);
   await row.getByText(ends).waitFor();
 }
