@@ -100,6 +100,7 @@ export async function typeRestOfSheet(io: ProcessContext, first: string): Promis
   for (;;) {
     const number = await askLine({ io }, '  Sheet number: ');
     if (/^\d{1,3}$/u.test(number)) return typedSheetText(Number(number), lines);
+    new Questions(io).say('  Enter the number at the top of the sheet, such as 2 for "Sheet 2 of 5".');
   }
 }
 
