@@ -6,7 +6,13 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { folderOfTest, listenOnHost, processesNaming, rehearse, WORKS_STEP } from '../support/application/rehearse-application.ts';
+import {
+  folderOfTest,
+  listenOnHost,
+  processesNaming,
+  rehearse,
+  WORKS_STEP,
+} from '../support/application/rehearse-application.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
 import { installPrograms, programFolder } from '../support/conda-programs.ts';
 import { startSource } from '../support/postgres.ts';
