@@ -15,7 +15,6 @@ import {
   withoutLabel,
 } from '../contract/sheet-lines.ts';
 import { isPictureFile, readPicture } from '../engine/keys/sheet/read-picture.ts';
-import { askLine } from './ask-line.ts';
 import { askHidden, Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
 import type { ProcessContext } from './terminal.ts';
@@ -98,7 +97,8 @@ export async function typeRestOfSheet(io: ProcessContext, first: string): Promis
       lines.push([label, line]);
     }
   for (;;) {
-    const number = await askLine({ io }, '  Sheet number: ');
+    // A line of the next sheet may be typed here by mistake.
+    const number = (await askHidden(io, '  Sheet number (input hidden): ')).trim();
     if (/^\d{1,3}$/u.test(number)) return typedSheetText(Number(number), lines);
     new Questions(io).say('  Enter the number at the top of the sheet, such as 2 for "Sheet 2 of 5".');
   }

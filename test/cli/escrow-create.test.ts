@@ -313,10 +313,11 @@ describe('keys create', () => {
       await tomas.at(label === '1' ? 'line 1 of its sheet' : `Line ${label} `, `${groups} ${check}`);
     await tomas.at('Line 5 ', '');
     await tomas.at('Line W1 ', '');
-    await tomas.at('Sheet number', '');
+    const misplacedLine = '5f0c 91ab 77de 20c4';
+    await tomas.at('Sheet number', misplacedLine);
     await tomas.at('number at the top of the sheet');
     await tomas.at('Sheet number', '2');
-    expect((await tomas.end()).status).toBe(0);
+    expect(await tomas.end()).toMatchObject({ status: 0, shown: expect.not.stringContaining(misplacedLine) });
     expect((await keyOf(here)).state).toBe('good');
   });
 });
