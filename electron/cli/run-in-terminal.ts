@@ -16,7 +16,7 @@ import { printCommand, printHowToResume, resumeArgs } from './how-to-resume.ts';
 import { toJsonLine } from './printable.ts';
 import { type AttendOptions, attendRuns } from './run-in-terminal/attend-runs.ts';
 import { offerToClose } from './run-in-terminal/closing.ts';
-import { printResult, printStages, printVerdict } from './run-text.ts';
+import { formatRunHeading, printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
 import { printRemainingWork } from './normal-text.ts';
@@ -130,7 +130,7 @@ function printOutcome(
     if (view.rebuild?.comparison !== undefined) terminal.line('');
     if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
     else {
-      terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
+      terminal.line(formatRunHeading(view));
       printResult(terminal, view);
     }
     printVerdict(terminal, view);

@@ -70,8 +70,14 @@ function describeDeadline({ due, state }: RunStepDocument): string {
   return state === 'running' || state === 'waiting' ? `due by ${by}` : '';
 }
 
+/** A tabletop exercise that reaches its end can still fail. */
+export function formatRunHeading({ id, mode, state, runbook }: RunView): string {
+  const status = mode === 'tabletop' && state === 'succeeded' ? 'finished' : state;
+  return `Run ${id}, ${mode}, ${status}: ${runbook.id}`;
+}
+
 export function printRun(terminal: Terminal, run: RunView): void {
-  terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
+  terminal.line(formatRunHeading(run));
   for (const step of run.steps) for (const line of formatStepLines(terminal, step)) terminal.line(`  ${line}`);
   printResult(terminal, run);
 }
@@ -113,7 +119,7 @@ export function printStages(terminal: Terminal, view: RunView): void {
   const printSteps = (steps: readonly RunStepDocument[]): void => {
     for (const step of steps) for (const row of formatStepLines(terminal, step)) terminal.line(`       ${row}`);
   };
-  terminal.line(`Run ${view.id}, ${view.mode}, ${view.state}: ${view.runbook.id}`);
+  terminal.line(formatRunHeading(view));
   for (const line of lines) {
     terminal.line(`  ${formatStage(terminal, line, lines)}`);
     if (!['pending', 'done', 'not-run'].includes(line.status)) printSteps(line.steps);

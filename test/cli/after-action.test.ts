@@ -158,6 +158,7 @@ describe('the result of a tabletop', () => {
     const run = await hold({ ratings: rating === null ? {} : { pay: { rating } } });
     const line = rating === 'U' ? words : `${words} The expected actions scored 20 of 20 points (15 required to pass).`;
     expect(run.stdout).toContain(line);
+    expect(run.stdout).toContain(', tabletop, finished: ');
     expect(run.stdout).not.toContain('Recovery time');
     const score = await here.run('drill', 'score', 'last');
     expect([score.status, score.stdout.trim().split('\n').at(-1)]).toEqual([met === true ? 0 : 1, line]);
