@@ -33,3 +33,8 @@ export function describeFreeSpace(free: number, toCopy: number | null): string {
 export function describeLaptopNeeds({ recovery_bytes, rehearsal_bytes, is_lower_bound }: DiskSpace): string {
   return `${formatBytes(recovery_bytes)} for a recovery, ${formatBytes(rehearsal_bytes)}${is_lower_bound ? ' or more' : ''} for a rehearsal`;
 }
+
+export function describeSnapshotCopy(bytes: number | null): string {
+  const amount = bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`;
+  return `${amount} software and config will be copied to this laptop`;
+}

@@ -10,13 +10,13 @@ import {
   type ServerProposal,
 } from '../../contract/add-server.ts';
 import { describeSavedCredentials } from '../../contract/add-system.ts';
-import { formatBytes, pluralize } from '../../contract/wording.ts';
+import { pluralize } from '../../contract/wording.ts';
 import { formatColumns } from '../format-columns.ts';
 import type { Terminal } from '../terminal.ts';
 import { systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 import type { Draft, NightlyOffer, ServerDraft } from './draft.ts';
 import { describeUnusable, printProposal, describeLogins } from './print-proposal.ts';
-import { describeFreeSpace } from '../../contract/disk-space.ts';
+import { describeFreeSpace, describeSnapshotCopy } from '../../contract/disk-space.ts';
 import { printRequirements } from '../print-requirements.ts';
 import { isCluster } from '../../contract/cluster-address.ts';
 import { describeFinding, labelOf, nameOwners, ownerOf } from '../../contract/findings.ts';
@@ -88,7 +88,6 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   const selected = selectedDetails(proposal);
   if (selected.length === 0) return;
   const { copy_bytes: bytes, free_bytes: free } = proposal;
-  const amount = bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`;
   const folders = new Set(selected.map(({ settings }) => settings.into));
   for (const one of selected)
     for (const line of describeLogins(one.proposal, one.settings, `${systemIdOf(one.settings.name)}/`))
@@ -96,7 +95,7 @@ function printTotals(terminal: Terminal, proposal: ServerProposal): void {
   terminal.line(
     '',
     `Recovery time and recovery point objectives: ${describeObjectives(proposal)}.`,
-    `${amount} software and config will be copied to this laptop (${describeFreeSpace(free, bytes)}).`,
+    `${describeSnapshotCopy(bytes)} (${describeFreeSpace(free, bytes)}).`,
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...new Set(selected.flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? [])),
     `The system files and runbooks will be saved in ${[...folders].join(', ')}.`,

@@ -1,6 +1,6 @@
 import type { SystemProposal } from '../../../../electron/contract/add-system.ts';
 import { formatBytes, joinWithAnd, pluralize, systemName } from '../../../../electron/contract/wording.ts';
-import { describeFreeSpace } from '../../../../electron/contract/disk-space.ts';
+import { describeFreeSpace, describeSnapshotCopy } from '../../../../electron/contract/disk-space.ts';
 import type { TemplateValue } from '../../../../electron/contract/adopted-example.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
 
@@ -12,8 +12,7 @@ export const ADD_SYSTEM = {
   add: 'Add and rehearse',
   save: 'Save',
   update: 'Update and rehearse',
-  copied: (bytes: number | null) =>
-    `${bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`} software and config will be copied to this laptop`,
+  copied: describeSnapshotCopy,
   free: (free: number, toCopy: number | null) => `(${describeFreeSpace(free, toCopy)})`,
   kept: 'Secrets are encrypted. The backups stay where they are.',
   progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
