@@ -45,8 +45,9 @@ export interface Terminal {
 export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
+  const namedFolder = dataDir ?? (io.env['BLACKSTART_DATA'] || undefined);
   const format = (lines: readonly string[]): string =>
-    rewriteCommandHints(withDataFolder(toPrintableLines(lines), dataDir), io);
+    rewriteCommandHints(withDataFolder(toPrintableLines(lines), namedFolder), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { formatOwnCommand, withDataFolder, rewriteCommandHints } from '../../electron/cli/own-command.ts';
+import { callCommand } from '../support/call-command.ts';
+import { commandFolder } from '../support/command-folder.ts';
 import { ROOT } from '../../scripts/places.mjs';
 
 it('prints commands in the form that works in a source checkout', () => {
@@ -33,4 +35,11 @@ it('uses the command name if the package is on the PATH, and otherwise its path'
   writeFileSync(launcher, '', { mode: 0o755 });
   expect(formatOwnCommand({ env: { PATH: folder }, cwd: folder }, launcher, ['runs'])).toBe('blackstart runs');
   expect(formatOwnCommand({ env: {}, cwd: folder }, launcher, ['runs'])).toBe(`${launcher} runs`);
+});
+
+it('names the data folder of the environment in a suggested command', async () => {
+  const { folder, data, remove } = commandFolder();
+  onTestFinished(remove);
+  const { stdout } = await callCommand({ cwd: folder, env: { BLACKSTART_DATA: data } }, 'runs');
+  expect(stdout).toContain(`--data-dir ${data} demo`);
 });
