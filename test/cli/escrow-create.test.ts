@@ -80,6 +80,14 @@ function standInForLp({ folder, write }: CommandFolder): void {
 }
 
 describe('keys create', () => {
+  it('says that a key of five bytes must be replaced', LONG, async () => {
+    const here = open();
+    await ageBackup(join(here.folder, 'backups'));
+    const key = ['--key', 'shop', '--secret-file', here.write('key.txt', 'tulip'), '--backups', 'backups'];
+    const { stdout, stderr } = await here.run('keys', 'create', ...key, ...TWO_OF_THREE, '--folder', 'sheets');
+    expect(stdout + stderr).toContain('Give the backup a longer key');
+  });
+
   it('completes only after every share sheet is read back and the key has decrypted a backup', LONG, async () => {
     const here = open({ KIM: 'kim signs the record', EMPTY: '' });
     const identity = await ageBackup(join(here.folder, 'backups'));

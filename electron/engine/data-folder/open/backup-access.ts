@@ -2,6 +2,7 @@
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
+import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { hexOfBinaryKey } from '../../keys/verify/key-spellings.ts';
 import type { BackupAccess, BackupPlace, KeyToTry } from '../../keys/register/backup-access.ts';
@@ -69,6 +70,15 @@ function storeKeyVariants(secrets: SecretStore, { secret, passphrase }: KeyToTry
   const hex = hexOfBinaryKey(secret);
   const typed = Buffer.from(normalizeSecret(secret));
   const spellings = hex === null ? [typed, ...(typed.equals(secret) ? [] : [secret])] : [secret, hex];
+  if (spellings.some(({ length }) => length < MIN_SECRET_BYTES)) {
+    typed.fill(0);
+    hex?.fill(0);
+    throw new EngineError(
+      'refused',
+      `A key with fewer than ${MIN_SECRET_BYTES} bytes cannot be tested, so its escrow cannot be completed.`,
+      { hint: 'Give the backup a longer key, and split that one.' },
+    );
+  }
   const names = spellings.map((bytes, index) => {
     const name = `escrowed_key_${index + 1}`;
     secrets.put(name, Buffer.from(bytes), 'escrow');
