@@ -45,7 +45,10 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
       )
       .option('--sudo', 'accepted, but not needed: a rebuild detects whether the new login needs sudo')
-      .option('--restore-point <time>', 'one restore point for all backups and snapshots: a time, or "last-clean"')
+      .option(
+        '--restore-point <time>',
+        'one restore point for all backups and snapshots: a time, "latest" or "last-clean"',
+      )
       .repeatableOption(
         '--backups <folder>',
         'restore from the backups in this folder or kit, instead of their usual location',
