@@ -16,9 +16,13 @@ export function runChild(program, args, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: 'inherit', ...options });
     // The terminal already sends SIGINT to the child. The listener keeps this process alive to collect the exit code.
-    for (const signal of FORWARDED) process.on(signal, () => signal !== 'SIGINT' && child.kill(signal));
+    const forward = (signal) => signal !== 'SIGINT' && child.kill(signal);
+    for (const signal of FORWARDED) process.on(signal, forward);
     child.once('error', reject);
-    child.once('exit', (status, signal) => resolve(status ?? 128 + constants.signals[signal]));
+    child.once('exit', (status, signal) => {
+      for (const name of FORWARDED) process.off(name, forward);
+      resolve(status ?? 128 + constants.signals[signal]);
+    });
   });
 }
 
