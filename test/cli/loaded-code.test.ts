@@ -89,7 +89,7 @@ it('never shows a cached runbook for changed files, and ignores a corrupt cache'
   write('7h', 'shop-one');
   expect(status('--json')).toMatch(/\b25200\b/u);
   write('7h', 'shop-two');
-  expect(status()).toContain('shop-two');
+  expect(status('--json')).toContain('shop-two');
 });
 
 describe('the compile cache of an installation', () => {

@@ -86,9 +86,11 @@ function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Findi
   const unchecked = Prerequisite.options.find((one) => prerequisites[one].state === 'not-checked');
   const check = actionFor(system, 'check');
   if (unchecked === 'backups') {
-    const title = checks.some(({ kind }) => kind === 'backup') ? 'Test the backups of' : 'Add a backup check for';
+    const action = checks.some(({ kind }) => kind === 'backup')
+      ? actionFor(system, 'check', 'Test the backups of')
+      : actionFor(system, 'open', 'Add a backup check for');
     const brief = 'Its backups have no current result.';
-    return { ...untested(prerequisites.backups.summary, actionFor(system, 'check', title)), brief };
+    return { ...untested(prerequisites.backups.summary, action), brief };
   }
   const open = required.state === 'not-checked' ? required.summary : '';
   if (unchecked === undefined) return open === '' ? null : untested(open, check);

@@ -194,7 +194,7 @@ describe('a prerequisite', () => {
   it('is not OK because a backup exists, is covered, or has key shares', () => {
     const weak = [check('backup', { evidence: { level: 'intact' } }), check('s3-object'), check('escrow')];
     expect(new Set(states(weak))).toEqual(new Set(['not-checked']));
-    expect(judge(five().slice(1), [run(1)])).toMatchObject({ verdict: 'not-checked', fix: { action: 'check' } });
+    expect(judge(five().slice(1), [run(1)])).toMatchObject({ verdict: 'not-checked', fix: { action: 'open' } });
   });
 
   it('is not needed if a person says so, unless a check of it fails', () => {
