@@ -16,7 +16,7 @@ import { findInstallation, type Installation } from '../engine/base/tool/install
 import { credentialFilePath } from '../engine/audit-log/credentials/credential-file-format.ts';
 import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
-import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
+import { createTerminal, findNamedDataFolder, type ProcessContext, type Terminal } from './terminal.ts';
 import { parseTypedPath } from '../engine/base/files/typed-path.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 
@@ -113,9 +113,7 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
   const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile };
   const folders = [
-    // Include a folder set by BLACKSTART_DATA too, because the command may be pasted into a shell with a different
-    // environment.
-    ...(options.dataDir === undefined && !io.env['BLACKSTART_DATA'] ? [] : ['--data-dir', dataDir]),
+    ...(findNamedDataFolder(io, options.dataDir) === undefined ? [] : ['--data-dir', dataDir]),
     ...options.runbooks.flatMap((dir) => ['--runbooks', path(dir)]),
   ];
   const command = (args: readonly string[], launcher = installation.launcher): string =>

@@ -41,11 +41,16 @@ export interface Terminal {
   error(envelope: ErrorEnvelope): void;
 }
 
+/** A suggested command also names a folder from BLACKSTART_DATA, because it may be pasted into another shell. */
+export function findNamedDataFolder({ env }: ProcessContext, option: string | undefined): string | undefined {
+  return option ?? (env['BLACKSTART_DATA'] || undefined);
+}
+
 /** @param dataDir the value of `--data-dir` */
 export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
-  const namedFolder = dataDir ?? (io.env['BLACKSTART_DATA'] || undefined);
+  const namedFolder = findNamedDataFolder(io, dataDir);
   const format = (lines: readonly string[]): string =>
     rewriteCommandHints(withDataFolder(toPrintableLines(lines), namedFolder), io);
   return {
