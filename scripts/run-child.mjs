@@ -6,6 +6,16 @@ import { CLI } from './places.mjs';
 
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT'];
 
+/** The launchers in electron/cli/ pass the same flags. */
+export const HEAP_FLAGS = [
+  // Otherwise garbage collection takes a sixth of the startup time.
+  '--min-semi-space-size=16',
+  // Saves 64 MB in a large restore test.
+  '--max-semi-space-size=32',
+  // V8 keeps the heap tight while a program mostly waits. A slow stream then causes a full collection for every 20 MB.
+  '--heap-growing-percent=100',
+];
+
 /**
  * @param {string} program
  * @param {string[]} args
@@ -35,7 +45,7 @@ export function runChild(program, args, options = {}) {
 export function runCommandLine(args, cwd) {
   const { NODE_OPTIONS: _, ...env } = process.env;
   const node = findNode();
-  const nodeArgs = ['--no-warnings', CLI, ...args];
+  const nodeArgs = ['--no-warnings', ...HEAP_FLAGS, CLI, ...args];
   if (process.platform === 'win32') return runChild(node, nodeArgs, { cwd, env });
   if (cwd !== undefined) process.chdir(cwd);
   process.execve?.(node, [node, ...nodeArgs], env);

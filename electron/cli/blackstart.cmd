@@ -8,5 +8,5 @@ set "node=%root%\..\runtime\node.exe"
 if exist "%here%main.ts" set "program=%root%\scripts\blackstart.mjs"
 if not exist "%node%" set "node=node"
 set "NODE_OPTIONS="
-"%node%" --disable-warning=ExperimentalWarning --min-semi-space-size=16 --max-semi-space-size=32 "%program%" %*
+"%node%" --disable-warning=ExperimentalWarning --min-semi-space-size=16 --max-semi-space-size=32 --heap-growing-percent=100 "%program%" %*
 exit /b %ERRORLEVEL%

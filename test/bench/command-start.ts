@@ -6,13 +6,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CLI } from '../../scripts/places.mjs';
+import { HEAP_FLAGS } from '../../scripts/run-child.mjs';
 import { median, printGoal, writeRunbook } from '../support/bench-figures.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 
 const ROUNDS = 21;
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-bench-'));
-const NODE_FLAGS = ['--no-warnings', '--min-semi-space-size=16', '--max-semi-space-size=32'];
+const NODE_FLAGS = ['--no-warnings', ...HEAP_FLAGS];
 const LAUNCHER_ENV = { ...process.env, GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 const ours = (...words: string[]): string[] => [...NODE_FLAGS, CLI, ...words];
 

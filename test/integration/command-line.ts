@@ -3,15 +3,12 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ensureBuilt } from '../../scripts/build.mjs';
+import { HEAP_FLAGS } from '../../scripts/run-child.mjs';
 import { standInOption } from '../support/scrypt-modes.mjs';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
 export const BLACKSTART = join(ROOT, 'electron', 'cli', 'blackstart');
-const LAUNCHER_OPTIONS = [
-  '--disable-warning=ExperimentalWarning',
-  '--min-semi-space-size=16',
-  '--max-semi-space-size=32',
-];
+const LAUNCHER_OPTIONS = ['--disable-warning=ExperimentalWarning', ...HEAP_FLAGS];
 
 export interface CommandResult {
   status: number | null;

@@ -2,12 +2,12 @@
 /** Tests running the CLI from a checkout with `npm run -s blackstart -- ARGS`. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ensureBuilt } from '../../scripts/build.mjs';
-import { runChild } from '../../scripts/run-child.mjs';
+import { HEAP_FLAGS, runChild } from '../../scripts/run-child.mjs';
 import { ROOT } from '../../scripts/places.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-cwd-'));
@@ -55,4 +55,8 @@ describe('a program that the wrapper runs', () => {
     wrapper.kill('SIGTERM');
     expect(await once(wrapper, 'exit')).toEqual([7, null]);
   });
+});
+
+it.each(['blackstart', 'blackstart.cmd'])('the launcher %s has the same heap flags as that of npm', (name) => {
+  expect(readFileSync(join(ROOT, 'electron', 'cli', name), 'utf8')).toContain(HEAP_FLAGS.join(' '));
 });
