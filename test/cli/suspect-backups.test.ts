@@ -91,6 +91,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   expect(wiki).toMatchObject({ verdict: 'at-risk', suspicion, prerequisites: { backups: { state: 'warning' } } });
   expect(Math.abs((Date.now() - Date.parse(at('02:03'))) / 1000 - (wiki.lost_s ?? 0))).toBeLessThan(150);
   expect((await cli.run('status')).stdout).toMatch(/02:00.*first signs.*04:00.*Later backups of Wiki/u);
+  expect((await cli.run('status', 'shop')).stdout.match(/isolate the server/gu)).toHaveLength(1);
   expect((await cli.run('status', 'wiki')).stdout).toContain('the same host as Shop');
 
   expect((await cli.run('prove', 'nas/pages', '--json')).json()).toMatchObject({

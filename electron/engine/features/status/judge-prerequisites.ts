@@ -77,10 +77,11 @@ function withBackupTests({ system, backups, checks }: PrerequisiteFacts, ofCheck
     const { accept_id: id } = ransomware;
     const test = checks.find(({ evidence }) => evidence['comparison'] === id);
     const signs = factsOf(test?.evidence ?? {}).changes_text;
+    const evidence = signs === undefined ? IF_ATTACKED : `${signs} ${IF_ATTACKED}`;
     const alarm = create(problem, 'ransomware', {
       ...(id !== null && { id, can_accept: true }),
-      ...(signs !== undefined && { evidence: signs }),
-      brief: [problem.summary, signs ?? [], IF_ATTACKED].flat().join(' '),
+      evidence,
+      brief: `${problem.summary} ${evidence}`,
       action: actionFor(system, 'open', 'Investigate the changes in'),
     });
     return [alarm, ...others];
