@@ -1,3 +1,4 @@
+// @integration
 /** Tests the post-run commands and their exit codes: debrief, action items and audit log replication. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';

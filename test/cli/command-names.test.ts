@@ -1,3 +1,4 @@
+// @integration
 /** The names of commands: help pages, former names and suggestions. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

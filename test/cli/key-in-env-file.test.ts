@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Tests application keys that are stored among other variables in a `.env` file. */
 import { execFileSync } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';

@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /**
  * Tests that each verified backup is compared with the previous one by `prove`, by a runbook check and by the nightly
  * run.

@@ -1,3 +1,4 @@
+// @integration
 import { execFileSync } from 'node:child_process';
 import { afterAll, expect, it } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';

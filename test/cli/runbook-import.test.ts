@@ -1,3 +1,4 @@
+// @integration
 /** Tests `runbook new` and `runbook import`, and running the drafts they create. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';

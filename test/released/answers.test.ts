@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests answers files written for a release's runbooks: every step they refer to must still exist, and no new input may
  * be required.

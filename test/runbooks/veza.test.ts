@@ -1,4 +1,5 @@
 // @needs jq
+// @integration
 /** Tests aspects of Veza's runbooks that the lab cannot cover with its single cluster and password. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @needs zip
+// @integration
 /** The backups imitate each tool's file names and first bytes. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** A backup check must not pass if a restore step would find nothing to restore. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';

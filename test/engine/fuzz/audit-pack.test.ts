@@ -1,3 +1,4 @@
+// @integration
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

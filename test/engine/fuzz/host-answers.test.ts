@@ -1,3 +1,4 @@
+// @integration
 /** Mutates a server's answers to the readers that parse while they ask. */
 import { it } from 'vitest';
 import { TlsSurvey } from '../../../electron/contract/add-system.ts';

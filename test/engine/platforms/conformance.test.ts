@@ -1,3 +1,4 @@
+// @integration
 /** Holds every registered platform to the rules in `platforms/platform.ts`. Nothing connects to a site. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

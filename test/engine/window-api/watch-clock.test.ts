@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Tests that the window's views follow the wall clock, which jumps when the laptop resumes from sleep. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { EngineEvent } from '../../../electron/contract/methods.ts';

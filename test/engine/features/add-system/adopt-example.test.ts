@@ -1,3 +1,4 @@
+// @integration
 /** Adopts Kravn and Ampora from the objects that their lab deployments had on a real cluster. */
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';

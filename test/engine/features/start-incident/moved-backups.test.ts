@@ -1,3 +1,4 @@
+// @integration
 /** Tests recoveries whose backups are no longer at the location in the system file. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

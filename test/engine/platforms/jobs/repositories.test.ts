@@ -1,3 +1,4 @@
+// @integration
 /** Reads backup jobs with the real read script, in a folder of this machine. No repository is contacted. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 import { describe, expect, it } from 'vitest';
 import { judgePasswords } from '../../../../../electron/engine/snapshots/checks/data/judge-passwords.ts';
 import { findUncovered } from '../../../../../electron/engine/snapshots/checks/judge-coverage.ts';

@@ -1,3 +1,4 @@
+// @integration
 import { describe, expect, it } from 'vitest';
 import { needsOf } from '../../../../../electron/contract/links.ts';
 import { withDumpedDatabases } from '../../../../../electron/engine/features/add-system/dumped-databases.ts';
