@@ -43,7 +43,7 @@ beforeAll(async () => {
     await store.client.send(
       new PutObjectCommand({ Bucket: 'pitr', Key: relative(history.home, path), Body: readFileSync(path) }),
     );
-}, 300_000);
+});
 afterAll(() => history.remove());
 
 function laptop(): CommandFolder {
@@ -82,7 +82,7 @@ function runPrinted(commands: readonly string[], target: string): string {
   }
 }
 
-describe.each(Object.entries(SOURCES))('%s', { timeout: 180_000 }, (name, source) => {
+describe.each(Object.entries(SOURCES))('%s', (name, source) => {
   it('is recovered on the timeline that production was on, from a base backup on that timeline', async () => {
     const cli = laptop();
     const { first, second, newTimeline } = history.times;
@@ -137,7 +137,7 @@ describe.each(Object.entries(SOURCES))('%s', { timeout: 180_000 }, (name, source
   );
 });
 
-it('fails instead of passing off older data if the WAL before the time is corrupt', { timeout: 60_000 }, async () => {
+it('fails instead of passing off older data if the WAL before the time is corrupt', async () => {
   history.run('cp', '-r', 'wal', 'corrupt-wal');
   const segment = at(`corrupt-wal/${history.middleSegment}`);
   writeFileSync(segment, readFileSync(segment).fill(0xff, 60, 70));
@@ -145,7 +145,7 @@ it('fails instead of passing off older data if the WAL before the time is corrup
   expect(proof).toMatchObject({ outcome: 'fail', summary: expect.stringContaining('ended before the target time') });
 });
 
-describe('in a bucket with a private CA', { timeout: 180_000 }, () => {
+describe('in a bucket with a private CA', () => {
   it('asks for the CA, and prints pgBackRest commands that read the bucket', async () => {
     const cli = laptop();
     const { message } = errorOf(await cli.run('prove', 's3://pitr/repo', '--endpoint', store.tlsEndpoint, '--json'));
@@ -239,7 +239,7 @@ it('recovers pgBackRest from a kit that copied it from a folder and a bucket', a
   }
 });
 
-describe('a saved system', { timeout: 240_000 }, () => {
+describe('a saved system', () => {
   it('keeps its CA, measures the RPO from the archive, and is not ready once archiving stops', async () => {
     const cli = laptop();
     const options = [...KEY, ...storeOptions()];
