@@ -1,13 +1,12 @@
-// Lists the test files with their suite and with what their first lines declare.
+// Lists the test files with their suite, the tier in their name, and the needs in their first line.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './places.mjs';
 import { NEEDS } from './test-needs.mjs';
 
 /**
- * @typedef {'fast' | 'integration' | 'long'} Cost
- * @typedef {{needs: string[], cost: Cost, variantOf: string | null}} Declarations
- * @typedef {Declarations & {path: string, suite: string, isPortable: boolean}} TestFile
+ * @typedef {'fast' | 'gate' | 'slow'} Tier
+ * @typedef {{path: string, suite: string, tier: Tier, needs: string[], isPortable: boolean}} TestFile
  */
 
 /** Suites with their own folder under `test/`, and what all their files need. */
@@ -29,27 +28,20 @@ export const PORTABLE = [
   'engine/features/nightly',
 ];
 
-/** The only reasons to keep a file out of CI. */
-const LONG_REASON = /^ (?:versions|soak|variant of (?<original>\S+))$/;
+const TIER_SUFFIX = /\.(gate|slow)(?=\.test\.tsx?$)/;
 
 /**
- * Reads the `// @needs NAME, …`, `// @integration` and `// @long REASON` lines of a test file. Throws if one is invalid.
+ * Reads the `// @needs NAME, …` lines of a test file. Throws if a name is unknown.
  * @param {string} text
  * @param {string} path
- * @returns {Declarations}
+ * @returns {string[]}
  */
-export function readDeclarations(text, path) {
+export function readNeeds(text, path) {
   const needs = [...text.matchAll(/^\/\/ @needs (.*)$/gm)].flatMap(([, names]) => names.trim().split(/[,\s]+/));
   const unknown = needs.find((name) => !Object.hasOwn(NEEDS, name));
   if (unknown !== undefined)
     throw new Error(`${path} declares the unknown need "${unknown}". Add it to scripts/test-needs.mjs.`);
-  const long = /^\/\/ @long\b(.*)$/m.exec(text);
-  if (long === null)
-    return { needs, cost: /^\/\/ @integration$/m.test(text) ? 'integration' : 'fast', variantOf: null };
-  const reason = LONG_REASON.exec(long[1]);
-  if (reason === null)
-    throw new Error(`${path} needs a reason after @long: "versions", "soak", or "variant of" a file that CI runs.`);
-  return { needs, cost: 'long', variantOf: reason.groups?.original ?? null };
+  return needs;
 }
 
 function suiteOf(folder, needs) {
@@ -68,27 +60,26 @@ export function testFiles(root = ROOT) {
     .sort()
     .map((path) => {
       const folder = path.split('/')[1];
-      const { needs, cost, variantOf } = readDeclarations(readFileSync(join(root, path), 'utf8'), path);
+      const needs = readNeeds(readFileSync(join(root, path), 'utf8'), path);
       return {
         path,
         suite: suiteOf(folder, needs),
         needs: [...new Set([...(SUITE_NEEDS[folder] ?? []), ...needs])],
-        cost,
-        variantOf,
+        tier: TIER_SUFFIX.exec(path)?.[1] ?? 'fast',
         isPortable: PORTABLE.some((portable) => path.startsWith(`test/${portable}/`)),
       };
     });
 }
 
 /**
- * Returns the files whose path contains `word`. The install tests only run as a stage.
+ * Returns the files whose path contains `word`, with or without its tier. The install tests only run as a stage.
  * @param {string} word
  * @param {TestFile[]} files
  */
 export function filesOfArea(word, files) {
-  return files.filter(
-    ({ path, suite }) => suite !== 'install' && path.slice('test/'.length).includes(word.toLowerCase()),
-  );
+  const hasWord = (path) => path.slice('test/'.length).includes(word.toLowerCase());
+  const candidates = files.filter(({ suite }) => suite !== 'install');
+  return candidates.filter(({ path }) => hasWord(path) || hasWord(path.replace(TIER_SUFFIX, '')));
 }
 
 /**

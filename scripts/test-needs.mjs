@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 
 /**
  * @typedef {{programs: string[], packages: string[], isCommon: boolean, isMet?: () => boolean}} Need
- * `npm test` runs a file only if all its needs are common and met. `packages` are Debian packages.
+ * A fast test may only have common needs. `packages` are Debian packages.
  */
 
 const need = (programs, packages = programs) => ({

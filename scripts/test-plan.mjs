@@ -1,33 +1,28 @@
-// Decides which test files a run includes, and describes the ones that it leaves out.
-import { NEEDS } from './test-needs.mjs';
+// Divides the test files into shards, and describes the ones that a run leaves out.
 
 /**
  * @typedef {import('./test-files.mjs').TestFile} TestFile
  * @typedef {{met: ReadonlySet<string>, isLinux: boolean}} Machine
+ * @typedef {{number: number, count: number}} Shard
  */
-
-/** The only window test that `npm test` runs. */
-export const DEMO = 'test/e2e/demo.test.ts';
-
-/** @param {TestFile} file */
-export const isInFullRun = ({ suite, cost }) => cost !== 'long' && ['unit', 'hosts', 'e2e', 'shipping'].includes(suite);
-
-/** @param {TestFile} file */
-export const needsOnlyCommonTools = ({ needs }) => needs.every((name) => NEEDS[name].isCommon);
-
-/** @param {TestFile} file */
-export const isBasic = (file) => file.path === DEMO || (file.cost === 'fast' && needsOnlyCommonTools(file));
 
 /**
- * Returns one share of the files, for parallel jobs. Neighbours cost about the same, so they go to different shares.
- * @param {TestFile[]} files
- * @param {string} shard Such as `2/4`.
- * @returns {TestFile[] | null} Null if there is no such share.
+ * @param {string} text Such as `2/4`.
+ * @returns {Shard | null} Null if there is no such shard.
  */
-export function filesOfShard(files, shard) {
-  const [, number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
-  const exists = number >= 1 && number <= count;
-  return exists ? files.filter((_, index) => index % count === number - 1) : null;
+export function parseShard(text) {
+  const [, number, count] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  return number >= 1 && number <= count ? { number, count } : null;
+}
+
+/**
+ * Returns the files of one shard. The suite and the tier tell most about a file's time, so each is dealt out evenly.
+ * @param {TestFile[]} files
+ * @param {Shard} shard
+ */
+export function filesOfShard(files, { number, count }) {
+  const byKind = files.toSorted((a, b) => a.suite.localeCompare(b.suite) || a.tier.localeCompare(b.tier));
+  return byKind.filter((_, index) => index % count === number - 1);
 }
 
 /**
@@ -62,14 +57,9 @@ export function describeUnmet(selected, machine) {
 }
 
 /**
- * Describes the files that were not selected, by the command that runs them.
+ * Describes the files that were not selected.
  * @param {TestFile[]} others
  */
 export function describeOthers(others) {
-  const full = others.filter(isInFullRun);
-  const long = others.filter(({ cost }) => cost === 'long');
-  return [
-    ...(full.length > 0 ? [`${countFiles(full)} for npm run test:all`] : []),
-    ...(long.length > 0 ? [`${countFiles(long)} for npm run test:long`] : []),
-  ];
+  return others.length > 0 ? [`${countFiles(others)} for npm run test:all`] : [];
 }

@@ -39,8 +39,8 @@ async function runTool([file, ...args], { log, isUrgent = false, stalledAfter })
   return status === 0;
 }
 
-/** Runs a check or suite, and prints its outcome and time. */
-async function announced(name, work) {
+/** Runs a check, suite or shard, and prints its outcome and time. */
+export async function announced(name, work) {
   say(`${name} …`);
   const start = Date.now();
   const counts = await work();

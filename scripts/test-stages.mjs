@@ -1,50 +1,43 @@
 // The stages of `npm test -- STAGE`: which checks and test files each one runs, and what it installs.
-import { testFiles } from './test-files.mjs';
-import { packagesFor } from './test-needs.mjs';
-import { isBasic, isInFullRun, needsOnlyCommonTools, unmetNeeds } from './test-plan.mjs';
+import { NEEDS, packagesFor } from './test-needs.mjs';
 import { CHECKS } from './test-runners.mjs';
-import { isRotated, readCommit, selectForCommit } from './test-selection.mjs';
 
 export const ALL_CHECKS = Object.keys(CHECKS);
-const inSuite = (name) => (file) => file.suite === name && file.cost !== 'long';
-const isBasicUnit = (file) => file.suite === 'unit' && isBasic(file);
-const isPortable = (file) => file.isPortable && isInFullRun(file) && needsOnlyCommonTools(file);
-/** True if plain `npm test` runs the file on this machine. */
-const runsByDefault = (file, machine) => isBasic(file) && unmetNeeds(file, machine).length === 0;
-const isInRest = (file, machine) => isInFullRun(file) && !runsByDefault(file, machine);
 
-let selectedForCommit;
+const inSuite = (name) => (file) => file.suite === name;
+const inTier = (name) => (file) => file.tier === name;
+const isFastUnit = (file) => file.suite === 'unit' && file.tier === 'fast';
+const isPortable = (file) => file.isPortable && file.needs.every((name) => NEEDS[name].isCommon);
 
-function runsForCommit(file, machine) {
-  if (!isRotated(file)) return isInRest(file, machine);
-  selectedForCommit ??= selectForCommit(testFiles(), readCommit());
-  return selectedForCommit.some(({ path }) => path === file.path);
-}
+const EVERY_PACKAGE = [...packagesFor(), 'rpm'];
 
 /**
  * @typedef {object} Stage
  * @property {string[]} [checks]
- * @property {(file: import('./test-files.mjs').TestFile, machine: import('./test-plan.mjs').Machine) => boolean} [selects]
+ * @property {(file: import('./test-files.mjs').TestFile) => boolean} [selects]
  * @property {string[]} [packages] Only a stage with packages installs anything outside the checkout.
+ * @property {number} [shards] Without `--shard`, the stage runs as this many shards, one after another.
  * @property {boolean} [namesOthers] The summary counts the files that the stage does not select.
  * @property {boolean} [mayLeaveOut] Without this, an unmet need is a failure in CI.
  * @property {boolean} [isBrief] Only failures and the summary are printed.
  */
 
+/** @type {Stage} */
+const GATE = { selects: inTier('gate'), packages: packagesFor() };
+
 /** @type {Record<string, Stage>} */
 export const STAGES = {
-  basic: { checks: ALL_CHECKS, selects: isBasic, namesOthers: true, mayLeaveOut: true, isBrief: true },
-  all: { checks: ALL_CHECKS, selects: isInFullRun, packages: packagesFor(), namesOthers: true },
-  /** What `all` adds to `basic`. */
-  rest: { selects: isInRest, packages: packagesFor() },
-  /** What `.ci/run` adds to `basic`: the integration tests, the journeys, and the files that this commit selects. */
-  commit: { selects: runsForCommit, packages: packagesFor() },
-  quick: { checks: ['types'], selects: isBasicUnit, namesOthers: true, mayLeaveOut: true, isBrief: true },
-  portable: { checks: ['types'], selects: isPortable, mayLeaveOut: true },
-  /** The `@long` files, at the normal size. */
-  slow: { selects: (file) => file.cost === 'long', packages: packagesFor() },
+  basic: { selects: inTier('fast'), namesOthers: true, mayLeaveOut: true, isBrief: true },
+  gate: GATE,
+  slow: { selects: inTier('slow'), packages: EVERY_PACKAGE },
+  all: { checks: ALL_CHECKS, selects: () => true, packages: EVERY_PACKAGE, shards: 16 },
   /** Every unit, host and window test, with thousands of kills and power failures instead of dozens. Takes hours. */
   long: { selects: (file) => ['unit', 'hosts', 'e2e'].includes(file.suite), packages: packagesFor() },
+
+  commit: GATE,
+  rest: { selects: (file) => file.tier !== 'fast', packages: EVERY_PACKAGE },
+  quick: { checks: ['types'], selects: isFastUnit, namesOthers: true, mayLeaveOut: true, isBrief: true },
+  portable: { checks: ['types'], selects: isPortable, mayLeaveOut: true },
   ...Object.fromEntries(ALL_CHECKS.map((name) => [name, { checks: [name] }])),
   unit: { selects: inSuite('unit') },
   e2e: { selects: inSuite('e2e') },

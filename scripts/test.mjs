@@ -3,17 +3,14 @@
 import { spawnSync } from 'node:child_process';
 import { ensureBuilt } from './build.mjs';
 import { closingLines, sum, withLeftOut } from './counts.mjs';
-import { isRecordingCosts, takeReadings } from './cpu-meter.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { say, stop } from './places.mjs';
 import { ensureSystemPackages } from './system-packages.mjs';
-import { saveCosts } from './test-costs.mjs';
 import { areaNames, filesOfArea, testFiles } from './test-files.mjs';
 import { BASE_TOOLS, metNeeds, missingPrograms } from './test-needs.mjs';
-import { describeOthers, describeUnmet, filesOfShard, unmetNeeds } from './test-plan.mjs';
-import { CHECKS, runSuite, SUITES } from './test-runners.mjs';
-import { isRotated } from './test-selection.mjs';
+import { describeOthers, describeUnmet, filesOfShard, parseShard, unmetNeeds } from './test-plan.mjs';
+import { announced, CHECKS, runSuite, SUITES } from './test-runners.mjs';
 import { ALL_CHECKS, STAGES } from './test-stages.mjs';
 
 const FILES = testFiles();
@@ -43,17 +40,17 @@ async function findElectronProblem() {
   }
 }
 
-async function inspectMachine(stages) {
+async function inspectMachine(selected) {
   const machine = { met: metNeeds(), isLinux: process.platform === 'linux' };
   const missing = machine.isLinux ? missingPrograms(BASE_TOOLS) : [];
   if (missing.length > 0) stop(`the tests need these common tools, which were not found: ${missing.join(', ')}`);
-  const withoutWindow = { ...machine, met: new Set([...machine.met].filter((name) => name !== 'window')) };
-  const wantsWindow = FILES.some(
-    (file) => file.needs.includes('window') && stages.some(({ selects }) => selects?.(file, withoutWindow)),
-  );
+  const wantsWindow = selected.some(({ needs }) => needs.includes('window'));
   const problem = wantsWindow && machine.met.has('window') ? await findElectronProblem() : null;
-  if (problem !== null) say(problem);
-  return problem === null ? machine : withoutWindow;
+  if (problem !== null) {
+    say(problem);
+    machine.met.delete('window');
+  }
+  return machine;
 }
 
 async function runInTurn(jobs) {
@@ -75,26 +72,41 @@ async function run(checks, files, options) {
   return sum(await Promise.all(lanes.map(runInTurn)));
 }
 
+/** Returns the shard that the arguments name, or else all shards of the stages. */
+function shardsOf(args, stages) {
+  const text = args.find((arg) => arg.startsWith(SHARD_FLAG))?.slice(SHARD_FLAG.length);
+  if (text !== undefined)
+    return [parseShard(text) ?? stop(`invalid shard: ${text}. For the second of four, use --shard=2/4`)];
+  const count = Math.max(...stages.map(({ shards = 1 }) => shards));
+  return Array.from({ length: count }, (_, index) => ({ number: index + 1, count }));
+}
+
+const isSelected = (file, stages) => stages.some(({ selects }) => selects?.(file));
+
+/** The checks cannot be divided, so they belong to the first shard. */
+function runShard(shard, stages, machine) {
+  const checks = ALL_CHECKS.filter((name) => stages.some((stage) => stage.checks?.includes(name)));
+  const selected = filesOfShard(FILES, shard).filter((file) => isSelected(file, stages));
+  const files = selected.filter((file) => unmetNeeds(file, machine).length === 0);
+  const options = { isBrief: stages.every(({ isBrief }) => isBrief) };
+  const work = () => run(shard.number === 1 ? checks : [], files, options);
+  return shard.count === 1 ? work() : announced(`shard ${shard.number}/${shard.count}`, work);
+}
+
 const args = process.argv.slice(2);
-const shard = args.find((arg) => arg.startsWith(SHARD_FLAG))?.slice(SHARD_FLAG.length) ?? '1/1';
-const share = filesOfShard(FILES, shard) ?? stop(`invalid shard: ${shard}. For the second of four, use --shard=2/4`);
 const named = args.filter((arg) => !arg.startsWith(SHARD_FLAG));
 const words = named.length > 0 ? named : ['basic'];
 const stages = words.map(stageOf);
+const shards = shardsOf(args, stages);
 if (words.includes('long')) process.env.BLACKSTART_LONG_TESTS = '1';
 await ensureInstalled();
 const packages = stages.flatMap((stage) => stage.packages ?? []);
 if (packages.length > 0) ensureSystemPackages([...new Set(packages)]);
 
-const machine = await inspectMachine(stages);
-const selected = share.filter((file) => stages.some(({ selects }) => selects?.(file, machine)));
-if (words.includes('commit')) for (const { path } of selected.filter(isRotated)) say(`this commit selects ${path}`);
-const counts = await run(
-  ALL_CHECKS.filter((name) => stages.some(({ checks }) => checks?.includes(name))),
-  selected.filter((file) => unmetNeeds(file, machine).length === 0),
-  { isBrief: stages.every(({ isBrief }) => isBrief) },
-);
-if (isRecordingCosts) saveCosts(FILES, takeReadings());
+const share = shards.flatMap((shard) => filesOfShard(FILES, shard));
+const selected = share.filter((file) => isSelected(file, stages));
+const machine = await inspectMachine(selected);
+const counts = await runInTurn(shards.map((shard) => () => runShard(shard, stages, machine)));
 const closed = withLeftOut(counts, {
   unmet: describeUnmet(selected, machine),
   others: stages.some(({ namesOthers }) => namesOthers)

@@ -2,7 +2,6 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { testFiles } from '../scripts/test-files.mjs';
 import { bundledPrograms } from './support/bundled-programs.ts';
-import { CostliestFirst } from './support/costliest-first.ts';
 
 /**
  * Enables huge pages in the workers. This halves the run time of scrypt, which these tests use for every passphrase.
@@ -19,7 +18,6 @@ export default defineConfig({
     isolate: false,
     fsModuleCache: true, // Otherwise every suite and every run transforms the same sources again.
     fsModuleCachePath: '.cache/vitest',
-    sequence: { sequencer: CostliestFirst },
     setupFiles: ['test/support/each-file.ts'],
     // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.
     expect: { poll: { timeout: 60_000 } },

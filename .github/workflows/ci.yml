@@ -17,7 +17,7 @@ defaults:
 
 jobs:
   test:
-    name: npm test, without root
+    name: Fast tests and linters, without root
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -26,13 +26,14 @@ jobs:
         with:
           packages: all
       - run: npm test
+      - run: npm run lint
 
-  integration:
-    name: Servers, hosts and windows (${{ matrix.shard }})
+  all:
+    name: Every test file (${{ matrix.shard }})
     strategy:
       fail-fast: false
       matrix:
-        shard: [1/4, 2/4, 3/4, 4/4]
+        shard: [1/16, 2/16, 3/16, 4/16, 5/16, 6/16, 7/16, 8/16, 9/16, 10/16, 11/16, 12/16, 13/16, 14/16, 15/16, 16/16]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -40,7 +41,7 @@ jobs:
       - uses: ./.github/prepare
         with:
           packages: all
-      - run: sudo --preserve-env env "PATH=$PATH" npm test -- rest --shard=${{ matrix.shard }}
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:all -- --shard=${{ matrix.shard }}
         env:
           BLACKSTART_PICTURES: 1
       - uses: actions/upload-artifact@v4
@@ -92,26 +93,6 @@ jobs:
       - uses: ./.github/prepare
       - run: npm run test:shipping
 
-  install:
-    name: Every way to install, in clean Debian roots
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v5
-      - uses: ./.github/prepare
-      - run: sudo --preserve-env env "PATH=$PATH" npm run test:install
-
-  platforms:
-    name: Wine, arm64, Wayland, containers and schedulers
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v5
-      - uses: ./.github/prepare
-        with:
-          packages: all
-      - run: sudo --preserve-env env "PATH=$PATH" npm run test:platforms
-
   package:
     name: Build and start the packages
     if: github.ref_type == 'tag'
@@ -147,7 +128,7 @@ jobs:
 
   release:
     name: Attach the packages to the tag
-    needs: [test, integration, long, portable, shipping, install, platforms, package]
+    needs: [test, all, long, portable, shipping, package]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

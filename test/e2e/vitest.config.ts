@@ -1,7 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { bundledPrograms } from '../support/bundled-programs.ts';
-import { CostliestFirst } from '../support/costliest-first.ts';
 
 export default defineConfig({
   root: fileURLToPath(new URL('../..', import.meta.url)),
@@ -13,7 +12,6 @@ export default defineConfig({
     isolate: false,
     fsModuleCache: true, // Otherwise every suite and every run transforms the same sources again.
     fsModuleCachePath: '.cache/vitest',
-    sequence: { sequencer: CostliestFirst },
     // These limits only end a test that hangs. A busy machine must not reach them.
     expect: { poll: { timeout: 60_000 } },
     testTimeout: 300_000,

@@ -1,5 +1,5 @@
 /**
- * Records a release's interface and stored data, which `released.test.ts` checks later versions against. Run it with
+ * Records a release's interface and stored data, which `released.gate.test.ts` checks later versions against. Run it with
  * the release's own code: copy this folder into a checkout of that commit and run `node test/released/record-release.ts
  * FOLDER`. Never re-record a release.
  */

@@ -6,40 +6,44 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { testFiles } from '../../scripts/test-files.mjs';
-import { NEEDS } from '../../scripts/test-needs.mjs';
-import { filesOfShard, isInFullRun } from '../../scripts/test-plan.mjs';
-import { isRotated, JOURNEY_PATHS } from '../../scripts/test-selection.mjs';
+import { filesOfShard, parseShard } from '../../scripts/test-plan.mjs';
 import { STAGES } from '../../scripts/test-stages.mjs';
 
 const FILES = testFiles();
-const MACHINE = { met: new Set(Object.keys(NEEDS)), isLinux: true };
-const TEST_COMMAND = /npm (?:run )?test(?:(?: -- |:)(?<stage>\w+))?(?: --shard=(?<shard>\S+))?/gu;
+const TEST_COMMAND = /npm (?:run )?test(?:(?: -- |:)(?<stage>\w+))?(?:(?: --)? --shard=(?<shard>\S+))?/gu;
 
 /** Returns the test files that the npm commands of a shell script run. */
 function filesRunBy(script: string): string[] {
   const code = script.replaceAll(/^#.*/gmu, '');
   return [...code.matchAll(TEST_COMMAND)].flatMap(({ groups }) => {
     const stage = STAGES[groups?.['stage'] ?? 'basic'];
-    const share = filesOfShard(FILES, groups?.['shard'] ?? '1/1') ?? [];
-    return share.filter((file) => stage?.selects?.(file, MACHINE)).map(({ path }) => path);
+    const shard = parseShard(groups?.['shard'] ?? '1/1');
+    const share = shard === null ? [] : filesOfShard(FILES, shard);
+    return share.filter((file) => stage?.selects?.(file)).map(({ path }) => path);
   });
 }
 
 describe('.ci/run', () => {
   const paths = filesRunBy(readFileSync(join(ROOT, '.ci/run'), 'utf8'));
 
-  it.each(JOURNEY_PATHS)('runs the journey %s', (path) => expect(paths).toContain(path));
+  it.each([
+    ['a server', 'hosts/bare-server'],
+    ['containers', 'hosts/total-loss'],
+    ['a cluster', 'hosts/cluster-loss'],
+    ['the window', 'e2e/incident'],
+    ['key shares', 'cli/second-laptop'],
+    ['a tabletop exercise', 'e2e/tabletop'],
+  ])('has a journey for %s', (_, name) => expect(paths).toContain(`test/${name}.gate.test.ts`));
 
-  it('leaves out only rotated files, version matrices and soak tests', () => {
-    expect(FILES.filter((file) => isInFullRun(file) && !isRotated(file) && !paths.includes(file.path))).toEqual([]);
+  it('opens all released data that needs no host', () => {
+    const released = FILES.filter(({ path, suite }) => path.startsWith('test/released/') && suite !== 'hosts');
+    expect(paths).toEqual(expect.arrayContaining(released.map(({ path }) => path)));
   });
 
-  it('has the original of every variant', () => {
-    const originals = FILES.filter(isInFullRun).map(({ path }) => path);
-    expect(FILES.filter(({ variantOf }) => variantOf !== null && !originals.includes(variantOf))).toEqual([]);
+  it('runs every file but the slow ones', () => {
+    const expected = FILES.map(({ path }) => path).filter((path) => !path.includes('.slow.test.'));
+    expect(paths.toSorted()).toEqual(expected);
   });
-
-  it('runs no file twice', () => expect(new Set(paths).size).toBe(paths.length));
 });
 
 describe('the GitHub workflow', () => {
@@ -65,9 +69,10 @@ describe('the GitHub workflow', () => {
     return FILES.map(({ path }) => path).filter((path) => !run.has(path));
   }
 
-  it('runs every test file nightly', () => {
-    expect(on).toHaveProperty('schedule');
-    expect(filesMissedBy(Object.values(jobs).filter((job) => job.if?.includes("'schedule'") ?? true))).toEqual([]);
+  it('runs every test file on every push, in the shards of test:all', () => {
+    expect(on).toHaveProperty('push');
+    expect(filesMissedBy(Object.values(jobs).filter((job) => job.if === undefined))).toEqual([]);
+    expect(jobs['all']?.strategy?.matrix.shard?.length).toBe(STAGES['all']?.shards);
   });
 
   it('runs every test file before a release', () => {
@@ -88,4 +93,18 @@ describe('the GitHub workflow', () => {
   });
 });
 
-it.each(['0/4', '5/4', '2', 'a/b'])('%s is not a shard', (shard) => expect(filesOfShard(FILES, shard)).toBeNull());
+describe('shards', () => {
+  const shards = [1, 2, 3, 4, 5, 6, 7].map((number) => filesOfShard(FILES, { number, count: 7 }));
+
+  it('have every file once', () => {
+    const paths = shards.flat().map(({ path }) => path);
+    expect(paths.toSorted()).toEqual(FILES.map(({ path }) => path));
+  });
+
+  it.each(['hosts', 'e2e', 'platforms'])('share the %s suite evenly', (name) => {
+    const counts = shards.map((files) => files.filter(({ suite }) => suite === name).length);
+    expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
+  });
+
+  it.each(['0/4', '5/4', '2', 'a/b'])('do not include %s', (text) => expect(parseShard(text)).toBeNull());
+});

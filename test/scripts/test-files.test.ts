@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { areaNames, filesOfArea, PORTABLE, readDeclarations, testFiles } from '../../scripts/test-files.mjs';
+import { areaNames, filesOfArea, PORTABLE, readNeeds, testFiles } from '../../scripts/test-files.mjs';
 import { metNeeds, NEEDS } from '../../scripts/test-needs.mjs';
-import { DEMO, describeOthers, describeUnmet, isBasic, isInFullRun } from '../../scripts/test-plan.mjs';
+import { describeOthers, describeUnmet } from '../../scripts/test-plan.mjs';
 import { STAGES } from '../../scripts/test-stages.mjs';
 
 const FILES = testFiles();
@@ -15,10 +15,14 @@ const pathsOf = (files: readonly { path: string }[]): string[] => files.map(({ p
 describe('areas', () => {
   it('select every unit, command line and window test whose path contains the word', () => {
     const escrow = pathsOf(filesOfArea('escrow', FILES));
-    expect(escrow).toEqual(expect.arrayContaining(['test/cli/escrow.test.ts', 'test/e2e/escrow.test.ts']));
+    expect(escrow).toEqual(expect.arrayContaining(['test/cli/escrow.slow.test.ts', 'test/e2e/escrow.slow.test.ts']));
     expect(escrow.some((path) => path.startsWith('test/engine/keys/'))).toBe(true);
     expect(escrow.some((path) => path.startsWith('test/shipping/'))).toBe(false);
     expect(filesOfArea('no-such-thing', FILES)).toEqual([]);
+  });
+
+  it.each(['hosts/total-loss.test', 'hosts/total-loss.gate.test.ts'])('select one file as %s', (word) => {
+    expect(pathsOf(filesOfArea(word, FILES))).toEqual(['test/hosts/total-loss.gate.test.ts']);
   });
 
   it('are only suggested if they have tests', () => {
@@ -37,27 +41,12 @@ describe('areas', () => {
 
 describe('declarations', () => {
   it('are read from comment lines', () => {
-    expect(
-      readDeclarations('// @needs postgres, root\r\n// @long variant of test/b.test.ts\r\nimport x;', 'a.test.ts'),
-    ).toEqual({
-      needs: ['postgres', 'root'],
-      cost: 'long',
-      variantOf: 'test/b.test.ts',
-    });
-    expect(readDeclarations("const text = '// @needs postgres';", 'a.test.ts')).toEqual({
-      needs: [],
-      cost: 'fast',
-      variantOf: null,
-    });
-    expect(readDeclarations('// @integration\r\n', 'a.test.ts').cost).toBe('integration');
-  });
-
-  it.each(['// @long', '// @long because it is slow'])('reject %s', (line) => {
-    expect(() => readDeclarations(line, 'a.test.ts')).toThrow(/a\.test\.ts needs a reason/u);
+    expect(readNeeds('// @needs postgres, root\r\nimport x;', 'a.test.ts')).toEqual(['postgres', 'root']);
+    expect(readNeeds("const text = '// @needs postgres';", 'a.test.ts')).toEqual([]);
   });
 
   it('reject an unknown need, and name the file', () => {
-    expect(() => readDeclarations('// @needs postgress', 'a.test.ts')).toThrow(/a\.test\.ts .*"postgress"/u);
+    expect(() => readNeeds('// @needs postgress', 'a.test.ts')).toThrow(/a\.test\.ts .*"postgress"/u);
   });
 
   it('use every need that is defined', () => {
@@ -73,7 +62,7 @@ describe('declarations', () => {
 });
 
 describe('npm test', () => {
-  const basic = FILES.filter(isBasic);
+  const basic = FILES.filter(({ tier }) => tier === 'fast');
 
   it('includes backups, runs, escrow and the journal, even with no optional program installed', () => {
     const plain = pathsOf(basic.filter(({ needs }) => needs.length === 0));
@@ -91,17 +80,16 @@ describe('npm test', () => {
 
   it('includes the demo, and no other test that needs a window, a server or root', () => {
     const heavy = basic.filter(({ needs }) => needs.some((name) => NEEDS[name]?.isCommon !== true));
-    expect(pathsOf(heavy)).toEqual([DEMO]);
-    expect(basic.filter((file) => !isInFullRun(file))).toEqual([]);
+    expect(pathsOf(heavy)).toEqual(['test/e2e/demo.test.ts']);
   });
 
   it('has tests in every portable folder', () => {
-    const portable = FILES.filter((file) => STAGES['portable']?.selects?.(file, { met: new Set(), isLinux: false }));
+    const portable = FILES.filter((file) => STAGES['portable']?.selects?.(file));
     expect(PORTABLE.filter((folder) => !portable.some(({ path }) => path.startsWith(`test/${folder}/`)))).toEqual([]);
   });
 
   it('names what it leaves out', () => {
-    const file = { ...readDeclarations('', ''), path: 'test/a.test.ts', suite: 'unit', isPortable: true };
+    const file = { path: 'test/a.test.ts', suite: 'unit', tier: 'fast', isPortable: true } as const;
     const machine = { met: new Set(['jq']), isLinux: true };
     const selected = [
       { ...file, needs: ['jq'] },
@@ -111,11 +99,6 @@ describe('npm test', () => {
     expect(describeUnmet(selected.slice(0, 1), machine)).toBeNull();
     expect(describeUnmet(selected, machine)).toBe('2 files, because this machine lacks restic (2), age (1)');
     expect(describeUnmet(selected.slice(2), { ...machine, isLinux: false })).toContain('lacks Linux (1), restic (1)');
-    expect(
-      describeOthers([
-        { ...file, needs: ['postgres', 'jq'] },
-        { ...file, cost: 'long' },
-      ]),
-    ).toEqual(['1 file for npm run test:all', '1 file for npm run test:long']);
+    expect(describeOthers(selected)).toEqual(['3 files for npm run test:all']);
   });
 });

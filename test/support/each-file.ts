@@ -1,14 +1,11 @@
 /** Runs before each test file. Files in the same worker share a process, so the engine is only loaded once. */
 import { afterAll, afterEach, expect, vi } from 'vitest';
-import { isRecordingCosts, startMeter } from '../../scripts/cpu-meter.mjs';
 import { noteFileStart } from '../../scripts/stalled.mjs';
 import { takeFaultsOfErrors } from './engine-errors.ts';
 import './property-seed.ts';
 import './scrypt.ts';
 
 noteFileStart();
-const { testPath } = expect.getState();
-if (isRecordingCosts && testPath !== undefined) afterAll(startMeter(testPath));
 const environment = { ...process.env };
 
 // Vitest compares buffers element by element, which takes a second for each megabyte.

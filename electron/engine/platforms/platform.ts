@@ -1,6 +1,6 @@
 /**
  * The interface that every platform implements. Code outside a platform's folders asks `platformOf` or `modelOf`, and
- * does not test which platform it has. `test/engine/platforms/conformance.test.ts` holds each one to these rules.
+ * does not test which platform it has. `test/engine/platforms/conformance.gate.test.ts` holds each one to these rules.
  *
  * A method only receives the settings and deployments of its own platform. Their names are untrusted text.
  */

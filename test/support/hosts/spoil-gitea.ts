@@ -84,7 +84,7 @@ const SPOILERS: Record<string, Spoiler> = {
   },
 };
 
-/** In CI, the tests in `test/engine/baselines/` find these losses in real folders and databases, without a host. */
+/** By default, the tests in `test/engine/baselines/` find these losses in real folders and databases, without a host. */
 const ONLY_IN_LONG_RUN = ['owner', 'setting', 'database'];
 
 /** Gives production settings that a rebuild can lose. */

@@ -1,4 +1,4 @@
-/** The parts of rootless Docker support that need no daemon. test/hosts/rootless-docker.test.ts has a real one. */
+/** The parts of rootless Docker support that need no daemon. test/hosts/rootless-docker.slow.test.ts has a real one. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

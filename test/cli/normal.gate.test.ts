@@ -1,0 +1,211 @@
+/** Works through "Return to normal" for a system whose server is this machine. The host tests release over SSH. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { z } from 'zod';
+import { EXIT } from '../../electron/contract/exit-codes.ts';
+import { isOpenDifference } from '../../electron/contract/production-comparison.ts';
+import { ReturnToNormal } from '../../electron/contract/return-to-normal.ts';
+import { RunDocument } from '../../electron/contract/run.ts';
+import type { Journal } from '../../electron/engine/audit-log/journal/journal.ts';
+import { recordDecision } from '../../electron/engine/findings/acceptances.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { recordNewSite, recordSiteEvent } from '../../electron/engine/recovery/incident/new-sites.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { ROWS } from '../support/sample-comparison.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { judgeIncident } from '../../electron/contract/incident-outcome.ts';
+import { readIncidentSummary } from '../../electron/engine/reports/run-report/read-incident.ts';
+import { testReboot } from '../../electron/engine/features/return-to-normal/test-reboot.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const cli = commandFolder({ PASSPHRASE: 'the notes are back by noon' });
+const at = (name: string): string => join(cli.folder, name);
+const row = isOpenDifference(ROWS.folder) ? ROWS.folder : expect.fail('not a difference');
+const site = { rebuild: '', incident: '', system: 'notes', address: 'this laptop', has_backups: true };
+const SECRET = 'a-password-from-the-env-file';
+let summary = '';
+
+async function record(write: (journal: Journal, folder: DataFolder) => unknown): Promise<void> {
+  const folder = openDataFolder({
+    dataDir: cli.data,
+    runbookDirs: [],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: process.env,
+  });
+  await write(folder.journal, folder);
+  await folder.close();
+}
+
+async function states(): Promise<Record<string, string>> {
+  const { normal } = z.object({ normal: ReturnToNormal }).parse((await cli.run('normal', '--json')).json());
+  return Object.fromEntries(normal.items.map(({ id, state }) => [id, state]));
+}
+
+const recordRefresh = (outcome: string): Promise<void> =>
+  record((journal) => {
+    const data = { system: 'notes', outcome, error: null };
+    journal.append({ type: 'snapshot.refreshed', run: null, actor: 'unattended', data });
+  });
+
+function backUp(name: string, time: Date): void {
+  utimesSync(cli.write('note.txt', 'Buy milk'), time, time);
+  execFileSync('tar', ['-cf', at(name), '-C', cli.folder, 'note.txt']);
+  utimesSync(at(name), time, time);
+}
+
+beforeAll(async () => {
+  backUp('files-1.tar', new Date(Date.now() - 3_600_000));
+  mkdirSync(at('live'));
+  const fields = {
+    system: 'notes',
+    backups: { files: { at: at('files-*.tar') } },
+    places: { server: 'laptop', live: { folder: at('live') } },
+    snapshot: { compose: 'notes', on: 'server' },
+  };
+  const steps = [
+    { id: 'restore', kind: 'restore', backup: 'files', on: 'live' },
+    { id: 'ping', kind: 'run', run: ['false'], budget: '1m' },
+    { id: 'back', kind: 'run', run: ['true'], budget: '1m', restores_service: true },
+  ];
+  writeSystem(at('books'), fields, { notes: runbookText('notes', steps, { system: 'notes' }) });
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+  const answers = cli.write('answers.yaml', 'failures: { ping: [{ do: override, by: Kim, reason: ICMP is blocked }] }');
+  const anyway = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test', '--answers', answers];
+  const start = ['--incident-start', 'now', '--operator', 'Kim', '--runbooks', at('books')];
+  const said = await cli.run('recover', 'notes', ...start, ...anyway, '--json');
+  expect(said.status, said.stderr).toBe(0);
+  const { run } = z.object({ run: RunDocument }).parse(said.json());
+  Object.assign(site, { rebuild: run.id, incident: run.incident?.id });
+  const paused = [
+    { name: 'backup', release: `echo backup >>${at('log')}`, backup: { destination: '/mnt/nas/restic' } },
+    {
+      name: 'mailer',
+      release: `cat ${cli.write('.env', SECRET)} >&2; printf '\\nblackstart: The %s is new.\\n' spool >&2; cd ${at('spool')} && echo mailer >>../log`,
+    },
+  ];
+  const comparison = { differences: [{ id: row.difference.id, item: row.item }], is_complete: true };
+  await record((journal) => recordNewSite(journal, site, { dns: [], paused, comparison }));
+  summary = (await cli.run('incident', 'show')).stdout;
+}, 60_000);
+afterAll(() => cli.remove());
+
+it('ends a closed incident with the reasons of its override, and with the list', async () => {
+  expect(summary).toMatch(/closed.*with warnings.*Failure: .*code 1.*ICMP is blocked.*0 of 5 done/su);
+  expect((await cli.run('status')).stdout).toContain('Return to normal: 0 of 5 done');
+  await cli.run('incident', 'report', '-o', 'report.html');
+  expect(readFileSync(at('report.html'), 'utf8')).toMatch(/ICMP is blocked.*Release 2 paused jobs/su);
+});
+
+it('says where a backup job writes, and releases nothing without consent or with a wrong name', async () => {
+  const { status, stderr } = await cli.run('normal', 'release', '--all');
+  expect(status).toBe(EXIT.waiting);
+  expect(stderr).toContain('It writes to /mnt/nas/restic, and may prune');
+  for (const wrong of ['notes/other', 'refresh'])
+    expect((await cli.run('normal', 'release', 'notes/backup', wrong, '--yes')).status).not.toBe(0);
+  expect(existsSync(at('log'))).toBe(false);
+});
+
+it('counts only a stored refresh of the new site, and a release only with its result', async () => {
+  const { rebuild } = site;
+  await recordRefresh('stored');
+  const moved = { rebuild, cutover_at: null, needs_key: false };
+  await record((journal) => recordSiteEvent(journal, { type: 'normal.moved', data: moved }));
+  await recordRefresh('drifted');
+  expect(await states()).toMatchObject({ refresh: 'open' });
+  await recordRefresh('stored');
+  expect(await states()).toMatchObject({ refresh: 'done' });
+  const intent = { rebuild, item: 'notes/backup' };
+  await record((journal) => recordSiteEvent(journal, { type: 'normal.releasing', data: intent }));
+  expect(await states()).toMatchObject({ refresh: 'open', 'notes/backup': 'failed' });
+});
+
+it('continues after a failed release, keeps its output secret, and repeats only that one', async () => {
+  const { status, stdout, stderr } = await cli.run('normal', 'release', '--all', '--yes');
+  expect(status).toBe(EXIT.bad);
+  expect(stdout).toContain('The spool is new.');
+  expect(`${stdout}${stderr}`).not.toContain(SECRET);
+  expect(filesWith(cli.data, SECRET)).toEqual([]);
+  expect(await states()).toMatchObject({ 'notes/mailer': 'failed', 'notes/backup': 'done' });
+  mkdirSync(at('spool'));
+  expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
+  expect(readFileSync(at('log'), 'utf8')).toBe('backup\nmailer\n');
+});
+
+it('does not take a backup from before the rebuild for the first new one', async () => {
+  const verify = () => cli.run('normal', 'verify', '--runbooks', at('books'));
+  expect(await verify()).toMatchObject({ status: EXIT.bad, stdout: expect.stringContaining('before the rebuild') });
+  backUp('files-2.tar', new Date());
+  const { status, stdout } = await verify();
+  expect(status, stdout).toBe(0);
+});
+
+it('leaves the status when all is done, and starts again after another rebuild', async () => {
+  await record((journal) =>
+    recordDecision(journal, { systems: ['notes'], id: row.difference.id }, { by: 'Kim', reason: 'A cache' }),
+  );
+  const { stdout } = await cli.run('normal', 'confirm', 'refresh', '--by', 'Kim', '--reason', 'It is retired');
+  expect(stdout).toMatch(/5 of 5 done.*by Kim, not verified: It is retired/su);
+  expect((await cli.run('status')).stdout).not.toContain('Return to normal');
+  const work = { dns: [], paused: [], comparison: null };
+  await record((journal) => recordNewSite(journal, { ...site, rebuild: 'another' }, work));
+  expect(await states()).toEqual({ refresh: 'open', backup: 'open' });
+  expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+});
+
+const asServer = { address: 'new', is_server: true };
+const NO_WORK = { dns: [], paused: [], comparison: null };
+
+it('ends with a reboot test that needs consent, nightly tests and a new kit', async () => {
+  // No run has this ID, so no command could reach a machine.
+  await record((journal) => recordNewSite(journal, { ...site, ...asServer, rebuild: 'unknown' }, NO_WORK));
+  const { stdout } = await cli.run('normal');
+  expect(stdout).toMatch(/0 of 3 done.*normal reboot new.*has no nightly run.*timer set.*kit pack/su);
+  expect(await states()).toEqual({ refresh: 'open', backup: 'open' });
+  expect(await cli.run('normal', 'reboot', 'new')).toMatchObject({ status: EXIT.waiting });
+  const confirmed = await cli.run('normal', 'confirm', 'reboot:new', '--reason', 'At the console');
+  expect(confirmed.stdout).toMatch(/1 of 3 done.*not verified: At the console/su);
+});
+
+it('passes the reboot test only after a new boot, with all that ran before any attempt', async () => {
+  await record((journal) => recordNewSite(journal, { ...site, ...asServer }, NO_WORK));
+  const state = (boot: number, ...running: string[]): string => [`${'a'.repeat(36)} ${boot}`, ...running].join('\n');
+  const reboot = async (before: string, after: string): Promise<string> => {
+    const answers = [before];
+    const request = {
+      incident: site.incident,
+      server: 'new',
+      by: 'Kim',
+      signal: new AbortController().signal,
+      waitMs: 0,
+    };
+    await record((_, folder) => {
+      // The server is this machine, so each command is replaced by its answer.
+      const runTool: DataFolder['runTool'] = (tool) =>
+        folder.runTool({ ...tool, stages: [['cat']], stdin: { bytes: Buffer.from(answers.shift() ?? after) } });
+      return testReboot({ ...folder, runTool }, request);
+    });
+    return (await cli.run('normal')).stdout;
+  };
+  const listWarnings = async (): Promise<string[]> => {
+    const warnings: string[] = [];
+    await record((reader, { options, runs }) => {
+      const summary = readIncidentSummary({ reader, clock: options.clock }, site.incident, (run) => runs.view(run));
+      warnings.push(...judgeIncident(summary).warnings.filter((text) => text.includes('reboot')));
+    });
+    return warnings;
+  };
+  expect(await reboot(state(1, 'container web'), state(1, 'container web'))).toContain('has not rebooted');
+  expect(await reboot(state(1), state(2))).toContain('Down since the reboot: container web.');
+  expect(await listWarnings()).toEqual([expect.stringContaining('container web')]);
+  expect(await reboot(state(2), state(3, 'container web'))).toContain('✓ Test a reboot of new');
+  expect(await listWarnings()).toEqual([]);
+  expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+});

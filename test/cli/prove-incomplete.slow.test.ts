@@ -1,0 +1,87 @@
+// @needs sqlite3
+/** Tests backups that can be read to the end but still show signs of being incomplete. */
+import { execFileSync } from 'node:child_process';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { commandFolder } from '../support/command-folder.ts';
+import { proveIn } from '../support/prove.ts';
+
+const place = commandFolder();
+const shell = (script: string): void =>
+  void execFileSync('bash', ['-ec', script], { cwd: place.folder, stdio: 'pipe' });
+const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toISOString().slice(0, 10);
+
+/** @param script runs next to a copy of the site and populates `nas` */
+async function prove(name: string, script: string) {
+  shell(`mkdir -p ${name}/nas; cp -a site ${name}; cd ${name}; ${script}`);
+  return (await proveIn(place, `${name}/nas`)).proof;
+}
+
+beforeAll(() => {
+  shell(`mkdir -p site/uploads; for n in $(seq 8); do seq $n 500 > site/uploads/scan$n.pdf; done
+    sqlite3 site/app.db "CREATE TABLE notes(text); INSERT INTO notes VALUES ('one'), ('two')"; sqlite3 site/app.db .dump > app.sql`);
+});
+afterAll(() => place.remove());
+
+const PACK = 'tar -cf nas/site.tar site';
+const SPOIL = 'printf x | dd of=nas/site.tar bs=1 seek=$(grep -abom1 ^499 nas/site.tar | cut -d: -f1) conv=notrunc';
+const LIST = '(cd site; sha256sum uploads/* > SHA256SUMS)';
+
+describe('a backup', () => {
+  it.each([
+    ['with its checksum beside it', 'pass', `${PACK}; cd nas; md5sum site.tar > site.tar.md5`],
+    ['against the checksum beside it', 'fail', `${PACK}; (cd nas; sha256sum site.tar > SHA256SUMS); ${SPOIL}`],
+    [
+      'with the checksum of an earlier one',
+      'warn',
+      `${PACK}; (cd nas; sha256sum site.tar > site.sha256; touch -d yesterday site.sha256); ${SPOIL}`,
+    ],
+    ['with its own list of checksums', 'pass', `${LIST}; ${PACK}`],
+    ['without a file of its own list', 'warn', `${LIST}; rm site/uploads/scan2.pdf; ${PACK}`],
+    ['against its own list', 'warn', `${LIST}; ${PACK}; ${SPOIL}`],
+    ['with the messages of tar in it', 'fail', '(echo site/; tar -czf - site) > nas/site.tgz'],
+    [
+      'without most of the files of its rows',
+      'warn',
+      `sqlite3 site/app.db "CREATE TABLE scans(path TEXT); INSERT INTO scans SELECT 'scan' || value || '.pdf' FROM generate_series(1, 30)"; ${PACK}`,
+    ],
+    ['whose documents are empty', 'warn', `truncate -s 0 site/uploads/*; ${PACK}`],
+    ['with a link for its uploads', 'warn', `rm -r site/uploads; ln -s /mnt/disk/uploads site/uploads; ${PACK}`],
+    ['with a link to its own uploads', 'pass', `ln -s /srv/site/uploads site/media; ${PACK}`],
+    ['that begins a chain of tar', 'pass', 'tar -g state -cf nas/site.tar site'],
+    [
+      'that is an increment without its full archive',
+      'fail',
+      'tar -g state -cf full.tar site; sleep 0.1; echo new > site/new.txt; tar -g state -cf nas/site.tar site',
+    ],
+    [
+      'whose dump is no longer made',
+      'warn',
+      `rm site/app.db; cp ../app.sql site; touch -d '30 days ago' site/app.sql; ${PACK}`,
+    ],
+    [
+      'with a broken older dump',
+      'warn',
+      `cp ../app.sql site/app-${day(0)}.sql; touch -d '2 days ago' site/app-${day(2)}.sql; ${PACK}`,
+    ],
+    [
+      'with a broken newest dump',
+      'fail',
+      `cp ../app.sql site/app-${day(2)}.sql; touch -d '2 days ago' site/*.sql; touch site/app-${day(0)}.sql; ${PACK}`,
+    ],
+    [
+      'that is a shallow clone',
+      'warn',
+      'git init -q w; for n in 1 2; do git -C w -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m $n; done; git clone -q --bare --depth 1 file://$PWD/w nas/w.git',
+    ],
+  ])('%s is %s', async (name, outcome, script) => {
+    const proof = await prove(name.replaceAll(' ', '-'), script);
+    expect(proof.outcome, proof.summary).toBe(outcome);
+  });
+
+  it('that is a nightly folder with a database and uploads is compared as one restore point', async () => {
+    const first = await prove('nights', `cp -a site nas/${day(1)}; find nas -exec touch -d yesterday {} +`);
+    expect([first.outcome, first.tree?.parts[0]?.name]).toEqual(['pass', 'app.db']);
+    const second = await prove('nights', `mkdir nas/${day(0)}; cp site/app.db nas/${day(0)}`);
+    expect([second.outcome, second.comparison?.changes[0]?.kind]).toEqual(['warn', 'gone']);
+  });
+});

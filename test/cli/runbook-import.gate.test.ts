@@ -1,0 +1,86 @@
+/** Tests `runbook new` and `runbook import`, and running the drafts they create. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+import { ROOT } from '../integration/command-line.ts';
+
+let here: CommandFolder;
+beforeEach(() => {
+  here = commandFolder();
+});
+afterEach(() => here.remove());
+
+const DRAFT = 'work.runbook.md';
+const NEW = ['runbook', 'new', '--what', 'the wiki', '--onto', '# {{db2}}', '--works', 'yes', '--tell', 'Kim: 1'];
+const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
+const deleteLines = (field: string) => here.write(DRAFT, read(DRAFT).replace(new RegExp(`^${field}:.*\n`, 'gmu'), ''));
+const run = (file: string, mode = 'rehearsal') =>
+  here.run('run', file, '--runbooks', '.', '--mode', mode, '--answers', here.write('answers.yaml', '{}'));
+
+async function importScript(body: string): Promise<string> {
+  const script = here.write('work.sh', `#!/bin/bash\nset -eu\ncd '${here.folder}'\n${body}\n`);
+  expect(await here.run('runbook', 'import', script)).toMatchObject({ status: 0 });
+  return script;
+}
+
+it('writes a runbook that passes the linter, and never overwrites a file', async () => {
+  expect((await here.run(...NEW)).stderr).toContain('--backup TEXT');
+  expect((await here.run(...NEW, '--backup', 'sftp://kim:hunter22@nas/x')).stderr).toContain('password');
+  await here.run(...NEW, '--backup', 'on tape');
+  expect((await here.run('runbook', 'lint', '.')).stdout).toContain('1 file, 0 errors, 0 warnings');
+  expect((await here.run(...NEW, '--backup', 'elsewhere')).stderr).toContain('already exists');
+});
+
+it('gives a new runbook a real check when the backup is on this laptop', async () => {
+  await here.run(...NEW, '--backup', join(ROOT, 'docs/examples/wiki/backup'), '--out', DRAFT);
+  expect(read(DRAFT)).toContain('engine: tar');
+  expect(await here.run('ready', DRAFT)).toMatchObject({ status: 0 });
+});
+
+it('runs nothing unreviewed, even when called from another runbook', async () => {
+  await importScript('touch out');
+  deleteLines('modes');
+  const caller = here.write(
+    'caller.runbook.md',
+    wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
+  );
+  for (const mode of ['live', 'rehearsal', 'tabletop'])
+    expect((await run(DRAFT, mode)).stderr).toContain('unreviewed imported step');
+  expect((await run(caller)).stderr).toContain('unreviewed imported step');
+  expect((await here.run('runbook', 'review', DRAFT)).stderr).toContain('requires an interactive terminal');
+  expect(existsSync(join(here.folder, 'out'))).toBe(false);
+});
+
+it('runs the script as bash would, but not in a rehearsal until a person allows it', async () => {
+  const script = await importScript(String.raw`mkdir -p sub/deep
+cd sub/deep || exit 1
+cd ..
+NAME=one; WORDS="a  b"; EMPTY=
+export SEEN="$NAME two"
+NAME=three
+HERE=$(basename "$(pwd)")
+show() { printf '[%s]' "$@" "$NAME" >> ../out; }
+printf '<%s>' $NAME "$WORDS" '$NAME {{x}}' "$HERE" a\ b 010 no "" | tee -a ../out
+printf '<%s>' $WORDS $EMPTY d* {1,2} | tee -a ../out
+printenv SEEN | tee -a ../out
+[ -f missing ] && show never
+cat <<END >> ../out
+$HERE $SEEN
+END
+for n in 1 2; do show $n; done
+trap 'show end' EXIT
+if true; then NAME=four; cd deep; cd ..; fi
+show last`);
+  deleteLines('unreviewed');
+  expect(await run(DRAFT)).toMatchObject({ status: 0 });
+  expect(existsSync(join(here.folder, 'sub'))).toBe(false);
+  deleteLines('modes');
+  const { status, stderr } = await run(DRAFT);
+  expect(status, stderr).toBe(0);
+  const byRunbook = read('out');
+  rmSync(join(here.folder, 'out'));
+  execFileSync('bash', [script]);
+  expect(byRunbook).toBe(read('out'));
+});

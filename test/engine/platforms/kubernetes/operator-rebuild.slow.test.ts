@@ -1,0 +1,214 @@
+// @needs hosts, shellcheck
+/** Reads an operator from a real cluster, deletes it, and rebuilds its objects with the tasks and on paper. No pod runs. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { describeFinding } from '../../../../electron/contract/rebuild.ts';
+import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { ProductionCluster } from '../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
+import { listNamespace } from '../../../../electron/engine/platforms/kubernetes/read/list-namespace.ts';
+import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes/read/read-only-role.ts';
+import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/tasks.ts';
+import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
+import { rebuildPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
+import { APPLY } from '../../../../electron/engine/runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
+import { type Cluster, startCluster } from '../../../support/hosts/kubernetes/cluster.ts';
+import { runProgram } from '../../../support/hosts/shell.ts';
+import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.ts';
+import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
+import { rebuildFiles } from '../../../support/rebuild-files.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
+import { readCaptured } from './read/captured-namespace.ts';
+import {
+  CLUSTER_ROLES,
+  DEFINITIONS,
+  ingressClass,
+  INSIDE,
+  manifest,
+  MONITOR_DEFINITION,
+  OUTSIDE,
+  WEBHOOK,
+} from './sample-operator.ts';
+import type { ClusterContext } from '../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
+import { parseTaskArgs } from '../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+
+useCheapScryptStandIn();
+
+const { signal } = new AbortController();
+const SLOW = { timeout: 300_000 };
+const settings = { kubernetes: 'works', on: 'cluster' };
+const NAMESPACE = manifest('Namespace', 'works');
+const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+const CLAIM = manifest('PersistentVolumeClaim', 'cache', { spec }, { namespace: 'works' });
+const config = (speed: string) => manifest('ConfigMap', 'config', { data: { speed } }, { namespace: 'works' });
+let lab: HostLab;
+let cluster: Cluster;
+let snapshot: Snapshot;
+
+const dataDir = (): string => join(lab.folder, 'data');
+const send = (args: string[], items: object[]): Promise<string> =>
+  cluster.kubectl([...args, '--filename=-'], { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
+const apply = (...items: object[]): Promise<string> => send(['apply', '--server-side'], items);
+const get = (id: string, path: string, namespace = 'works'): Promise<string> =>
+  cluster.kubectl(['get', id, `--namespace=${namespace}`, `--output=jsonpath=${path}`]);
+const webhookState = (): Promise<string> =>
+  get('validatingwebhookconfiguration/gears', '{.webhooks[0].failurePolicy}{.metadata.labels}');
+const inShell = (line: string): Promise<string> =>
+  runProgram([
+    'env',
+    '-i',
+    ...Object.entries(cluster.env).map((pair) => pair.join('=')),
+    'bash',
+    '--norc',
+    '-ec',
+    line,
+  ]);
+
+async function define(...definitions: object[]): Promise<void> {
+  await apply(...definitions);
+  await send(['wait', '--for=condition=Established'], definitions);
+}
+
+async function read(context: string) {
+  const kubectl = await ProductionCluster.open({ env: cluster.env, place: { kubernetes: context } }, signal);
+  return readCaptured(await listNamespace(kubectl, settings), settings);
+}
+
+/** What remains is another default ingress class, and a priority class of the same name. */
+async function emptyCluster(): Promise<void> {
+  const all = [WEBHOOK, ...OUTSIDE, ...CLUSTER_ROLES, ...DEFINITIONS, MONITOR_DEFINITION];
+  await send(['delete'], [NAMESPACE]);
+  await send(['delete', '--ignore-not-found'], all);
+  await apply(
+    ingressClass('other', 'other.example/controller'),
+    manifest('PriorityClass scheduling.k8s.io/v1', 'urgent', { value: 7 }),
+  );
+}
+
+async function expectRebuilt(): Promise<void> {
+  expect(await webhookState()).toBe('Fail');
+  expect(await get('gears,gearissuers,deployments', '{.items[*].metadata.name} {..spec.replicas}')).toBe(
+    'first main gear-scheduler 1',
+  );
+  expect(await get('rolebinding/works', '{.subjects[0].namespace}', 'kube-system')).toBe('works');
+  expect(await get('priorityclass/urgent', '{.value}')).toBe('7');
+}
+
+function contextOf(namespace = 'works'): ClusterContext {
+  const store = new SnapshotStore(dataDir());
+  return {
+    args: { context: 'prod', namespace: 'works' },
+    values: {},
+    defaults: {},
+    isLive: true,
+    hosts: null,
+    records: null,
+    store,
+    settings,
+    signal,
+    system: { system: 'shop' },
+    runDir: lab.folder,
+    env: cluster.env,
+    clock: systemClock(),
+    print: () => undefined,
+    findRestorePoint: async () => null,
+    snapshot: () => snapshot,
+    open: () => store.open(snapshot, SAMPLE_KEY),
+    async run(given) {
+      const input = given !== undefined && 'bytes' in given ? Buffer.from(given.bytes).toString() : '';
+      const stdout = await cluster.kubectl([...APPLY.slice(1), `--namespace=${namespace}`], { input });
+      return { ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' };
+    },
+  };
+}
+
+beforeAll(async () => {
+  lab = await startHostLab();
+  cluster = await startCluster(lab, { context: 'prod' });
+  await define(...DEFINITIONS, MONITOR_DEFINITION);
+  await apply(NAMESPACE, ...CLUSTER_ROLES, ...OUTSIDE, ...INSIDE, CLAIM, config('1'), WEBHOOK);
+  const { runtime, reading } = await read('prod');
+  const sample = await sampleKubernetesReading();
+  const deployment = { ...sample.deployment, runtime, workloads: [], data: [], database_servers: [] };
+  mkdirSync(dataDir());
+  snapshot = await storeSnapshot(dataDir(), { ...sample, deployment, files: reading.files });
+}, FIRST_START_MS);
+afterAll(() => lab.close(), 120_000);
+
+it(
+  'reads the same with the read-only role, and no less than before with that of an earlier release',
+  SLOW,
+  async () => {
+    const { runtime, gaps } = await read('prod');
+    const install = (input: string) => cluster.kubectl(['apply', '--filename=-'], { input });
+    await install(
+      manifestOfRole('works').replace('customresourcedefinitions', 'none').replace('ingressclasses', 'none'),
+    );
+    await cluster.addContext('reader', { namespace: 'works', name: 'blackstart-read' });
+    const released = await read('reader');
+    expect([released.runtime.cluster_wide, released.gaps]).toEqual([undefined, gaps]);
+    await install(manifestOfRole('works'));
+    const partial = await read('reader');
+    expect(partial.gaps.join()).toContain('may not read gearissuers.gears.example');
+    await install(manifestOfRole('works', false, partial.runtime));
+    expect((await read('reader')).runtime.cluster_wide).toEqual(runtime.cluster_wide);
+  },
+);
+
+it('creates only what the cluster lacks, and holds back the monitor until its CRD exists', SLOW, async () => {
+  await emptyCluster();
+  const context = contextOf();
+  const args = parseTaskArgs('check-target', context.args);
+  const request = { ...context, args, snapshot, now: 0, restorePoint: null, wasEmpty: false, isQuick: true };
+  const files = context.open().then((opened) => opened.files);
+  const { findings } = await KUBERNETES.inspect({ ...request, askServer: async () => null }, files);
+  expect(
+    findings.filter(({ about, outcome }) => about !== 'registry' && outcome !== 'pass').map(describeFinding),
+  ).toEqual([expect.stringContaining('servicemonitor.monitoring.coreos.com/manager will be held back')]);
+  expect(await runTask('cluster-system-roles', contextOf('kube-system'))).toEqual({});
+  for (const name of ['config', 'config', 'stopped', 'start'])
+    expect((await runTask(`cluster-${name}`, context)).problem).toBeUndefined();
+  expect(await webhookState()).toContain('Ignore');
+  expect(await runTask('cluster-expose', context)).toEqual({});
+  await expectRebuilt();
+  expect(await get('ingressclass/gears', '{.metadata.annotations}')).toBe('');
+  // The team's next deployment must not conflict with the rebuild.
+  await apply(CLAIM, config('2'));
+
+  await define(MONITOR_DEFINITION);
+  for (const { release } of (await KUBERNETES.handOver(context)).paused) await inShell(release);
+  expect(await get('secrets', '{.items[*].metadata.name}')).not.toContain('blackstart-held');
+  expect(await get('servicemonitors', '{.items[*].metadata.name}')).toBe('manager');
+});
+
+it('does the same on paper', SLOW, async () => {
+  await emptyCluster();
+  const folder = join(lab.folder, 'paper');
+  mkdirSync(folder);
+  const fields = {
+    system: 'shop',
+    places: { cluster: { kubernetes: 'prod', namespace: 'works' } },
+    snapshot: settings,
+  };
+  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, [])))
+    writeFileSync(join(folder, name), text);
+  const steps = stepsIn(folder, dataDir());
+  await writeStepFiles(folder, 'shop', steps);
+  expect(shellCheck(folder)).toBe('');
+  const lines = steps.procedures
+    .flatMap(flatSteps)
+    .flatMap(({ commands }) => commands)
+    .filter((line) => /^(?:create_missing|wait_for_crds|enforce_webhooks|objects)\b(?! optional)/u.test(line));
+  // Only a kit encrypts the files, so they are read as they are.
+  const start = `cd ${join(folder, rebuildPath('shop', 'shop-rebuild'))}; . ./functions.sh; CONTEXT=prod
+    objects() { sed 's|blackstart.invalid/storage/||' "$1.json.age"; }`;
+  await inShell([start, ...lines].join('\n'));
+  await expectRebuilt();
+  await expect(inShell(`${start}; create_missing optional works`)).rejects.toThrow(
+    /could not find|no matches for kind/u,
+  );
+});

@@ -1,0 +1,169 @@
+// @needs shellcheck
+/**
+ * Tests that a release's systems, snapshots, baselines, kit, recovery plan and audit pack still work. They were
+ * recorded by `record-systems.ts`. Nothing here connects to production.
+ */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { takeLock } from '../../scripts/lock.mjs';
+import { flipped } from '../support/damage.ts';
+import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
+import { readRecorded, releasesWith, unpackHome } from './archives.ts';
+import { missingIn, readFormerChecks, readShown } from './shipped.ts';
+import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
+import {
+  inSystems,
+  RecordedSystems,
+  SYSTEM_VIEWS,
+  SYSTEMS_HOME,
+  SYSTEMS_LOCK,
+  type SystemsLaptop,
+  systemsLaptop,
+} from './systems-home.ts';
+import { whatIsGone } from './what-is-gone.ts';
+
+const RELEASES = releasesWith('systems.json');
+const Checks = z.object({ checks: z.array(z.object({ id: z.string(), outcome: z.string(), summary: z.string() })) });
+const PlanStatus = z.looseObject({ state: z.string(), changes: z.array(z.object({ topic: z.string() })) });
+const Intact = z.array(z.looseObject({ problems: z.tuple([]) })).min(1);
+
+/** These fields are sentences or ages, so only their types must stay. */
+const FREE_FIELDS = new Set(['because', 'answer', 'fix', 'label', 'place', 'contents', 'before', 'after', 'lost_s']);
+
+/** A corrected command rightly outdates the printed plan, so that does not count as a difference. */
+function withoutChangedSteps(plan: z.infer<typeof PlanStatus>): object {
+  const areOnlySteps = plan.changes.length > 0 && plan.changes.every(({ topic }) => topic === 'steps');
+  return areOnlySteps ? { ...plan, state: 'current', changes: [] } : plan;
+}
+
+function comparable(document: string): unknown {
+  return JSON.parse(document, (key, value: unknown) => {
+    const plan = PlanStatus.safeParse(value).data;
+    if (plan !== undefined) return withoutChangedSteps(plan);
+    return FREE_FIELDS.has(key) && typeof value !== 'object' ? typeof value : value;
+  });
+}
+
+async function expectToPass({ call }: SystemsLaptop, runbook: string, ids: readonly string[]): Promise<void> {
+  const { stdout, stderr } = await call('ready', runbook, ...ids.flatMap((id) => ['--only', id]), '--json');
+  expect(stdout, stderr).not.toBe('');
+  const { checks } = Checks.parse(JSON.parse(stdout));
+  for (const id of ids) {
+    const check = checks.find((one) => one.id === id);
+    expect(check?.outcome, `${runbook} ${id}: ${check?.summary}`).toBe('pass');
+  }
+}
+
+beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
+
+it('has releases with snapshots', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23']));
+});
+
+describe.each(RELEASES)('the systems of release %s', (release) => {
+  const { at, views, runbooks, snapshots, baselines } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
+  const systems = Object.keys(snapshots);
+  const recordedViews = Object.entries(SYSTEM_VIEWS).filter(([name]) => name in views);
+  const laptop = systemsLaptop();
+  const { call, good } = laptop;
+
+  async function expectRecordedSnapshots(dataDir: string, system: string): Promise<void> {
+    const now = await readSnapshotContents(dataDir, system, readFileSync(inSystems('key.txt'), 'utf8'));
+    expect(now).toMatchObject(Intact.parse(snapshots[system]));
+  }
+
+  beforeAll(() => unpackHome(release, 'systems', SYSTEMS_HOME));
+  afterAll(() => rmSync(SYSTEMS_HOME, { recursive: true, force: true }));
+  beforeEach(() => {
+    vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it.each(recordedViews)('its data folder still has every field and value: %s', async (name, argv) => {
+    const { status, stdout, stderr } = await call(...argv, '--json');
+    const isOutdatedPlan = name === 'plan' && PlanStatus.parse(JSON.parse(stdout)).state === 'outdated';
+    expect(status, stderr).toBe(isOutdatedPlan ? 1 : views[name]?.status);
+    expect(whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout))).toEqual([]);
+  });
+
+  it.each(systems)('the snapshots of %s verify, and have all their files, secrets, objects and images', (system) =>
+    expectRecordedSnapshots(inSystems('data'), system),
+  );
+
+  it.each(Object.entries(baselines))('the baseline of %s has all its measurements', (system, baseline) => {
+    expect(readLatestBaseline(inSystems('data'), system)).toMatchObject(baseline);
+  });
+
+  it.each(runbooks)('$id compiles, is signed, and keeps its steps and parameters', async (then) => {
+    const shown = await good('runbook', 'show', then.id, '--json');
+    const now = readShown(shown);
+    expect(JSON.parse(shown)).toMatchObject({ signature: { state: 'signed' } });
+    expect(missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown)] })).toEqual([]);
+    expect(now.steps).toMatchObject(then.steps);
+  });
+
+  it.each(systems)('the printed steps of %s have no gap, and their scripts pass ShellCheck', async (system) => {
+    const steps = stepsIn(inSystems('systems', system), inSystems('data'));
+    expect(steps.procedures.flatMap(flatSteps).filter(({ isGap }) => isGap)).toEqual([]);
+    const kit = inSystems('scripts', system);
+    await writeStepFiles(kit, system, steps, readFileSync(inSystems('key.txt'), 'utf8'));
+    expect(shellCheck(kit)).toBe('');
+  });
+
+  it('its systems pass the linter', async () => {
+    expect(JSON.parse(await good('runbook', 'lint', 'systems', '--json'))).toHaveProperty(
+      'files.length',
+      runbooks.length,
+    );
+  });
+
+  it('its audit pack and plan verify on an empty data folder, and altered copies do not', async () => {
+    const auditor = systemsLaptop({ BLACKSTART_DATA: inSystems('auditor') });
+    const trust = ['--trust', 'kit/signer.vkey'];
+    const pack = readFileSync(inSystems('audit.zip'));
+    const plan = readFileSync(inSystems('plan.html'), 'utf8');
+    writeFileSync(inSystems('altered-audit.zip'), flipped(pack, Math.floor(pack.length / 2)));
+    writeFileSync(inSystems('altered-plan.html'), plan.replace('Tomas', 'Jonas'));
+    for (const name of ['audit.zip', 'plan.html']) {
+      await auditor.good('report', 'verify', name, ...trust);
+      expect((await auditor.call('report', 'verify', `altered-${name}`, ...trust)).status, name).toBe(1);
+    }
+  });
+
+  it('its credential file still opens the snapshots', () => expectToPass(laptop, 'board-rebuild', ['snapshot-keys']));
+
+  it('its kit and two share sheets set up an empty data folder, after the first laptop is lost', async () => {
+    for (const name of ['data', 'systems', 'backup-passphrase']) rmSync(inSystems(name), { recursive: true });
+    const second = systemsLaptop({ BLACKSTART_DATA: inSystems('second') });
+    await second.good('kit', 'setup', 'kit', '--trust', 'kit/signer.vkey');
+    const opened = await second.good('kit', 'open', '--shares', 'sheets/typed-1.txt', 'sheets/typed-3.txt', '--json');
+    expect(JSON.parse(opened)).toMatchObject({ opened: { secrets: 1, bad_shares: [] } });
+    expect(await second.good('people', 'list', '--json')).toContain('kim-lee');
+    for (const { id } of runbooks)
+      expect(JSON.parse(await second.good('runbook', 'show', id, '--json'))).toHaveProperty(
+        'signature.state',
+        'signed',
+      );
+    for (const system of systems) {
+      await expectRecordedSnapshots(inSystems('second'), system);
+      await expectToPass(second, `${system}-rebuild`, ['snapshot-images', 'snapshot-config']);
+    }
+    await expectToPass(second, 'kiosk-rebuild', ['backup-menus', 'snapshot-keys', 'snapshot-tls']);
+    for (const [system, baseline] of Object.entries(baselines))
+      expect(readLatestBaseline(inSystems('second'), system)).toMatchObject(baseline);
+    if (!existsSync(inSystems('kit/packed-backups'))) return;
+    rmSync(inSystems('nas'), { recursive: true });
+    // A backup that is only in the kit is verified with a warning.
+    const only = ['--only', 'backup-notices', '--only', 'snapshot-backups'];
+    const { stdout } = await second.call('ready', 'board-rebuild', ...only, '--json');
+    expect(Checks.parse(JSON.parse(stdout)).checks).toContainEqual(
+      expect.objectContaining({ id: 'backup-notices', outcome: 'warn' }),
+    );
+    expect(JSON.parse(await second.good('system', 'comparison', 'board', '--json'))).toMatchObject({
+      comparisons: { backup: { rows: [{ part: 'files', result: 'matches' }] } },
+    });
+  });
+});
