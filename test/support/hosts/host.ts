@@ -11,7 +11,7 @@ import { quote, retried, runProgram, type Streams, SYSTEM_PATH } from './shell.t
 export interface HostOptions {
   name?: string;
   engine?: 'docker' | 'podman';
-  /** Boots systemd as PID 1. Unless it is `bare`, the host also has PostgreSQL, nginx and git. Debian 12 only. */
+  /** Boots systemd as PID 1. Unless it is `bare`, the host also has PostgreSQL, nginx and git. */
   systemd?: boolean | 'bare';
   /** The only account that can log in, as on a cloud image. It has sudo without a password. */
   sudoUser?: string;
@@ -51,6 +51,8 @@ export interface Host {
   destroy(): Promise<void>;
 }
 
+/** Makes a host with systemd start sshd at the first login, as many cloud images do. */
+export const USE_SSH_SOCKET = 'systemctl disable --now ssh.service; systemctl enable --now ssh.socket';
 export const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
 const SERVICE_PACKAGES = ['postgresql', 'nginx-light', 'git'];
 const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose', 'uidmap'];

@@ -16,12 +16,15 @@ import { listSettings, withNewInterface } from './settings-files.ts';
 import { onTarget, openSetup, planFiles, readOperator, serverOf, STATE_FOLDER } from './target.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 
+type LoginVerb = 'take_undone' | 'expose_login' | 'record_login' | 'confirm_policy';
+
 /** The target undoes the policy well before this. */
 const LOGIN_SECONDS = 150;
 const UNDONE = [
-  "A new login failed under production's firewall and SSH policy, so the target has undone both.",
+  "No new login succeeded in time under production's firewall and SSH policy, so the target has undone both.",
   `All other settings are installed, and production's login policy is in ${STATE_FOLDER}/production-policy.tar.`,
-  "Allow this laptop's address and SSH port in them, and enable the firewall again. Then override this step with a reason.",
+  'If the recovery was only interrupted, retry this step.',
+  "Otherwise allow this laptop's address and SSH port in both, and enable the firewall again. Then override this step with a reason.",
 ].join(' ');
 
 const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind']): StoredLayer[] =>
@@ -77,10 +80,10 @@ export const copySettings: RebuildTask = async (context) => {
   return sendLayers(context, layersOf(context, 'files'), await listStagedSettings(context, target));
 };
 
-async function isUndone(context: TaskContext, verb: 'confirm_policy' | 'take_undone'): Promise<boolean> {
+async function askInNewLogin(context: TaskContext, verb: LoginVerb): Promise<string> {
   const { status, stdout, stderr } = await onTarget(context, (host) => host.ask(verb));
   if (status !== 0) throw new EngineError('bad', stderr);
-  return stdout.includes('undone');
+  return stdout.toString().trim();
 }
 
 /** Returns null if the new policy stays. */
@@ -88,7 +91,7 @@ async function confirmPolicy(context: TaskContext): Promise<string | null> {
   let problem: string | null = null;
   const failure = await waitUntil(context, LOGIN_SECONDS, async () => {
     try {
-      problem = (await isUndone(context, 'confirm_policy')) ? UNDONE : null;
+      problem = (await askInNewLogin(context, 'confirm_policy')) === 'undone' ? UNDONE : null;
       return null;
     } catch (thrown) {
       if (thrown instanceof EngineError) return thrown.message;
@@ -100,8 +103,12 @@ async function confirmPolicy(context: TaskContext): Promise<string | null> {
 
 export const installSettings: RebuildTask = async (context) => {
   const isGuarded = context.hosts !== null;
-  // A firewall that also cuts the open connection makes the step start again by itself.
-  if (isGuarded && (await isUndone(context, 'take_undone'))) return { problem: UNDONE };
+  if (isGuarded) {
+    // A firewall that also cuts the open connection makes the step start again by itself.
+    if ((await askInNewLogin(context, 'take_undone')) === 'undone') return { problem: UNDONE };
+    await askInNewLogin(context, 'expose_login');
+    await askInNewLogin(context, 'record_login');
+  }
   const result = await context.run({ bytes: Buffer.alloc(0) }, PATIENCE_MS);
   if (!result.ok) return resultOf(result);
   const problem = isGuarded ? await confirmPolicy(context) : null;

@@ -4,6 +4,7 @@ import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
+import { SSH_SERVER } from '../../../runbooks/system-file/platforms/server/server-target.ts';
 import { type ConfigFile, fileOfRoot } from '../../../snapshots/store/source.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
@@ -23,9 +24,10 @@ const RELEASE_MAIL = [
 ];
 const RELEASE_LOCKS = [
   'set -e',
+  SSH_SERVER,
   `sed -i 's/:${PASSWORD_LOCK}/:/' /etc/shadow`,
-  `rm -f /etc/ssh/blackstart-recovery/locked.conf ${STATE_FOLDER}/locked-accounts`,
-  'systemctl try-reload-or-restart ssh.service',
+  `rm -f $login/locked.conf ${STATE_FOLDER}/locked-accounts`,
+  'restart_sshd',
 ];
 export const SMTP = 25;
 
@@ -44,7 +46,7 @@ export function listReleaseScripts({ account, port }: { account: string; port: s
     toFile('package-cron-jobs', RELEASE_CRON_FILES),
     toFile('outgoing-mail', RELEASE_MAIL),
     toFile('passwords-and-keys', RELEASE_LOCKS),
-    toFile('recovery-login', [`account=${shellText(account)}`, `port=${shellText(port)}`, RELEASE_LOGIN]),
+    toFile('recovery-login', [`account=${shellText(account)}`, `port=${shellText(port)}`, SSH_SERVER, RELEASE_LOGIN]),
   ];
 }
 

@@ -4,10 +4,11 @@ import type { Snapshot, WholeServer } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
+import { SSH_SERVER } from '../../../runbooks/system-file/platforms/server/server-target.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type ConfigFile, type ServerSetup, fileOfRoot } from '../../../snapshots/store/source.ts';
 
-export const TARGET_VERBS = scriptFile(new URL('./target-verbs.sh', import.meta.url));
+export const TARGET_VERBS = [SSH_SERVER, scriptFile(new URL('./target-verbs.sh', import.meta.url))].join('\n');
 const SUBJECT = { verbs: TARGET_VERBS, variables: {} };
 
 export const STATE_FOLDER = '/var/lib/blackstart-server';

@@ -2,9 +2,9 @@
 # Fills in what the staged settings must know about the target. It follows functions.sh and target-verbs.sh.
 # shellcheck disable=SC2154 # The caller sets the variables.
 cd "$settings" || exit
-login=$(do_operator)
-account=${login% *}
-port=${login#* }
+operator=$(do_operator)
+account=${operator% *}
+port=${operator#* }
 echo "$account" > plan/operator
 echo "${port:=22}" > plan/port
 [ "$attack" != yes ] || echo yes > plan/locked

@@ -61,7 +61,7 @@ merge_software() (
 # The target undoes the firewall and the SSH policy unless it gets this confirmation in time.
 _confirm_login() {
   _deadline=$((SECONDS + 150))
-  until _answer=$(_with_new_login _run_script confirm-login); do
+  until _answer=$(_with_new_login _run_script target-verbs confirm_policy); do
     if [ "$SECONDS" -ge "$_deadline" ]; then
       echo 'The server accepts no new login. Use its console.' >&2
       return 1
@@ -69,7 +69,7 @@ _confirm_login() {
     sleep 6
   done
   [[ $_answer == *undone* ]] || return 0
-  echo "A new login failed under production's firewall and SSH policy, so the server has undone both." \
+  echo "No new login succeeded in time under production's firewall and SSH policy, so the server has undone both." \
     "Production's policy is in /var/lib/blackstart-server/production-policy.tar." \
     "Allow this computer's address and SSH port in them, enable the firewall again, and answer ignore." >&2
   return 1
@@ -84,6 +84,8 @@ merge_settings() (
     age -d -i "$KEY" "$R"/settings.tar.age
   } | _run_script server-copy-settings
   _run_script adapt-settings "${ADDRESS:?}" "${ATTACK:?}" < /dev/null
+  _run_script target-verbs expose_login < /dev/null
+  _with_new_login _run_script target-verbs record_login
   if ! _firewalls=$(_run_script server-settings < /dev/null); then
     echo 'The settings are not completely installed. If the firewall cut the connection, the server turns it off within a minute.' >&2
     exit 1

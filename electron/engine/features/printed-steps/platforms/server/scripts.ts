@@ -127,7 +127,7 @@ export function addMergeFiles(rebuild: Rebuild, target: RebuildTarget): void {
   });
   procedure.file('passwd.txt', () => formatIds(names.users));
   procedure.file('group.txt', () => formatIds(names.groups));
-  procedure.file('confirm-login.sh', () => toScript([TARGET_VERBS, 'do_confirm_policy']));
+  procedure.file('target-verbs.sh', () => toScript([TARGET_VERBS, '"do_$1"']));
   procedure.file('adapt-settings.sh', (open) => adaptScript(offlineContext(rebuild, { open })));
   procedure.secretFile('merge.tar', (open) => mergeArchive(offlineContext(rebuild, { open })));
   procedure.secretFile('settings.tar', (open) => settingsArchive(offlineContext(rebuild, { open }), names));

@@ -32,7 +32,7 @@ for file in /var/cache/debconf/*.dat /var/lib/apt/extended_states; do
   combine "$file" '.*(\nArchitecture.*)?' paragraph '' root
 done
 
-[ ! -s plan/operator ] || guard_login "$(cat plan/operator)" "$(cat plan/port)"
+[ ! -s plan/operator ] || guard_login
 
 # What production has deleted or disabled must not stay in effect.
 while IFS= read -r path; do
@@ -48,6 +48,8 @@ for path in /etc/*/*-enabled/* /etc/ssh/sshd_config.d/*; do
 done
 
 [ ! -e /run/blackstart-sandbox ] || sh /run/blackstart-sandbox
+# Until here, the firewall is the target's own, which an undo must leave on.
+cp plan/firewalls "$state/firewalls"
 move_tree "$settings" /
 
 while read -r owner mode path; do
@@ -64,15 +66,13 @@ systemctl daemon-reexec
   /lib/systemd/systemd-sysctl || true
 } >/dev/null 2>&1
 
+[ ! -s plan/operator ] || apply_ssh_policy
+# The firewall comes last, because it may cut this connection.
+: >"$state/installed"
 while IFS= read -r unit; do
   rm -f "/etc/systemd/system/$unit.d/blackstart-paused.conf"
   systemctl daemon-reload
   systemctl restart -- "$unit" || echo "failed $unit"
 done <plan/firewalls
-if [ -s plan/operator ]; then
-  mkdir -p /run/sshd
-  sshd -t
-  systemctl try-restart ssh.service
-fi
 cd /
 rm -rf "$settings"

@@ -1,40 +1,82 @@
 #!/bin/sh
 # Keeps the operator's login valid under production's SSH policy, and undoes that policy and the firewall unless a new
-# login confirms them. It runs in the stage of the settings.
+# login confirms them. It follows ssh-server.sh, and runs in the stage of the settings.
 # shellcheck disable=SC2154 # The caller sets the variables.
-login=/etc/ssh/blackstart-recovery
-guarded='etc/ssh etc/pam.d etc/security etc/sudoers etc/sudoers.d etc/nsswitch.conf etc/hosts.allow etc/hosts.deny'
+guarded='etc/ssh etc/default/ssh etc/systemd/system/ssh.socket.d etc/systemd/system/ssh.service.d etc/pam.d etc/security
+  etc/sudoers etc/sudoers.d etc/nsswitch.conf etc/hosts.allow etc/hosts.deny'
 
-# The keys are copied out of the home folder, which a restore replaces. Arguments: ACCOUNT PORT
+# Copies what admits the operator, because production's files replace it. A retry would copy those instead.
+copy_own_login() {
+  [ ! -e "$login/own-policy" ] || return 0
+  read_policy
+  [ -s "$login/keys" ] || policy_files authorizedkeysfile >"$login/keys"
+  policy_files trustedusercakeys >"$login/authorities"
+  list_principals >"$login/principals"
+  printf '%s\n' "$policy" >"$login/own-policy"
+}
+
+# An AuthorizedKeysCommand may stop listing the operator's key once it reads production's files.
+pin_key() {
+  if [ ! -s "$login/credential" ] || uses_certificate; then return; fi
+  grep -qsFf "$login/credential" "$login/keys" "$login/pinned" || cat "$login/credential" >>"$login/pinned"
+}
+
+# Prints the target's own settings whose names start with $1.
+own_settings() {
+  grep "^$1" "$login/own-policy"
+}
+
+print_own_authorities() {
+  [ -s "$login/authorities" ] || return 0
+  printf '%s\n' "TrustedUserCAKeys $login/authorities" "AuthorizedPrincipalsFile $login/principals"
+  own_settings authorizedprincipalscommand
+}
+
+print_exception() {
+  printf '%s\n' "AuthorizedKeysFile $login/keys $login/pinned .ssh/authorized_keys" 'PubkeyAuthentication yes' \
+    'AuthenticationMethods publickey' 'PermitRootLogin prohibit-password' "AllowUsers $account" 'AllowGroups *' \
+    'DenyUsers !*' 'DenyGroups !*'
+  print_own_authorities
+  grep -qx 'authorizedkeyscommand none' "$login/own-policy" || own_settings authorizedkeyscommand
+}
+
+# After an attack, production's keys admit nobody. The target's command may list them too, so it only stays for a
+# certificate that nothing else would admit.
+print_lock() {
+  echo "AuthorizedKeysFile $login/keys $login/pinned"
+  print_own_authorities
+  if uses_certificate && [ ! -s "$login/authorities" ]; then own_settings authorizedkeyscommand; fi
+  printf '%s\n' 'Match User *' 'AuthorizedKeysFile none' 'AuthorizedKeysCommand none' 'TrustedUserCAKeys none'
+}
+
+# The undo puts this into effect, in case it is the exception or the lock that refuses the operator.
+print_fallback() {
+  own_settings authenticationmethods
+  own_settings permitrootlogin
+  own_settings authorizedkeyscommand
+}
+
+# sshd reads the files in alphabetical order. Arguments: FILE FUNCTION
+write_for_operator() {
+  printf '%s\n' "Match User $account" "$($2)" 'Match all' >"$login/$1"
+}
+
 keep_login() {
-  mkdir -p "$login" /run/sshd
-  if [ ! -s "$login/keys" ]; then
-    home=$(getent passwd "$1" | cut -d: -f6)
-    sshd -T -C "user=$1" | sed -n 's/^authorizedkeysfile //p' | tr ' ' '\n' |
-      sed "s|%h|$home|; s|%u|$1|; s|^[^/]|$home/&|" | xargs -r -d '\n' grep -hs . >"$login/keys" || true
-  fi
-  ports=$(grep -hsiE '^[[:space:]]*Port[[:space:]]' root/etc/ssh/sshd_config root/etc/ssh/sshd_config.d/*.conf || true)
-  {
-    if [ -z "$ports" ] && [ "$2" != 22 ]; then echo 'Port 22'; fi
-    echo "${ports:-22}" | grep -qw "$2" || echo "Port $2"
-    printf '%s\n' "Match User $1" "AuthorizedKeysFile $login/keys .ssh/authorized_keys" 'PubkeyAuthentication yes' \
-      'AuthenticationMethods publickey' 'PermitRootLogin prohibit-password' "AllowUsers $1" 'AllowGroups *' \
-      'DenyUsers !*' 'DenyGroups !*' 'Match all'
-  } >"$login/login.conf"
-  # After an attack, production's keys admit nobody. This file is read first.
+  mkdir -p "$login"
+  copy_own_login
+  pin_key
+  write_for_operator fallback print_fallback
+  write_for_operator login.conf print_exception
   if [ -s plan/locked ]; then
-    printf '%s\n' "Match User $1" "AuthorizedKeysFile $login/keys" 'Match User *' 'AuthorizedKeysFile none' \
-      'AuthorizedKeysCommand none' 'TrustedUserCAKeys none' 'Match all' >"$login/locked.conf"
+    write_for_operator locked.conf print_lock
     : >"$state/locked-accounts"
   fi
-  # The first value of a setting counts. Once the folder is gone, the line has no effect.
-  line="Include $login/*.conf"
-  for config in /etc/ssh/sshd_config root/etc/ssh/sshd_config; do
-    [ ! -f "$config" ] || grep -qxF "$line" "$config" || sed -i "1i $line" "$config"
-  done
-  systemctl try-reload-or-restart ssh.service
-  [ "$1" != root ] || return 0
-  echo "$1 ALL=(ALL) NOPASSWD: ALL" >sudoers
+  rm -f "$login/fallback.conf"
+  include_exceptions /etc/ssh/sshd_config
+  include_exceptions root/etc/ssh/sshd_config
+  restart_sshd
+  [ "$account" != root ] || return 0
+  echo "$account ALL=(ALL) NOPASSWD: ALL" >sudoers
   install -m 440 sudoers /etc/sudoers.d/zz-blackstart-recovery
 }
 
@@ -43,14 +85,15 @@ arm_undo() {
   systemctl stop blackstart-recovery-undo.service 2>/dev/null || true
   exec 9>"$state/applying"
   flock 9
-  rm -f "$state/undone"
+  rm -f "$state/undone" "$state/installed"
   # An attempt that was not confirmed has the last policy that is known to work.
-  if [ ! -e "$state/policy.tar" ]; then
+  if [ ! -e "$state/policy.tar" ] || [ ! -e "$state/listener" ]; then
+    listening_unit >"$state/listener"
+    : >"$state/firewalls"
     # shellcheck disable=SC2086 # It is a list of paths.
     tar -c -f policy.tar -C / --ignore-failed-read $guarded 2>/dev/null
     mv policy.tar "$state/policy.tar"
   fi
-  cp plan/firewalls "$state/firewalls"
   printf '%s\n' "guarded='$guarded'" "$undo" >"$state/undo.sh"
   printf '%s\n' '[Unit]' 'Description=Undo the firewall and SSH policy unless a new login succeeds' \
     '[Service]' "WorkingDirectory=$state" 'ExecStart=/bin/sh undo.sh' '[Install]' 'WantedBy=multi-user.target' \
@@ -59,6 +102,45 @@ arm_undo() {
 }
 
 guard_login() {
+  account=$(cat plan/operator)
+  port=$(cat plan/port)
   arm_undo
-  keep_login "$@"
+  keep_login
+  # Production's ports replace the target's, wherever those are set.
+  rm -f "$login/listen.conf" "$socket_exception"
+  for file in "${socket_exception%/*}"/*.conf; do
+    ! grep -qs '^ListenStream' "$file" || set_aside "$file"
+  done
+}
+
+# Each unit ignores the other's ports. So the target keeps its unit, unless production has set them only for the other.
+select_listener() {
+  case $(list_listeners ssh.socket),$(list_listeners ssh.service) in
+    22,22) cat "$state/listener" ;;
+    22,* | ,*) echo ssh.service ;;
+    *,22) echo ssh.socket ;;
+    *) cat "$state/listener" ;;
+  esac
+}
+
+# Adds the operator's port to those of the unit $1.
+keep_port() {
+  case $server in *:*) address="[::]:$port" ;; *) address=0.0.0.0:$port ;; esac
+  if [ "$1" = ssh.socket ]; then
+    mkdir -p "${socket_exception%/*}"
+    printf '%s\n' '[Socket]' "ListenStream=$address" >"$socket_exception"
+  else
+    echo "ListenAddress $address" >"$login/listen.conf"
+    # That line turns off the default addresses.
+    remaining=$(sshd -T | sed -n 's/^listenaddress //p')
+    policy_values listenaddress | grep -vxF "$remaining" | sed 's/^/ListenAddress /' >>"$login/listen.conf"
+  fi
+}
+
+apply_ssh_policy() {
+  read_policy
+  listener=$(select_listener)
+  has_operators_port "$listener" || keep_port "$listener"
+  sshd -t
+  listen_with "$listener"
 }

@@ -12,11 +12,14 @@ import { jobsTarget } from '../jobs/jobs-target.ts';
 
 export const FUNCTIONS = scriptFile(new URL('./functions.sh', import.meta.url));
 const MOVER = `mover=${shellText(scriptFile(new URL('./move-tree.pl', import.meta.url)))}`;
-const UNDO = `undo=${shellText(scriptFile(new URL('./undo-policy.sh', import.meta.url)))}`;
+export const SSH_SERVER = scriptFile(new URL('./ssh-server.sh', import.meta.url));
+const UNDO_POLICY = scriptFile(new URL('./undo-policy.sh', import.meta.url));
+const UNDO = `undo=${shellText([SSH_SERVER, UNDO_POLICY].join('\n'))}`;
 const LOGIN_GUARD = scriptFile(new URL('./login-guard.sh', import.meta.url));
 const MERGE_ACCOUNTS = scriptFile(new URL('./merge-accounts.sh', import.meta.url));
 const INSTALL_SOFTWARE = scriptFile(new URL('./install-software.sh', import.meta.url));
 const INSTALL_SETTINGS = scriptFile(new URL('./install-settings.sh', import.meta.url));
+export const MERGE_SETTINGS = [MOVER, UNDO, SSH_SERVER, LOGIN_GUARD, INSTALL_SETTINGS];
 const START_SUPPORT = scriptFile(new URL('./start-support.sh', import.meta.url));
 const REMOVE_PACKAGES = 'DEBIAN_FRONTEND=noninteractive xargs -0 dpkg --remove --force-depends --';
 
@@ -102,7 +105,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
       action(
         'Install the settings, the firewall and the SSH policy, and test a new login',
         'server-settings',
-        [MOVER, UNDO, LOGIN_GUARD, INSTALL_SETTINGS],
+        MERGE_SETTINGS,
         'empty. Then log in again, and run: systemctl disable --now blackstart-recovery-undo',
       ),
     ],
