@@ -1,5 +1,5 @@
 // @needs hosts
-/** A server comes back with its container on a host that has no Docker, none of its packages and no internet. */
+/** A Debian 13 server comes back with its container on a host that has no Docker, none of its packages and no internet. */
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ import { pathMatcher } from '../../electron/engine/platforms/server/name-pattern
 import { NOT_NEEDED, OWN_PATHS } from '../../electron/engine/platforms/server/not-restored.ts';
 import { countCuts, cutConnectionOnce } from '../support/hosts/cut-connection.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
-import type { Host } from '../support/hosts/host.ts';
+import { type Host, USE_SSH_SOCKET } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
 import { MERGED_PACKAGES, SHOW_PACKAGES, TARGET_PACKAGES } from '../support/hosts/made-up-packages.ts';
 import { ENROLL, OPERATOR_ENV, PASSPHRASE } from '../support/hosts/operator.ts';
@@ -69,7 +69,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it('becomes Ready with one command, and stores no secret in clear', async () => {
-    old = await startSmallServer(lab, laptop.nas, { engine: 'docker' });
+    old = await startSmallServer(lab, laptop.nas, { debian: 13, engine: 'docker' });
     await installBoard(old, laptop.nas);
     strays = await scatterFiles(old);
     await backUp();
@@ -106,7 +106,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   it('is rebuilt on a host with other packages, ids and interface names, despite a lost connection', async () => {
     await laptop.run('ready', 'depot-rebuild');
     await old.destroy();
-    fresh = await lab.startHost({ systemd: 'bare', sudoUser: 'cloud' });
+    fresh = await lab.startHost({ debian: 13, systemd: 'bare', sudoUser: 'cloud' });
+    await fresh.run(USE_SSH_SOCKET);
     await fresh.run(`${TARGET_PACKAGES}\nip link set eth0 down; ip link set eth0 name ens3 up`);
     await fresh.run('cat /etc/sudoers.d/cloud >>/etc/sudoers; rm /etc/sudoers.d/cloud');
     await cutConnectionOnce(fresh, 'tar', ['*/software.blackstart-stage*']);
@@ -156,5 +157,6 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const released = await laptop.run('normal', 'release', '--all', '--yes');
     expect(released.status, released.stdout + released.stderr).toBe(0);
     expect(await logIn('cloud', 'sudo ls /etc/ssh')).not.toContain('blackstart');
+    expect(await fresh.run('systemctl is-active ssh.socket; journalctl --unit ssh.service')).not.toContain('fatal');
   });
 });
