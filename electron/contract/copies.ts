@@ -143,8 +143,8 @@ export const isRestoreOf = (
 ): boolean => name === restored.copy && (source === restored.source || title.split(' ')[0] === restored.backup);
 
 /**
- * Returns the latest verified restore point, or else the latest one that has not failed. Those from after the incident
- * start come next, and a suspect one comes last.
+ * Returns the latest restore point that has not failed. Those from after the incident start come next, and a suspect one
+ * comes last.
  */
 export function recommendRestorePoint(
   { copies }: Pick<CopySlot, 'copies'>,
@@ -152,7 +152,7 @@ export function recommendRestorePoint(
 ): OfferedRestorePoint | undefined {
   const own = copies.filter(({ is_other_series }) => is_other_series !== true);
   const bestOf = (some: readonly OfferedRestorePoint[]): OfferedRestorePoint | undefined =>
-    some.find(({ standing }) => standing === 'proven') ?? some.find(({ standing }) => standing !== 'failed');
+    some.find(({ standing }) => standing !== 'failed');
   const clean = own.filter(({ suspect }) => suspect === undefined);
   const early = clean.filter((copy) => copy.is_from_future === true || !isLateBackup(copy, outage));
   return bestOf(early) ?? bestOf(clean) ?? bestOf(own) ?? own[0];

@@ -19,7 +19,6 @@ import { findingsOfPoint } from './copies.ts';
 
 export * from './timeline/schemas.ts';
 
-/** A better test result is not worth more data loss than this, unless the operator decides so. */
 const LOOK_BACK_MS = 7 * DAY_MS;
 const MINUTE_MS = 60_000;
 
@@ -68,16 +67,12 @@ export interface KnownIncident {
 }
 
 /**
- * Returns the restore point to preselect, or null if no backup could be listed. It is the latest verified one from
- * before the incident. After an attack, it is the last clean one that has not failed its test. If none qualifies, it is
- * the least affected one, and its selection has warnings.
+ * Returns the default restore point, or null if no backup could be listed. It is the latest one from before the incident
+ * that is not suspect and has not failed a test. If none qualifies, it is the least affected one, and its selection has
+ * warnings.
  */
 export function proposeRestorePoint(timeline: Evidence, incident?: KnownIncident): string | null {
-  const sound = listSoundCandidates(timeline, incident);
-  // A track that is never tested must not keep the others from their verified backups.
-  const tested = new Set(sound.flatMap(({ backups }) => backups.filter(isVerified).map(({ track }) => track)));
-  const verified = sound.findLast(({ backups }) => backups.every((one) => isVerified(one) || !tested.has(one.track)));
-  return iso(((isAttack(timeline, incident) ? undefined : verified) ?? sound.at(-1))?.at ?? null);
+  return iso(listSoundCandidates(timeline, incident).at(-1)?.at ?? null);
 }
 
 /** Returns the latest earlier restore point with a verified backup for each incomplete one, or null if none is needed or exists. */
@@ -90,10 +85,6 @@ export function findCompletePoint({ systems }: Systems, at: string): string | nu
     status === 'verified' || (status === 'untested' && !lacking.has(track));
   return iso(listCandidates(systems).findLast((one) => one.at < time && one.backups.every(isComplete))?.at ?? null);
 }
-
-/** Returns the restore point that is proposed once it has passed its test. */
-export const findLatestCandidate = (timeline: Evidence, incident?: KnownIncident): string | null =>
-  iso(listSoundCandidates(timeline, incident).at(-1)?.at ?? null);
 
 const isAttack = ({ signs }: Evidence, incident?: KnownIncident): boolean =>
   signs.length > 0 || incident?.is_attack === true;
@@ -109,19 +100,16 @@ function listSoundCandidates(timeline: Evidence, incident?: KnownIncident): Cand
   const untampered = withFewest(all, ({ status }) => status === 'tampered');
   const cleanest = withFewest(untampered, ({ isSuspect }) => isSuspect);
   // A backup from after an attack can pass every test, and still hold the attacker's changes.
-  if (wasAttacked)
-    return withinLookBack(
-      withFewest(
-        withFewest(cleanest, ({ dataAt }) => dataAt > start),
-        isUnusable,
-      ),
-    );
+  if (wasAttacked) {
+    const earlier = withFewest(cleanest, ({ dataAt }) => dataAt > start);
+    return withFewest(earlier, isUnusable);
+  }
   // The start is an estimate, so it does not cut a WAL archive short. A date in the future only shows a wrong clock.
   const now = Math.min(...systems.map(({ listed_at }) => (listed_at === undefined ? Infinity : Date.parse(listed_at))));
   const isLate = ({ track, dataAt }: PickedBackup): boolean => track.wal === null && dataAt > start && dataAt <= now;
   const early = withFewestUnusable(systems, withFewest(cleanest, isLate));
   const isUsable = early.some(({ backups }) => !backups.some(isUnusable));
-  return withinLookBack(isUsable ? early : withFewest(withFewestUnusable(systems, cleanest), isLate));
+  return isUsable ? early : withFewest(withFewestUnusable(systems, cleanest), isLate);
 }
 
 /** One system whose backups keep failing must not take the others back by more than the look-back. */

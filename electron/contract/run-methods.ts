@@ -44,7 +44,7 @@ export const StartOutlook = z.object({
   doubt: z.string().nullable(),
   /** The required checks that have no result on this laptop, and the parameters to run them with. */
   unchecked: z.object({ checks: z.array(z.string()), params: z.record(z.string(), z.string()) }).optional(),
-  /** Nothing but `unchecked` keeps the run from being ready, so `UNTESTED_REASON` is enough to start it. */
+  /** The run is not ready, but only lacks results that it establishes itself, so it needs no reason. */
   is_untested: z.boolean().optional(),
   /**
    * The open incident that a live run would join. If `is_own` is true, this system is already part of it and its start
@@ -118,6 +118,7 @@ export const RUN_METHODS = {
     params: CopyToTest.extend({ by: z.string() }),
     result: z.object({ summary: z.string() }),
   },
+  'run.prove-copy.stop': { params: CopyToTest, result: z.object({}) },
   'run.copies': { params: z.strictObject({ run: z.string() }), result: z.object({ copies: z.array(CopySlot) }) },
   /** Starts an exercise. A live recovery starts with `incident.start`. */
   'run.start': {

@@ -31,8 +31,10 @@ export type ProofLevel = z.infer<typeof ProofLevel>;
 export const ReadinessState = z.enum(['READY', 'READY_WITH_OVERRIDES', 'NOT_READY', 'NEEDS_VERIFICATION']);
 export type ReadinessState = z.infer<typeof ReadinessState>;
 
-/** Stands in for the operator's reason if a start `is_untested`. It overrides nothing else. Journals store this text. */
+/** Journals store this text in place of the operator's reason if a start `is_untested`. It overrides nothing. */
 export const UNTESTED_REASON = 'The checks had not run on this laptop yet.';
+export const UNTESTED_WARNING =
+  'Some readiness checks have no current result on this laptop. Each restore step verifies its backup.';
 
 export function isReadyToRun(state: ReadinessState): boolean {
   return state === 'READY' || state === 'READY_WITH_OVERRIDES';

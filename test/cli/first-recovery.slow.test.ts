@@ -1,6 +1,6 @@
 // @needs sqlite3
 /** Starts a recovery on a laptop where no check has ever run, as after importing a kit. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { UNTESTED_REASON } from '../../electron/contract/vocabulary.ts';
@@ -15,6 +15,14 @@ useCheapScryptStandIn();
 
 it('names the command that runs the checks, and runs them on Enter', { timeout: 120_000 }, async () => {
   const cli = await addTill();
+  const check =
+    "{ id: own, kind: command, title: Own check, run: ['true'], verify: [{ exit: 0 }], severity: blocker, expires: 1d }";
+  appendFileSync(
+    join(cli.folder, 'till/till-restore.runbook.md'),
+    `\n## Readiness\n\n\`\`\`yaml check\n${check}\n\`\`\`\n`,
+  );
+  const added = await cli.run('runbook', 'add', 'till', '--link', '--sign', '--by', 'Kim Lee');
+  expect(added.status, added.stdout + added.stderr).toBe(0);
   await callCommand({ cwd: cli.folder, env: { PASSPHRASE } }, ...ENROLL, '--data-dir', cli.data);
   const recover = ['recover', 'till', '--operator', 'Kim', '--incident-start', 'now'];
   expect((await cli.run('status', 'till')).stdout).toContain(
@@ -56,10 +64,8 @@ it.each([
   }
   const { runs } = openFolder(cli);
   const request = { id: 'till-restore', mode: 'live', params: {}, operator: 'Kim' } as const;
-  expect(await runs.prepare(request)).toMatchObject({
-    is_untested: isUntested,
-    needs: expect.arrayContaining(['not-ready']),
-  });
+  const { needs } = await runs.prepare(request);
+  expect(needs.includes('not-ready')).toBe(!isUntested);
   const started = runs.validate({ ...request, proceed_not_ready: UNTESTED_REASON });
   if (isUntested) await started;
   else await expect(started).rejects.toMatchObject({ code: 'waiting' });

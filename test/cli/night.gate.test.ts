@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';
-import { errorOf } from '../support/command-folder.ts';
 import { NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -25,18 +24,10 @@ it(
         patienceMs: 60_000,
       });
 
-    const unattended = await cli.run('run', 'shop-restore', '--mode', 'live', '--operator', NINA.name, '--json');
-    expect(errorOf(unattended)).toMatchObject({
-      code: 'waiting',
-      hint: expect.stringContaining(`--param copy_of_database=${copies.proven}`),
-    });
-
     const first = sit('run', 'shop-restore', '--mode', 'live', '--what', 'The disk died');
     await first.at('Passphrase for', NINA.passphrase);
     await first.at('Incident start (UTC)', '10 min ago');
-    await first.at('Not verified. This backup is 33 % of the usual size');
-    await first.at('Enter for 2', 'p 1');
-    await first.at('Failed');
+    await first.at('the dump is truncated');
     await first.at('Enter for 2', '');
     await first.at('Parameter to change', ''); // The target check failed, but the operator continues anyway.
     await first.at('Select an action', 'v');

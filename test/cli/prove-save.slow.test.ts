@@ -83,9 +83,7 @@ it('fails a recent backup of stale data, and restores live only into a new folde
   const answers = cli.write('answers.yaml', 'notes: { check-file: Written for an earlier version. }');
   const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
   await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
-  // The checks only tested the latest backup, so this one is still not verified.
-  expect(await live(...chosen)).toMatchObject({ status: 5, stderr: expect.stringContaining('is not verified') });
-  await cli.run('prove', older);
+  // The checks only tested the latest backup, so the restore step verifies this one.
   expect(await live(...chosen)).toMatchObject({ status: 0 });
   const count = execFileSync('sqlite3', [`${cli.folder}/other/shop.db`, 'SELECT count(*) FROM "my {{orders}}"']);
   expect(String(count)).toBe('1300\n');

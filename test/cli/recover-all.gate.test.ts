@@ -182,7 +182,9 @@ it('tests a restore point from the timeline at a terminal', async () => {
   const { cli, at, addSystem, open } = createCompany();
   for (const system of ['shop', 'wiki']) addSystem(system);
   await (await open()).close();
-  const args = ['recover', '--all', ...START, '--runbooks', at('books'), '--data-dir', cli.data];
+  // All backups are from after this incident, so the operator is asked to select one.
+  const start = [...START, '--incident-start', '2026-02-01T00:00Z'];
+  const args = ['recover', '--all', ...start, '--runbooks', at('books'), '--data-dir', cli.data];
   const terminal = spawnInTerminal(args, {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: cli.folder,
@@ -191,7 +193,7 @@ it('tests a restore point from the timeline at a terminal', async () => {
   await terminal.at('Passphrase for kim', KIM.passphrase);
   await terminal.at('Was this an attack', 'n');
   await terminal.at('Number or time', 'p2');
-  await terminal.at('Number or time (Enter for 2');
+  await terminal.at('Number or time (Enter for 1');
   terminal.kill();
   const rows = (await terminal.end()).shown.match(/2026-03-01 02:00:00 UTC {2}.*/gu) ?? [];
   expect(rows.map((row) => row.includes(POINT_STATUS_LABELS.verified))).toEqual([false, true]);

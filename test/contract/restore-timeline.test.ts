@@ -262,9 +262,9 @@ describe('without an attack', () => {
   const of = (...tracks: TimelineTrack[]) => createTimeline([system('shop', tracks)]);
 
   it.each<[string, Points, string]>([
-    ['the latest verified point', { '08 02:00': 'verified', '09 02:00': 'untested', '02:00': 'failed' }, '08 02:00'],
+    ['the point before a failure', { '08 02:00': 'verified', '09 02:00': 'untested', '02:00': 'failed' }, '09 02:00'],
     ['the latest point if none is verified', { '09 02:00': 'untested', '02:00': 'untested' }, '02:00'],
-    ['no verified point that loses more than a week', { '01 02:00': 'verified', '02:00': 'untested' }, '02:00'],
+    ['an untested point rather than an older verified one', { '09 02:00': 'verified', '02:00': 'untested' }, '02:00'],
   ])('proposes %s', (_, points, time) => {
     expect(proposeRestorePoint(of(track('db', points)))).toBe(at(time));
   });

@@ -132,7 +132,6 @@ async function openKit(): Promise<void> {
 async function start(): Promise<void> {
   await page.getByLabel(OUTAGE.label(null)).fill(new Date().toISOString().slice(0, 19).replace('T', ' '));
   await page.getByLabel(START.isAttack).click();
-  await button(NOTES.find).click();
   await page.getByText(NOTES.failed).waitFor();
   await button(NOTES.stop).waitFor({ state: 'detached' });
   await page.getByLabel(SERVER.address(old.address)).fill(`root@${fresh.address}`);

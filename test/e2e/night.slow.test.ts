@@ -66,11 +66,11 @@ async function openStart({ page }: LaunchedConsole): Promise<void> {
 async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await openStart(opened);
+  await page.getByText(NOTES.failed).waitFor({ timeout: 60_000 }); // The form tests the latest backup unasked.
   await page.getByText(/is verified\. You will lose at least 5 h [45]\d min/u).waitFor();
   await page.getByText(PREFLIGHT.unanswered).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
   await page.getByRole('slider').press('End');
-  await press(page, page.getByRole('button', { name: NOTES.test }));
   await page.getByText(HEADLINE.claims.failed).waitFor({ timeout: 60_000 });
   await page.getByRole('slider').press('ArrowLeft');
   await page.getByLabel(WARNINGS.whyNotReady).waitFor({ state: 'detached' });
@@ -253,7 +253,6 @@ it.runIf(isLongRun)('deselects the recommended backup when a cutoff time is type
   await write(page, page.getByLabel(TEXTS.passphrase), KIM.passphrase);
   await chosen(2);
   expect(await screen.locator('.point').count()).toBe(2);
-  await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The attack began on the third');
   await look(opened, 'start-before');
   await submitStart(page);
 });
@@ -285,6 +284,7 @@ it.runIf(isLongRun)('warns about a backup from after the outage began, until an 
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
   const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-02 12:00' });
   const late = screen.getByText('was taken after the incident started');
+  await screen.getByRole('slider').press('End');
   await late.waitFor();
   await screen.getByText('The data loss is unknown').waitFor();
   await look(opened, 'start-late');
@@ -340,6 +340,7 @@ it.runIf(isLongRun)(
       await opened.close();
     });
     await openStart(opened);
+    await page.getByText(NOTES.failed).waitFor({ timeout: 60_000 });
     await page.getByRole('slider').press('End');
     await write(page, page.getByLabel(WARNINGS.whyNotReady), 'It is the newest copy');
     await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);

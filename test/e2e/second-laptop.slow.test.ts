@@ -160,8 +160,10 @@ it('imports the kit, opens it with sheets without a fingerprint, and locates mov
 });
 
 it('returns to the copy in the kit when the located backup fails its test', SLOW, async () => {
+  await button(NOTES.stop).waitFor({ state: 'detached' });
   truncateSync(join(second.folder, 'moved', 'volume-2026-03-01.tar'), 515);
-  await button(NOTES.find).click();
+  await button(LOCATE.button).click();
+  await button(NOTES.test).click();
   await page.getByText(NOTES.failed).waitFor();
   await button(NOTES.stop).waitFor({ state: 'detached' });
   await page.getByRole('region', { name: LOCATE.title }).getByText(`found at ${drive}`).waitFor();

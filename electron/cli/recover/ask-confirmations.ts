@@ -22,6 +22,7 @@ import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-
 import { interruptible } from '../interruptible.ts';
 import { withSharedReads } from '../../engine/backups/core/shared-reads.ts';
 import type { StartDraft } from './start-draft.ts';
+import { UNTESTED_WARNING } from '../../contract/vocabulary.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
@@ -49,7 +50,10 @@ export async function askReasons(draft: StartDraft): Promise<void> {
   let { systems } = await draft.outlook();
   const listFor = (need: RunPreparation['needs'][number], describe: (run: RunPreparation) => string): string[] =>
     systems.flatMap(({ system, run }) => (run?.needs.includes(need) ? [draft.about(system, describe(run))] : []));
-  if (request.proceed_not_ready === undefined && systems.some(({ run }) => run?.unchecked !== undefined)) {
+  if (
+    request.proceed_not_ready === undefined &&
+    systems.some(({ run }) => run?.unchecked !== undefined && run.is_untested !== true)
+  ) {
     for (const warning of [...listFor('not-ready', describeNotReady), OFFER_OF_CHECKS]) questions.say(warning);
     const reason = (await questions.line(REASON_PROMPT)).trim();
     if (reason !== '') {
@@ -59,6 +63,7 @@ export async function askReasons(draft: StartDraft): Promise<void> {
     await runUnchecked(draft, systems);
     ({ systems } = await draft.outlook());
   }
+  if (systems.some(({ run }) => run?.is_untested)) questions.say(UNTESTED_WARNING);
   const unready = listFor('not-ready', describeNotReady);
   if (unready.length > 0) request.proceed_not_ready ??= await askWhy(questions, unready);
 }

@@ -21,8 +21,8 @@ import {
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
 import { formatDataLoss, formatUtcDateTime, iso } from '../../contract/wording.ts';
-import { describeFailedTests, testUntilSettled } from '../../contract/timeline/test-points.ts';
-import { listOverrides, testCopy } from './find-default-point.ts';
+import { describeFailedTests } from '../../contract/timeline/test-points.ts';
+import { listOverrides, testCopy, testPoint } from './find-default-point.ts';
 import { chooseRestorePoint } from '../run-in-terminal/choose-restore-point.ts';
 import { describePoint, describeSelection, describeSigns, offerCompletePoint } from './restore-point-text.ts';
 import type { StartDraft } from './start-draft.ts';
@@ -32,9 +32,10 @@ const AROUND_PROPOSED = 2;
 const NOT_THE_LATEST =
   'There are later backups. To select another restore point, start again with --restore-point TIME.';
 
-export async function askRestorePoint(draft: StartDraft): Promise<void> {
+/** @param wantsLatest The operator has asked for the latest backups. In the request, they may only be the default. */
+export async function askRestorePoint(draft: StartDraft, wantsLatest: boolean): Promise<void> {
   const timeline = await draft.timeline();
-  const isGiven = await hasRestorePoint(draft);
+  const isGiven = wantsLatest || (await hasRestorePoint(draft));
   // The restore points of a single series are its backups, which are listed by name.
   const hasChoice =
     draft.request.restore_point === undefined ||
@@ -44,7 +45,7 @@ export async function askRestorePoint(draft: StartDraft): Promise<void> {
   if (!isGiven && (draft.isSeveral || (hasChoice && !isOverridden))) await chooseTime(draft, timeline);
   await printRestorePoint(draft, { withSigns: isGiven });
   for (const system of (await draft.outlook()).systems)
-    for (const { name } of system.run?.copies ?? []) await askBackup(draft, system, name);
+    for (const { name } of system.run?.copies ?? []) await askBackup(draft, system, name, wantsLatest);
 }
 
 /** Systems that are added to an incident get its restore point. */
@@ -85,7 +86,7 @@ function printLatestFindings(draft: StartDraft, timeline: RestoreTimeline): void
   const at = listRestorePoints(timeline).at(-1)?.at;
   if (at === undefined || listOverrides(draft, timeline).length > 0) return;
   const warnings = selectRestorePoint(timeline, at, draft.incidentStart())
-    .warnings.filter(({ code }) => code === 'incomplete' || code === 'finding')
+    .warnings.filter(({ code }) => code === 'incomplete' || code === 'finding' || code === 'untested')
     .map(({ text }) => `Warning: ${text}`);
   for (const line of [...warnings, ...offerCompletePoint(timeline, at)]) draft.questions.say(joinLines(line));
 }
@@ -119,7 +120,7 @@ async function chooseTime(draft: StartDraft, timeline: RestoreTimeline, isAfterT
     const at = number === undefined ? readTime(timeline, said) : points[Number(number) - 1]?.at;
     if (at === undefined) questions.say(`  "${said}" is neither a time nor a number from 1 to ${points.length}.`);
     else if (isTest === undefined) return void (request.restore_point = at);
-    else return chooseTime(draft, await testPoint(draft, at), true);
+    else return chooseTime(draft, await testPoint(draft, () => at), true);
   }
 }
 
@@ -131,14 +132,13 @@ function readTime(timeline: RestoreTimeline, text: string): string | undefined {
   return 'at' in read ? snapToRestorePoint(timeline, iso(read.at)) : undefined;
 }
 
-/** Tests the backups of a restore point that have no result yet, and returns the new timeline. */
-async function testPoint(draft: StartDraft, at: string): Promise<RestoreTimeline> {
-  await testUntilSettled({ read: () => draft.timeline(), pointOf: () => at, test: (copy) => testCopy(draft, copy) });
-  return draft.timeline();
-}
-
 /** Prompts for a backup that the restore point does not settle, or that a newer file of another series may replace. */
-async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, name: string): Promise<void> {
+async function askBackup(
+  draft: StartDraft,
+  outlook: SystemOutlook | undefined,
+  name: string,
+  wantsLatest = false,
+): Promise<void> {
   const { questions } = draft;
   const slot = outlook?.run?.copies.find((one) => one.name === name);
   if (outlook === undefined || slot === undefined) return;
@@ -155,7 +155,7 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
     !lacksData(slot.chosen) &&
     !isLateBackup(slot.chosen, outage);
   const copy =
-    (isSound && warning === null) || slot.copies.length === 1
+    ((isSound || wantsLatest) && warning === null) || slot.copies.length === 1
       ? slot.chosen
       : await chooseRestorePoint(questions, slot, outage, (one) =>
           testCopy(draft, {

@@ -1,22 +1,25 @@
-/** Finds the last good restore point before the incident, where the latest backups are no safe default. */
+/** Tests the default restore point before a recovery starts, so that one that fails gives way to an earlier one. */
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
 import {
   type CopyToTest,
-  findLatestCandidate,
   listRestorePoints,
+  proposeRestorePoint,
   type RestoreTimeline,
   selectRestorePoint,
 } from '../../contract/restore-timeline.ts';
-import { listUntested, testUntilSettled } from '../../contract/timeline/test-points.ts';
+import { findNextTest, keyOfCopy, listUntested } from '../../contract/timeline/test-points.ts';
 import type { IncidentPlan } from '../../engine/features/start-incident/plan-incident.ts';
 import { proveOfferedRestorePoint } from '../../engine/features/test-and-restore/prove-offered-restore-point.ts';
 import { commonRestorePoint } from '../../engine/recovery/incident/view-conduct.ts';
 import { interruptible } from '../interruptible.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { StartDraft } from './start-draft.ts';
+
+/** A large backup takes hours to test, and its restore verifies it anyway. */
+const PATIENCE_MINUTES = 2;
 
 /** @throws EngineError `waiting` if an unattended recovery from an attack has no backup from before it */
 export async function findDefaultPoint(
@@ -25,54 +28,91 @@ export async function findDefaultPoint(
   { isAttended }: { isAttended: boolean },
 ): Promise<void> {
   const { request } = draft;
+  if (options.restorePoint === LATEST) return selectLatestLocation(draft);
   if (options.restorePoint !== undefined || (request.restore_point ?? LATEST) !== LATEST) return;
   const plan = await draft.plan();
   const overrides = listOverrides(draft, plan.timeline);
   if (overrides.some(({ name }) => name === RECOVERY_TIME) && !draft.isSeveral) return;
   const tracks = plan.timeline.systems.flatMap((system) => system.tracks);
   if (overrides.length >= tracks.length) return;
-  if (request.restore_point === LATEST && keepsLatest(plan, options)) return;
-  request.restore_point = undefined;
-  if (plan.joined !== undefined && commonRestorePoint(plan.joined) !== null) return;
+  if (!keepsLatest(plan, options)) request.restore_point = undefined;
+  const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
+  if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
   if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(plan);
-  // A test can take hours, so it only runs unasked after an attack, or if another copy could replace a corrupt one.
-  if (!plan.is_attack && !tracks.some(({ has_several_locations }) => has_several_locations)) return;
-  if (listUntested(plan.timeline, findLatestCandidate(plan.timeline, plan)).length > 0)
-    await search(draft, plan, isAttended);
+  if (!isWorthTesting(plan)) return;
+  await search(draft, plan, isAttended);
+  // The operator may have denied an attack before the tests found its signs.
+  if (request.is_attack === false) request.is_attack = options.attack;
+  if (!keepsLatest(await draft.plan(), options)) request.restore_point = undefined;
+}
+
+/** The latest backup may be in a kit or a located folder, where a run would not look by itself. */
+async function selectLatestLocation(draft: StartDraft): Promise<void> {
+  const { timeline } = await draft.plan();
+  const latest = listRestorePoints(timeline).at(-1)?.at;
+  if (latest === undefined || Date.parse(latest) > Date.now()) return;
+  if (needsLocation(timeline)) draft.request.restore_point = latest;
+}
+
+/** A run finds a copy by itself only if its name alone selects it. */
+function needsLocation({ systems }: RestoreTimeline): boolean {
+  const points = systems.flatMap(({ tracks }) => tracks).flatMap((track) => track.points);
+  return points.some(({ location, name, value }) => location !== undefined && value !== name);
+}
+
+/** After an attack, or if another copy could replace a corrupt one, the result is worth any wait. */
+function needsResult({ is_attack, timeline }: IncidentPlan): boolean {
+  return is_attack || timeline.systems.some(({ tracks }) => tracks.some((track) => track.has_several_locations));
+}
+
+function isWorthTesting(plan: IncidentPlan): boolean {
+  const { timeline } = plan;
+  const hasAlternative = timeline.systems.some(({ tracks }) => tracks.some(({ points }) => points.length > 1));
+  return (
+    (hasAlternative || needsResult(plan)) && listUntested(timeline, proposeRestorePoint(timeline, plan)).length > 0
+  );
 }
 
 async function search(draft: StartDraft, plan: IncidentPlan, isAttended: boolean): Promise<void> {
   // A start such as "1 h ago" must not move while the tests run.
   if (plan.joined === undefined) draft.request.outage_at &&= plan.outage_at;
-  draft.questions.say(
-    `Finding the last good restore point (${isAttended ? 'Ctrl-C' : '--restore-point'} skips the tests)…`,
-  );
+  const limits = needsResult(plan) ? [] : [AbortSignal.timeout(PATIENCE_MINUTES * 60_000)];
+  const task = needsResult(plan)
+    ? 'Finding the last good restore point'
+    : `Testing the restore point for up to ${PATIENCE_MINUTES} min`;
+  draft.questions.say(`${task} (${isAttended ? 'Ctrl-C' : '--restore-point'} skips the tests)…`);
   await interruptible(isAttended ? ['SIGINT'] : [], (signal) =>
-    testUntilSettled({
-      read: async () => (await draft.plan()).timeline,
-      pointOf: (timeline) => findLatestCandidate(timeline, plan),
-      test: (copy) => testCopy(draft, copy, signal),
-      signal,
-    }),
+    testPoint(draft, (timeline) => proposeRestorePoint(timeline, plan), AbortSignal.any([signal, ...limits])),
   );
 }
 
-/** Scripts rely on one system taking its latest backups, and stopping if those are suspect or have failed. */
-function keepsLatest({ timeline, is_attack, outage_at }: IncidentPlan, { attack, backups = [] }: RunOptions): boolean {
+/** @param pointOf It is asked after every test, because a failure leads to another copy or an earlier restore point. */
+export async function testPoint(
+  draft: StartDraft,
+  pointOf: (timeline: RestoreTimeline) => string | null,
+  signal?: AbortSignal,
+): Promise<RestoreTimeline> {
+  const tried: string[] = [];
+  for (;;) {
+    const { timeline } = await draft.plan();
+    const next = findNextTest(timeline, pointOf(timeline), tried);
+    if (next === undefined || signal?.aborted === true) return timeline;
+    tried.push(keyOfCopy(next));
+    await testCopy(draft, next, signal);
+  }
+}
+
+/** One system needs no time if its latest backups are the default. Scripts rely on it stopping if those are suspect. */
+function keepsLatest(plan: IncidentPlan, { attack, backups = [] }: RunOptions): boolean {
   if (attack === true || backups.length > 0) return false;
+  const { timeline } = plan;
   const latest = listRestorePoints(timeline).at(-1)?.at;
   if (latest === undefined || timeline.signs.length > 0) return true;
-  const tracks = timeline.systems.flatMap((system) => system.tracks);
-  // A run finds a copy by itself only if its name alone selects it.
-  const needsLocation = tracks.some(({ points }) =>
-    points.some(({ location, name, value }) => location !== undefined && value !== name),
-  );
-  if (is_attack || needsLocation || tracks.some(({ has_several_locations }) => has_several_locations)) return false;
-  return findLatestCandidate(timeline, { outage_at, is_attack }) === findLatestCandidate(timeline);
+  return !needsResult(plan) && !needsLocation(timeline) && proposeRestorePoint(timeline, plan) === latest;
 }
 
 function refuseLateBackups(plan: IncidentPlan): void {
-  const at = findLatestCandidate(plan.timeline, plan);
+  const at = proposeRestorePoint(plan.timeline, plan);
   const warnings = at === null ? [] : selectRestorePoint(plan.timeline, at, plan.outage_at).warnings;
   const late = warnings.find(({ code }) => code === 'late');
   if (late === undefined) return;

@@ -36,6 +36,7 @@ import { locateBackups } from '../../engine/features/test-and-restore/locate-bac
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
+import { LATEST } from '../../contract/incident-start.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -106,7 +107,7 @@ async function askBeforeRecovery(
     await askWhyUnsigned(draft);
     return askReasons(draft);
   }
-  await askRestorePoint(draft);
+  await askRestorePoint(draft, options.restorePoint === LATEST);
   await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);
   await askReasons(draft);

@@ -17,7 +17,7 @@ import { joinLines } from '../../contract/escape-invisible.ts';
 const SHOWN = 6;
 
 /**
- * Enter selects the latest verified restore point.
+ * Enter selects the latest restore point that has not failed.
  * @param prove if set, the user can request a restore test first, in which case null is returned
  */
 export async function chooseRestorePoint(

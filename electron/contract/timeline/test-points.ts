@@ -1,4 +1,4 @@
-/** Tests restore points before a recovery, and describes the failures. The window and the terminal supply the calls. */
+/** Selects the backups to test before a recovery, and describes the failures. */
 import { SAME_JOB_MS } from '../suspicion.ts';
 import { formatUtcDateTime, systemName } from '../wording.ts';
 import { pickBackups } from './pick-backups.ts';
@@ -20,24 +20,16 @@ export function listUntested({ systems }: RestoreTimeline, at: string | null): C
     .map(({ track, point }) => ({ id: track.runbook, check: track.check, copy: point.name, location: point.location }));
 }
 
-interface Search {
-  read(): Promise<RestoreTimeline>;
-  /** It is asked after every test, because a failure leads to another copy or an earlier restore point. */
-  pointOf(timeline: RestoreTimeline): string | null;
-  test(copy: CopyToTest): Promise<unknown>;
-  signal?: { readonly aborted: boolean };
-}
+export const keyOfCopy = ({ id, check, copy, location }: CopyToTest): string =>
+  JSON.stringify([id, check, copy, location]);
 
-/** Tests until each backup of the wanted restore point has been tried. An inconclusive test rules nothing out. */
-export async function testUntilSettled(search: Search): Promise<void> {
-  const tried = new Set<string>();
-  for (;;) {
-    const timeline = await search.read();
-    const next = listUntested(timeline, search.pointOf(timeline)).find((one) => !tried.has(JSON.stringify(one)));
-    if (next === undefined || search.signal?.aborted === true) return;
-    tried.add(JSON.stringify(next));
-    await search.test(next);
-  }
+/** @param tried The keys of earlier tests. An inconclusive one leaves its backup untested, but is not repeated. */
+export function findNextTest(
+  timeline: RestoreTimeline,
+  at: string | null,
+  tried: readonly string[],
+): CopyToTest | undefined {
+  return listUntested(timeline, at).find((copy) => !tried.includes(keyOfCopy(copy)));
 }
 
 /**

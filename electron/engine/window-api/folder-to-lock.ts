@@ -41,7 +41,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['site.list', 'site.open', 'site.remove', 'site.preview', 'ssh.log-in'] as const),
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
-  ...(['system.refresh', 'system.refresh.stop'] as const),
+  ...(['system.refresh', 'system.refresh.stop', 'run.prove-copy.stop'] as const),
   ...(['system.settings', 'system.removal', 'system.edit', 'system.edit.stop'] as const), // An edit locks to save.
   ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
   ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),

@@ -71,6 +71,7 @@ import { isRebuild } from '../../contract/step.ts';
 import { readDependencies } from '../data-folder/open/system-dependencies.ts';
 import { decideFindings } from '../features/status/decide-findings.ts';
 import { imageServerHandlers } from './image-server-handlers.ts';
+import { createPointTests, type PointTests } from './point-tests.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -99,6 +100,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #kit: ReturnType<typeof kitHandlers>;
   readonly #prove: ReturnType<typeof proveHandlers>;
   readonly #addSystem: AddSystemHandlers;
+  readonly #pointTests: PointTests;
   readonly #sites: SiteHandlers;
   readonly #conductor: IncidentConductor;
   readonly #closing = new AbortController();
@@ -142,6 +144,7 @@ export class ConsoleEngine implements PageEngine {
       onChange: () => this.#publisher.emit({ event: 'home.changed' }),
       onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
     });
+    this.#pointTests = createPointTests(this.#folders);
     this.#sites = new SiteHandlers(this.#folders.real, this.#publisher, this.#conductor);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
@@ -193,6 +196,7 @@ export class ConsoleEngine implements PageEngine {
     const sitesRemoved = this.#sites.close();
     await this.#conductor.close();
     await this.#prove.worker.stop();
+    await this.#pointTests.close();
     await this.#addSystem.close();
     await this.#kit.copy.ended();
     await this.#replicating?.catch(() => undefined);
@@ -215,6 +219,7 @@ export class ConsoleEngine implements PageEngine {
       ...timerHandlers(real, this.#publisher, this.#closing.signal),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
+      ...this.#pointTests.handlers,
       ...demoHandlers(folders),
       ...scenarioHandlers(real),
       ...recoveryPlanHandlers(real, changedHome),

@@ -5,7 +5,6 @@ import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
-import { proveOfferedRestorePoint } from '../features/test-and-restore/prove-offered-restore-point.ts';
 import { testTargets } from '../features/test-targets/test-targets.ts';
 import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
@@ -35,7 +34,6 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
     'ssh.public-key': () => provideLoginKey(folders.real),
     'ssh.log-in': async ({ login, credential }) => ({ file: await setUpLogin(folders.real, login, credential) }),
     'run.locate-backups': ({ folder }) => locateBackups(folders.real, folder),
-    'run.prove-copy': async (request) => ({ summary: (await proveOfferedRestorePoint(folders.real, request)).summary }),
     'run.copies': async ({ run }) => ({
       copies: ((await folders.ofRun(run).runs.live(run)?.offerRestorePoints()) ?? []).map(toSlot),
     }),

@@ -176,7 +176,8 @@ async function validateSystem(
   const needs = isAlone ? undefined : prepared?.needs;
   const reasons = {
     acknowledge_unsigned: needs?.includes('unsigned') === false ? undefined : acknowledge_unsigned,
-    proceed_not_ready: needs?.includes('not-ready') === false ? undefined : proceed_not_ready,
+    proceed_not_ready:
+      needs?.includes('not-ready') === false && prepared?.is_untested !== true ? undefined : proceed_not_ready,
     despite_dependencies: request.despite_dependencies,
   };
   // A suspect snapshot is only reviewed in its run, which shows the reason for the suspicion.

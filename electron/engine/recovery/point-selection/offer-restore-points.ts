@@ -70,6 +70,8 @@ export interface RestorePointOffer extends CopySlot {
   isFixed: boolean;
   /** Its steps recover to the point in time of the run. */
   takesTime: boolean;
+  /** Only `restore` steps read it, which verify it before they replace any data. */
+  isVerifiedInRun: boolean;
   /** What each WAL archive covers, keyed by the `location` of its restore points. */
   coverages?: ReadonlyMap<string | undefined, RecognisedBackup['coverage']>;
   /** The checks for this backup, prefixed with their call paths. */
@@ -147,6 +149,7 @@ async function offer(
     checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
     mayPin: limit === null && !chooser.isFixed,
     isFixed: chooser.isFixed,
+    isVerifiedInRun: all.every(({ step }) => step !== null),
     takesTime: all.every(({ step }) => variablesIn(step?.time ?? '').includes(RECOVERY_TIME)),
   };
   if (typeof limit === 'string') return { ...about, ...NO_BACKUP, problem: limit, obstacle: 'open' };

@@ -70,7 +70,7 @@ export function BackupLocations({ plan, isAlwaysShown, onSelect }: BackupLocatio
           {result !== '' && <p className="s13 t2 anywhere">{result}</p>}
           <ErrorMessage error={locate.error} />
         </div>
-        {plan.timelineRequest.locations.length > 0 && (
+        {plan.locations.length > 0 && (
           <Button look="quiet" onPress={clear}>
             {LOCATE.useAll}
           </Button>

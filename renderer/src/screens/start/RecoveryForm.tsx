@@ -205,7 +205,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     }
     const { id } = await client.call('incident.start', {
       ...request,
-      ...reasonsOf(draft, runs),
+      ...reasonsOf(draft),
       ...takeOperator(operator),
       what: filled(draft.what.slice(0, 200)),
       is_attack: draft.isAttack ?? undefined,

@@ -1,7 +1,7 @@
 /** What the user has entered on the start screen, except for parameters, and what is still missing. */
 import type { StartReasons } from '../../../../electron/contract/incident-start.ts';
 import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';
-import { type Mode, UNTESTED_REASON } from '../../../../electron/contract/vocabulary.ts';
+import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import type { OutageInput } from './OutageField.tsx';
 import { MISSING } from './texts.ts';
 
@@ -69,15 +69,11 @@ export interface DraftProps {
 /** The engine's requests omit a field instead of leaving it empty. */
 export const filled = (text: string | null): string | undefined => text?.trim() || undefined;
 
-export const asksWhyNotReady = ({ needs, is_untested }: RunPreparation): boolean =>
-  needs.includes('not-ready') && is_untested !== true;
+export const asksWhyNotReady = ({ needs }: RunPreparation): boolean => needs.includes('not-ready');
 
-export const reasonsOf = (
-  { unsigned, notReady, despite }: StartDraft,
-  runs: readonly RunPreparation[],
-): StartReasons => ({
+export const reasonsOf = ({ unsigned, notReady, despite }: StartDraft): StartReasons => ({
   acknowledge_unsigned: filled(unsigned),
-  proceed_not_ready: filled(notReady) ?? (runs.some(({ is_untested }) => is_untested) ? UNTESTED_REASON : undefined),
+  proceed_not_ready: filled(notReady),
   despite_dependencies: filled(despite),
 });
 

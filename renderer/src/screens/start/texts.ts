@@ -14,7 +14,7 @@ import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
-import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { type Mode, UNTESTED_WARNING } from '../../../../electron/contract/vocabulary.ts';
 import {
   formatDataLoss,
   formatDuration,
@@ -342,8 +342,7 @@ export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
   subject: (systems: string, text: string) => (text === '' ? systems : `${systems}:`),
   understaffed: { word: 'Too few people', shape: 'needs', tone: 'amber' } satisfies StatusLabel,
-  untested:
-    'The readiness checks, such as Keys and TLS, have not run on this laptop. Each restore step verifies its backup.',
+  untested: UNTESTED_WARNING,
   whyUnsigned: 'Reason for starting without a trusted signature',
   whyNotReady: 'Reason for starting a runbook that is not ready',
   whyTooFew: 'Reason for starting with too few people enrolled',

@@ -89,7 +89,7 @@ function inheritFromIncident(
 function useProposal(timeline: RestoreTimeline | null, start: string | null, isAttack: boolean) {
   return useMemo(() => {
     const known = start === null ? undefined : { outage_at: start, is_attack: isAttack };
-    return { known, best: timeline && proposeRestorePoint(timeline, known) };
+    return timeline && proposeRestorePoint(timeline, known);
   }, [timeline, start, isAttack]);
 }
 
@@ -108,8 +108,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const runbooks = systems.map(({ runbook }) => runbook);
   const params = Object.fromEntries(runbooks.map((id) => [id, { ...values.judgedOf(id) }]));
   const { locations } = draft;
-  const timelineRequest = { runbooks, mode, params, locations };
-  const listing = useQuery('incident.timeline', timelineRequest);
+  const listing = useQuery('incident.timeline', { runbooks, mode, params, locations });
   const timeline = useLatest(listing.result);
   const [ongoing, setOngoing] = useState<IncidentOutlook['outage']>(null);
   const offered = findOpenIncident(home.incidents ?? [], systems, mode);
@@ -117,7 +116,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const { outage, isOutageKept, commonPoint, isAttack } = inheritFromIncident(incident, ongoing, home, draft);
   const [openedAt] = useState(Date.now);
   const since = filled(outage) ?? iso(openedAt);
-  const { known, best } = useProposal(timeline, mode === 'live' ? since : null, isAttack);
+  const best = useProposal(timeline, mode === 'live' ? since : null, isAttack);
   const proposed = best === null ? null : (commonPoint ?? best);
   const point = proposed === null ? null : (draft.point ?? proposed);
   const isListed = (listing.result ?? listing.error) !== null;
@@ -153,9 +152,8 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     systems,
     values,
     timeline,
-    timelineRequest,
-    known,
-    followsProposal: draft.point === null && commonPoint === undefined,
+    locations,
+    followsProposal: draft.point === null,
     proposed,
     point,
     restore,

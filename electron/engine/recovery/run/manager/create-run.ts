@@ -29,11 +29,12 @@ import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../point-selection/chosen-copies.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
-import { judgeStart } from './judge-start.ts';
+import { judgeStart, type StartJudgement } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { asEventData } from './live-run.ts';
+import { UNTESTED_REASON } from '../../../../contract/vocabulary.ts';
 
 interface Surroundings {
   sources: StartContext;
@@ -84,17 +85,11 @@ export async function validateRun(
   listings?: RestorePointListings,
 ): Promise<Record<string, string>> {
   const { request, found } = wanted;
-  const { state, report, offers, params, shortage } = await judgeStart(
-    deps,
-    surroundings.sources,
-    found.runbook,
-    request,
-    listings,
-  );
-  const now = deps.clock.now();
-  validateStart(request, found, { readiness: state, report, deps, now, offers, shortage });
+  const judgement = await judgeStart(deps, surroundings.sources, found.runbook, request, listings);
+  const { params } = judgement;
+  validateStart(request, found, judgement, deps);
   const { root } = await freezeRun(deps, surroundings, wanted, {
-    run: createRunId(now),
+    run: createRunId(deps.clock.now()),
     given: params,
     triesSandbox: false,
   });
@@ -106,6 +101,9 @@ export async function validateRun(
 
 const clockWarningOf = (report: ReadinessReport | undefined): { wrong_clock?: string } =>
   report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock };
+
+const reasonOf = (request: StartRequest, { isUntested }: StartJudgement): string | null =>
+  request.proceed_not_ready ?? (isUntested ? UNTESTED_REASON : null);
 
 const companyOf = ({ placement }: StartRequest): { rehearsed_with?: string[] } =>
   placement?.host === undefined ? {} : { rehearsed_with: placement.host.rehearsedWith };
@@ -120,11 +118,11 @@ export async function createRun(
   { request, found, pace, answers }: NewRun,
 ): Promise<string> {
   const { clock, journal, dataDir, people } = deps;
-  const { state, report, offers, params, shortage, sizes } = await judgeStart(deps, sources, found.runbook, request);
+  const judgement = await judgeStart(deps, sources, found.runbook, request);
+  const { state, report, offers, params, sizes } = judgement;
   const own = paramsOfScope(request.params, '');
   const faults = deps.faults?.(found.runbook, withoutLatestCopies(own, offers)) ?? [];
-  const now = clock.now();
-  const short_of = validateStart(request, found, { readiness: state, report, deps, now, offers, shortage });
+  const short_of = validateStart(request, found, judgement, deps);
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
   const triesSandbox = request.mode === 'rehearsal';
@@ -168,7 +166,7 @@ export async function createRun(
       pace,
       engine,
       acknowledged_unsigned: request.acknowledge_unsigned ?? null,
-      proceeded_not_ready: request.proceed_not_ready ?? null,
+      proceeded_not_ready: reasonOf(request, judgement),
       readiness: state,
       ...clockWarningOf(report),
       ...keepReadiness(

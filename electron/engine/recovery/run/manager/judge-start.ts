@@ -26,6 +26,7 @@ import {
 } from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 import { sizesOfRun } from './run-sizes.ts';
+import { isRebuild } from '../../../../contract/step.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
@@ -34,6 +35,8 @@ export interface StartJudgement {
   sizes: RecoverySizes;
   /** Set if this laptop lacks the disk space for a live run. */
   shortage: string | null;
+  /** See `StartOutlook.is_untested`. */
+  isUntested: boolean;
   /** The supplied parameters plus the resolved restore points. */
   params: Record<string, string>;
 }
@@ -61,10 +64,12 @@ export async function judgeStart(
   const report = checked === undefined ? undefined : waiveClock(judgeByCopies(checked, offers, idOf), checked, offers);
   const sizes = sizesOfRun(deps, runbook, offers);
   const shortage = mode === 'live' && sizes.laptop > 0 ? findLaptopShortage(sizes, freeBytes(deps.dataDir)) : null;
+  const isSelfVerifying = runbook.system !== undefined && (offers.length > 0 || isRebuild(runbook));
   return {
     state: shortage === null ? (report?.state ?? deps.readiness(runbook, own)) : 'NOT_READY',
     sizes,
     shortage,
+    isUntested: mode === 'live' && shortage === null && isSelfVerifying && isOnlyUntested(report, checked, offers),
     report,
     offers,
     params: { ...params, ...pinnedValues(offers) },
@@ -93,24 +98,43 @@ export function findUnchecked(report: ReadinessReport | undefined): StartOutlook
   return checks.length === 0 ? undefined : { checks, params: report.params ?? {} };
 }
 
+/** A run stops by itself at a bad backup or snapshot, or a missing key or program. An author's own check may guard more. */
+const ESTABLISHED_IN_RUN: ReadonlySet<CheckResult['kind']> = new Set([
+  'backup',
+  'snapshot',
+  'tool',
+  'escrow',
+  'known-answer',
+]);
+
 /**
- * Returns true if checks have not run yet, as after importing a kit, and nothing that is known speaks against the start.
- * This needs a system file, whose restore steps verify their backups themselves.
+ * Returns true if results are missing or have expired, as on a laptop that was switched off, and nothing that is known
+ * speaks against the start.
+ * @param recorded The report before it was adjusted to the selected restore points.
  */
-export function isOnlyUntested(
-  { system }: Runbook,
-  { report, offers, shortage }: Pick<StartJudgement, 'report' | 'offers' | 'shortage'>,
+function isOnlyUntested(
+  report: ReadinessReport | undefined,
+  recorded: ReadinessReport | undefined,
+  offers: RestorePointOffer[],
 ): boolean {
-  const unchecked = findUnchecked(report)?.checks;
-  if (system === undefined || report === undefined || unchecked === undefined || shortage !== null) return false;
-  const checks = report.checks.filter(({ id }) => !unchecked.includes(id));
-  return describeDoubt({ report: { ...report, checks }, offers }) === null && offers.every(isUndoubted);
+  if (report?.state !== 'NEEDS_VERIFICATION' || !offers.every(isUndoubted)) return false;
+  const lacksResult = (check: CheckResult): boolean => {
+    if (check.outcome !== 'unknown') return check.expired && (check.outcome === 'pass' || check.outcome === 'warn');
+    const isAboutOtherBackup = recorded?.checks.includes(check) === false;
+    return check.checked_at === null || isAboutOtherBackup;
+  };
+  const missing = report.checks.filter((check) => ESTABLISHED_IN_RUN.has(check.kind) && lacksResult(check));
+  const checks = report.checks.filter((check) => !missing.includes(check));
+  return (
+    missing.some(({ severity }) => severity === 'blocker') &&
+    describeDoubt({ report: { ...report, checks }, offers }) === null
+  );
 }
 
-/** An untested restore point is a doubtful choice once another one has been tested. */
-function isUndoubted({ obstacle, chosen, mark, copies }: RestorePointOffer): boolean {
+function isUndoubted({ obstacle, chosen, mark, isVerifiedInRun }: RestorePointOffer): boolean {
   if (obstacle !== null || chosen === null) return false;
-  return chosen.standing === 'proven' || (mark === null && copies.every(({ standing }) => standing === 'none'));
+  if (chosen.standing === 'proven') return true;
+  return isVerifiedInRun && chosen.standing !== 'failed' && mark?.isDoubted !== true;
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */

@@ -6,7 +6,7 @@ import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import { toSlot } from '../../point-selection/chosen-copies.ts';
 import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
-import { describeDoubt, findUnchecked, isOnlyUntested, judgeStart, startsUnisolatedServer } from './judge-start.ts';
+import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 
 export async function previewStart(
   deps: RunManagerDeps,
@@ -15,20 +15,21 @@ export async function previewStart(
   listings?: RestorePointListings,
 ): Promise<StartPreparation & StartOutlook> {
   const { runbook } = deps.findRunbook(request.id);
-  const { state, report, offers, shortage } = await judgeStart(deps, sources, runbook, request, listings);
+  const { state, report, offers, shortage, isUntested } = await judgeStart(deps, sources, runbook, request, listings);
   const outage =
     request.mode === 'live'
       ? findOutageToJoin(deps.journal, { runbook, outage_at: undefined }, incidentStates())
       : undefined;
   const prepared = prepareStart(sources, request, state);
-  const isStaffedLive = request.mode === 'live' && prepared.short_of.length === 0;
+  const needsNoReason = isUntested && prepared.short_of.length === 0;
   return {
     ...prepared,
+    needs: prepared.needs.filter((need) => need !== 'not-ready' || !needsNoReason),
     copies: offers.map(toSlot),
     ...(startsUnisolatedServer(deps, sources, runbook, request) ? { is_unisolated: true } : {}),
     doubt: shortage ?? describeDoubt({ report, offers }),
     unchecked: shortage === null ? findUnchecked(report) : undefined,
-    is_untested: isStaffedLive && isOnlyUntested(runbook, { report, offers, shortage }),
+    is_untested: needsNoReason,
     outage:
       outage === undefined
         ? null

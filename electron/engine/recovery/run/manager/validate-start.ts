@@ -3,7 +3,6 @@
  */
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
-import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
 import type { SignatureState } from '../../../../contract/runbook.ts';
@@ -19,7 +18,7 @@ import {
   type UnderstaffedRole,
 } from './start.ts';
 import { type CopySlot, recommendRestorePoint, warnOfSuspectSlot } from '../../../../contract/copies.ts';
-import { findUnchecked, isOnlyUntested } from './judge-start.ts';
+import { findUnchecked, type StartJudgement } from './judge-start.ts';
 import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
@@ -45,23 +44,11 @@ export const describeUnchecked = ({ checks }: NonNullable<StartOutlook['unchecke
 export function validateStart(
   request: StartRequest,
   { runbook, signature }: FoundRunbook,
-  {
-    readiness,
-    report,
-    deps,
-    now,
-    offers,
-    shortage,
-  }: {
-    readiness: ReadinessState;
-    report: ReadinessReport | undefined;
-    deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir'>;
-    now: number;
-    offers: RestorePointOffer[];
-    shortage: string | null;
-  },
+  { state: readiness, report, offers, shortage, isUntested }: StartJudgement,
+  deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir' | 'clock'>,
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
+  const now = deps.clock.now();
   parseIncidentTime('--incident-start', request.outage_at, now);
   parseIncidentTime('--declared-at', request.declared_at, now);
   if (request.mode !== 'live') return [];
@@ -69,21 +56,16 @@ export function validateStart(
   const { operator: named } = request;
   const person = named === undefined ? null : people.findNamed(named);
   const tooFew = findUnderstaffedRoles(runbook, people.list(), person?.id ?? null);
-  const hasReason =
-    request.proceed_not_ready === UNTESTED_REASON
-      ? tooFew.length === 0 && isOnlyUntested(runbook, { report, offers, shortage })
-      : isGiven(request.proceed_not_ready);
+  // An incident that an earlier release has planned may have the standard text as its reason.
+  const hasReason = isGiven(request.proceed_not_ready) && request.proceed_not_ready !== UNTESTED_REASON;
+  const unready = isUntested
+    ? null
+    : (unprovenCopy(readiness, offers) ?? notReady(readiness, findUnchecked(report), request.id));
   const obstacles = [
     lateCopy(offers),
     named === undefined ? noOperator(people.list()) : null,
     isGiven(request.acknowledge_unsigned) ? null : unsigned(signature, howToSign(deps, runbook.path)),
-    hasReason
-      ? null
-      : (suspectCopy(offers) ??
-        lacksSpace(shortage) ??
-        unprovenCopy(readiness, offers) ??
-        notReady(readiness, findUnchecked(report), request.id) ??
-        understaffed(tooFew[0])),
+    hasReason ? null : (suspectCopy(offers) ?? lacksSpace(shortage) ?? unready ?? understaffed(tooFew[0])),
     named === undefined || person?.revoked_at === null ? null : notEnrolled(named, person),
   ].filter((obstacle) => obstacle !== null);
   const [first] = obstacles;
@@ -156,8 +138,14 @@ function flagForCleanBackup(slot: CopySlot): string | null {
 
 function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {
   for (const slot of isReadyToRun(readiness) ? [] : offers) {
-    const better = recommendRestorePoint(slot);
-    if (slot.chosen === null || slot.chosen.standing === 'proven' || better?.standing !== 'proven') continue;
+    const better = recommendRestorePoint({ copies: slot.copies.filter(({ standing }) => standing === 'proven') });
+    if (
+      slot.chosen === null ||
+      slot.chosen.standing === 'proven' ||
+      better === undefined ||
+      better.suspect !== undefined
+    )
+      continue;
     return new EngineError(
       'waiting',
       `Backup ${slot.chosen.name} is not verified. The latest verified backup is ${better.name}.`,

@@ -134,7 +134,7 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
       )}
       <Signs signs={timeline.signs} />
       <FailedTests timeline={timeline} at={restore.at} />
-      <PointWarnings plan={plan} timeline={timeline} selection={restore} by={by} />
+      <PointWarnings plan={plan} selection={restore} by={by} />
     </section>
   );
 }

@@ -1,7 +1,6 @@
 /** Explains the timeline: the signs of tampering, the failed tests, and the warnings about the selected restore point. */
-import { useEffect, useMemo, useState } from 'react';
+import { useState } from 'react';
 import {
-  findLatestCandidate,
   PointStatus,
   type RestoreSelection,
   type RestoreTimeline,
@@ -11,15 +10,11 @@ import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
-import { useAction, useEngine } from '../../../engine-context.ts';
 import { systemName } from '../../../wording.ts';
 import { NOTES, POINT_LOOKS } from './texts.ts';
-import {
-  describeFailedTests,
-  listUntested,
-  testUntilSettled,
-} from '../../../../../electron/contract/timeline/test-points.ts';
+import { describeFailedTests } from '../../../../../electron/contract/timeline/test-points.ts';
 import type { PreparedPlan } from '../use-recovery-plan.ts';
+import { usePointTests } from './use-point-tests.ts';
 
 const FEW = 3;
 
@@ -84,47 +79,13 @@ export function FailedTests({ timeline, at }: { timeline: RestoreTimeline; at: s
 
 interface WarningsProps {
   plan: PreparedPlan;
-  timeline: RestoreTimeline;
   selection: RestoreSelection;
   by: string;
 }
 
-/** Tests the restore point that the user has selected, or else searches for the last good one. */
-function usePointTests({ plan, timeline, selection, by }: WarningsProps) {
-  const { client } = useEngine();
-  const { followsProposal, known, timelineRequest, reload } = plan;
-  const [progress, setProgress] = useState('');
-  const [search, setSearch] = useState<AbortController | null>(null);
-  // Leaving the form also ends the search.
-  useEffect(() => () => search?.abort(), [search]);
-  const candidate = useMemo(() => findLatestCandidate(timeline, known), [timeline, known]);
-  const action = useAction(async () => {
-    const controller = new AbortController();
-    setSearch(controller);
-    setProgress('');
-    await testUntilSettled({
-      read: () => client.call('incident.timeline', timelineRequest),
-      pointOf: (current) => (followsProposal ? findLatestCandidate(current, known) : selection.at),
-      test: (copy) => {
-        setProgress(NOTES.testing(copy.copy));
-        return client.call('run.prove-copy', { ...copy, by }).finally(reload);
-      },
-      signal: controller.signal,
-    });
-  });
-  return {
-    ...action,
-    progress,
-    isOffered: action.busy || listUntested(timeline, followsProposal ? candidate : selection.at).length > 0,
-    label: action.busy ? NOTES.stop : followsProposal ? NOTES.find : NOTES.test,
-    isStopping: action.busy && search === null,
-    press: () => (action.busy ? setSearch(null) : action.run()),
-  };
-}
-
-export function PointWarnings(props: WarningsProps) {
-  const { shown, more } = useFew(props.selection.warnings);
-  const test = usePointTests(props);
+export function PointWarnings({ plan, selection, by }: WarningsProps) {
+  const { shown, more } = useFew(selection.warnings);
+  const test = usePointTests(plan, by);
   if (shown.length === 0 && !test.isOffered && test.error === null) return null;
   return (
     <div className="point-notes">
@@ -138,17 +99,11 @@ export function PointWarnings(props: WarningsProps) {
             </p>
           ))}
           {more}
-          {test.busy ? (
-            <p className="anywhere">{test.progress}</p>
-          ) : (
-            shown.length === 0 && test.isOffered && <p>{NOTES.later}</p>
-          )}
+          {test.current !== undefined && <p className="anywhere">{NOTES.testing(test.current.copy)}</p>}
           <ErrorMessage error={test.error} />
         </div>
         {test.isOffered && (
-          <Button disabled={test.isStopping} onPress={test.press}>
-            {test.label}
-          </Button>
+          <Button onPress={test.toggle}>{test.current === undefined ? NOTES.test : NOTES.stop}</Button>
         )}
       </div>
     </div>

@@ -53,9 +53,7 @@ export const NOTES = {
   selected: 'Selected restore point',
   more: (count: number) => `Show ${count} more`,
   test: 'Test this restore point',
-  find: 'Find the last good point',
-  later: 'A later restore point has not been tested.',
   failed: 'Failed tests',
-  testing: (name: string) => `Testing ${name}…`,
-  stop: 'Stop after this test',
+  testing: (name: string) => `Testing ${name}… You can start without waiting for the result.`,
+  stop: 'Stop the test',
 };
