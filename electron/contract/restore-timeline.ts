@@ -133,8 +133,15 @@ function withinLookBack(candidates: readonly Candidate[]): Candidate[] {
  * @param at The `at` of a restore point, or any other time.
  * @param outage The incident start, from which data loss is measured.
  */
-export function selectRestorePoint(timeline: Systems, at: string, outage: string): RestoreSelection {
-  const systems = timeline.systems.map((system) => selectForSystem(system, Date.parse(at), Date.parse(outage)));
+export function selectRestorePoint(
+  timeline: Systems,
+  at: string,
+  outage: string,
+  wasAttacked = false,
+): RestoreSelection {
+  const systems = timeline.systems.map((system) =>
+    selectForSystem(system, Date.parse(at), Date.parse(outage), wasAttacked),
+  );
   const warnings = worstWarningsFirst(systems.flatMap((system) => system.warnings));
   const losses = systems.map(({ lost_s }) => lost_s);
   const verdicts = systems.filter(({ rpo_s }) => rpo_s !== null).map(({ meets_rpo }) => meets_rpo);

@@ -92,7 +92,10 @@ export const RUN_METHODS = {
     params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
     result: z.object({ tests: z.array(TargetTest) }),
   },
-  'run.snapshots': { params: z.strictObject({ id: z.string(), mode: Mode, params: Values }), result: SnapshotChoice },
+  'run.snapshots': {
+    params: z.strictObject({ id: z.string(), mode: Mode, params: Values, is_attack: z.boolean().optional() }),
+    result: SnapshotChoice,
+  },
   /** Accepts the key that `incident.check` reported, before the run starts. */
   'run.accept-host-key': { params: z.strictObject({ key: HostKey, by: z.string() }), result: z.object({}) },
   /** Creates a key if this laptop has none that a run can use. `created` is then its file. */

@@ -12,6 +12,8 @@ export const DatedSnapshot = z.object({
   fits: z.array(z.number()),
   /** Set if it runs other software than the snapshot before it. `at` is when that started, or null if unknown. */
   upgrade: z.object({ at: Timestamp.nullable() }).optional(),
+  /** From production's file times: it describes the backups from `at` on, and its last change was made at `last_at`. */
+  changed: z.object({ at: Timestamp, last_at: Timestamp }).optional(),
 });
 export type DatedSnapshot = z.infer<typeof DatedSnapshot>;
 
@@ -25,12 +27,14 @@ export function pairSnapshots<T extends DatedSnapshot>(
   snapshots: readonly T[],
   madeAt: number,
   suspicions: readonly Suspicion[] = [],
+  isAttack = false,
 ): T[] {
   const isEarlier = ({ taken_at }: DatedSnapshot): boolean => Date.parse(taken_at) <= madeAt;
   const isClean = ({ taken_at }: DatedSnapshot): boolean =>
     findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
   const neighbors = byLikelihood(
     madeAt,
+    isAttack,
     snapshots.findLast(isEarlier),
     snapshots.find((one) => !isEarlier(one)),
   );
@@ -41,15 +45,25 @@ export function pairSnapshots<T extends DatedSnapshot>(
   return lastClean === undefined ? [...new Set(likely)] : [lastClean];
 }
 
-function byLikelihood<T extends DatedSnapshot>(madeAt: number, before?: T, after?: T): (T | undefined)[] {
+function byLikelihood<T extends DatedSnapshot>(
+  madeAt: number,
+  isAttack: boolean,
+  before?: T,
+  after?: T,
+): (T | undefined)[] {
   if (before === undefined || after === undefined) return [before ?? after];
   const lastSeen = Date.parse(before.confirmed_at);
   if (madeAt <= lastSeen) return [before];
-  return madeAt < estimateChange(before, after) ? [before, after] : [after, before];
+  const changedAt = Math.max(estimateChange(before, after), isAttack ? seenRunningAt(after) : -Infinity);
+  return madeAt < changedAt ? [before, after] : [after, before];
 }
+
+/** An attacker can forge the time of a file, so this only counts a refresh, and the start of an upgraded service. */
+const seenRunningAt = ({ upgrade, taken_at }: DatedSnapshot): number => Date.parse(upgrade?.at ?? taken_at);
 
 /** New software may migrate or reject the data, so it only gets the backups from a time when it is known to have run. */
 function estimateChange(before: DatedSnapshot, after: DatedSnapshot): number {
-  if (after.upgrade !== undefined) return Date.parse(after.upgrade.at ?? after.taken_at);
+  if (after.changed !== undefined) return Date.parse(after.changed.at);
+  if (after.upgrade !== undefined) return seenRunningAt(after);
   return (Date.parse(before.confirmed_at) + Date.parse(after.taken_at)) / 2;
 }

@@ -125,6 +125,16 @@ describe('after an attack', () => {
     expect(selection.systems[0]?.warnings[0]?.text).toMatch(/Login.*suspect.*“uploads” of Shop.*04:00.*02:00/u);
   });
 
+  it('does not let a file time select a later snapshot, and names that one', () => {
+    const later = { ...snapshot('03:00'), changed: { at: at('01:00'), last_at: at('01:00') } };
+    const systems = [
+      system('shop', [track('db', { '02:00': 'verified' })], { snapshots: [snapshot('09 03:00'), later] }),
+    ];
+    const select = (isAttack: boolean) => selectRestorePoint({ systems }, at('02:00'), OUTAGE, isAttack).systems[0];
+    expect(select(false)).toMatchObject({ snapshot: { id: '03:00' }, warnings: [] });
+    expect(select(true)).toMatchObject({ snapshot: { id: '09 03:00' }, warnings: [{ code: 'later-snapshot' }] });
+  });
+
   it('warns if the only snapshot is suspect', () => {
     const late = system('shop', [track('db', { '02:00': 'verified' })], {
       ...attacked,

@@ -68,8 +68,8 @@ function warnOfOverrides(draft: StartDraft, timeline: RestoreTimeline, { systems
 export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
   const timeline = await draft.timeline();
   if (draft.request.restore_point === LATEST) return printLatestFindings(draft, timeline);
-  const { restore_point: at } = await draft.outlook();
-  const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
+  const { restore_point: at, is_attack } = await draft.outlook();
+  const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart(), is_attack);
   const lines =
     selection === null
       ? []

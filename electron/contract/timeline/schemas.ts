@@ -139,6 +139,7 @@ export const RestoreWarning = z.object({
     'none-early',
     'late',
     'wal-gap',
+    'later-snapshot',
     'far-apart',
     'untested',
   ]),

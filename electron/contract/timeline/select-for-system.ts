@@ -17,16 +17,22 @@ export const worstWarningsFirst = (warnings: readonly RestoreWarning[]): Restore
     (a, b) => RestoreWarning.shape.code.options.indexOf(a.code) - RestoreWarning.shape.code.options.indexOf(b.code),
   );
 
-export function selectForSystem(system: TimelineSystem, at: number, outage: number): SystemSelection {
+export function selectForSystem(
+  system: TimelineSystem,
+  at: number,
+  outage: number,
+  isAttack: boolean,
+): SystemSelection {
   const pick = pickBackups(system, at);
   const { backups, walTarget } = pick;
-  const snapshot = pickSnapshot(system, backups, at);
+  const snapshot = pickSnapshot(system, backups, at, isAttack);
   const losses = backups.map((one) => secondsLost(one, walTarget, outage));
   const isKnown = backups.length > 0 && backups.length === system.tracks.length && !losses.includes(null);
   const lost = isKnown || system.has_no_data === true ? Math.max(0, ...losses.map((seconds) => seconds ?? 0)) : null;
   const warnings = [
     ...backups.flatMap((one) => warnOfBackup(system, one, outage)),
     ...warnOfSystem(system, pick, snapshot),
+    ...warnOfLaterSnapshot(system, snapshot?.id, pickSnapshot(system, backups, at, false)?.id),
   ];
   return {
     system: system.system,
@@ -52,12 +58,23 @@ function pickSnapshot(
   { snapshots, suspicions }: TimelineSystem,
   backups: readonly PickedBackup[],
   at: number,
+  isAttack: boolean,
 ): SystemSelection['snapshot'] {
   const leading = backups.find(({ track }) => track.is_leading);
-  const best = pairSnapshots(snapshots, leading?.dataAt ?? at, suspicions).find((one) => one.is_corrupt !== true);
+  const best = pairSnapshots(snapshots, leading?.dataAt ?? at, suspicions, isAttack).find(
+    (one) => one.is_corrupt !== true,
+  );
   if (best === undefined) return null;
   const { id, taken_at } = best;
   return { id, taken_at, is_suspect: findSuspicion(suspicions, Date.parse(taken_at)) !== undefined };
+}
+
+/** @param usual The snapshot that would be selected without an attack. */
+function warnOfLaterSnapshot({ system, snapshots }: TimelineSystem, selected?: string, usual?: string): Warning[] {
+  const later = snapshots.find(({ id }) => id === usual);
+  if (later?.changed === undefined || usual === selected) return [];
+  const text = `Snapshot ${later.id} of ${systemName(system)} has changes that are dated before the backup. It is not used, because an attacker can forge those dates. If the changes are yours, select that snapshot.`;
+  return [['later-snapshot', text]];
 }
 
 function secondsLost({ track, point, dataAt }: PickedBackup, walTarget: number | null, outage: number): number | null {

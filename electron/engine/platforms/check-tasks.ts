@@ -54,7 +54,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const chosen = args.snapshot;
   const madeAt = await findRestorePoint();
   const suspicions = records?.listSuspicions(system.system) ?? [];
-  const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
+  const snapshot = selectSnapshot(store, system.system, chosen, madeAt, { suspicions, isAttack: records?.isAttack() });
   const why =
     chosen === '' && madeAt !== null
       ? `It was selected for the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`

@@ -7,6 +7,11 @@ import { findSuspicion, type Suspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { SHORTEST_HINTED } from '../snapshots/store/digest-reading.ts';
 
+interface Threat {
+  suspicions?: readonly Suspicion[] | undefined;
+  isAttack?: boolean | undefined;
+}
+
 /**
  * @param chosen `latest`, an id, or a part of one that is unique. Empty for the snapshot that belongs to the backup.
  * @param madeAt When the backup was made. Null if there is none.
@@ -17,7 +22,7 @@ export function selectSnapshot(
   system: string,
   chosen: string,
   madeAt: number | null,
-  suspicions: readonly Suspicion[] = [],
+  threat: Threat = {},
 ): Snapshot {
   if (chosen !== '' && chosen !== 'latest') {
     const [only = chosen, ...others] = store.ids(system).filter((id) => id.includes(chosen));
@@ -26,7 +31,7 @@ export function selectSnapshot(
       hint: `Use the full id. To list the snapshots, run: blackstart system snapshots ${system}`,
     });
   }
-  const snapshot = chosen === '' ? findDefault(store, system, madeAt, suspicions) : store.latest(system);
+  const snapshot = chosen === '' ? findDefault(store, system, madeAt, threat) : store.latest(system);
   if (snapshot !== undefined && snapshot !== null) return snapshot;
   throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
     hint: `To list the snapshots, run: blackstart system snapshots ${system}`,
@@ -34,25 +39,32 @@ export function selectSnapshot(
 }
 
 /** A system without a backup gets its latest snapshot that is not suspect, if it has one. */
-function findDefault(store: SnapshotCatalog, system: string, madeAt: number | null, suspicions: readonly Suspicion[]) {
-  if (madeAt !== null) return store.forBackup(system, madeAt, suspicions)[0];
+function findDefault(
+  store: SnapshotCatalog,
+  system: string,
+  madeAt: number | null,
+  { suspicions = [], isAttack }: Threat,
+) {
+  if (madeAt !== null) return store.forBackup(system, madeAt, suspicions, isAttack)[0];
   const isClean = ({ id, taken_at }: Snapshot): boolean =>
     !store.isStopped(system, id) && findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
   const clean = suspicions.length === 0 ? undefined : store.list(system).findLast(isClean);
   return clean ?? store.latest(system);
 }
 
-/** Returns a note if the software changed around the time of the backup, so that another snapshot may be the right one. */
+/** Returns a note if production changed around the time of the backup, so that another snapshot may be the right one. */
 export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot, madeAt: number): string | null {
   const all = store.dated(system);
   const index = all.findIndex((one) => one.id === id);
   const own = all[index];
   const next = all[index + 1];
-  if (own === undefined || next?.upgrade === undefined) return null;
+  if (own?.changed !== undefined && madeAt < Date.parse(own.changed.last_at))
+    return `This snapshot also has changes from after the backup, up to ${formatUtcDateTime(own.changed.last_at)}.`;
+  if (own === undefined || next === undefined || (next.upgrade ?? next.changed) === undefined) return null;
   if (madeAt <= Date.parse(own.confirmed_at) || own.fits.includes(madeAt)) return null;
-  const until = Math.min(Date.parse(next.taken_at), Date.parse(next.upgrade.at ?? next.taken_at));
+  const until = Math.min(Date.parse(next.taken_at), Date.parse(next.upgrade?.at ?? next.taken_at));
   if (madeAt >= until) return null;
-  return `The software changed between ${formatUtcDateTime(own.confirmed_at)} and ${formatUtcDateTime(iso(until))}. If the backup is from after that change, select snapshot ${next.id} instead.`;
+  return `Production changed between ${formatUtcDateTime(own.confirmed_at)} and ${formatUtcDateTime(iso(until))}. If the backup is from after that change, select snapshot ${next.id} instead.`;
 }
 
 /** Returns null if no person has accepted a snapshot that is still here. */

@@ -24,6 +24,8 @@ import { withoutImages } from '../../snapshots/store/omitted-images.ts';
 import { listStopped } from '../../snapshots/store/stopped.ts';
 import { pausedServices } from '../../rebuild/paused-workloads.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
+import type { ChangeTimes } from '../../snapshots/store/catalog.ts';
+import { dateChanges } from '../../snapshots/store/date-changes.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -120,6 +122,7 @@ export async function trySnapshot(
         ? { snapshot: current, newBytes: 0 }
         : await storeReading(folder, store, { ...options, source, reading, state, now }, current);
     recordExclusions(store, options);
+    recordChangeTimes(store, system, reading);
     const measured = await tryBaseline(folder, options, reading, snapshot);
     const outcome = snapshot === current ? 'unchanged' : 'stored';
     return record({ ...resultOf(outcome, snapshot), ...measured, stored_bytes: newBytes }, reading.started);
@@ -157,6 +160,23 @@ function recordExclusions(
   { system, checkOnly, exclude = {} }: Omit<TakeOptions, 'source'>,
 ): void {
   if (checkOnly !== true) store.recordExclusions(system, Object.keys(exclude));
+}
+
+/** It also dates the snapshots of earlier releases, as far as their files have not changed again. */
+function recordChangeTimes(store: SnapshotStore, system: string, reading: Reading): void {
+  if (reading.fileTimes === undefined) return;
+  const known = store.changeTimes(system);
+  const all = store.dated(system);
+  const found: ChangeTimes = {};
+  for (const [index, { id }] of all.entries()) {
+    const earlier = all[index - 1];
+    if (earlier === undefined || id in known) continue;
+    const before = store.find(system, earlier.id);
+    const after = store.find(system, id);
+    if (before !== null && after !== null)
+      found[id] = dateChanges(before, after, Date.parse(earlier.confirmed_at), reading) ?? null;
+  }
+  store.recordChangeTimes(system, found);
 }
 
 /** A rebuild works without a baseline, so a failure does not fail the refresh. */

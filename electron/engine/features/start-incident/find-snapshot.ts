@@ -16,7 +16,7 @@ import { leadingRestore } from '../../rebuild/leading-restore.ts';
 /** The check of the target reports a snapshot that is missing or corrupt. */
 export function findSnapshot(
   folder: DataFolder,
-  { system, runbook, params }: PlannedSystem,
+  { system, runbook, params, isAttacked }: PlannedSystem,
   { copies }: RunPreparation,
 ): SystemOutlook['snapshot'] {
   if (!isRebuild(runbook)) return null;
@@ -25,7 +25,9 @@ export function findSnapshot(
   const chosen = copies.find(({ name }) => leading === `{{${name}}}`)?.chosen;
   const madeAt = chosen == null ? null : timeOfData(chosen);
   const suspicions = folder.suspicions().get(system) ?? [];
-  const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt, suspicions));
+  const snapshot = nullIfRefused(() =>
+    selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt, { suspicions, isAttack: isAttacked }),
+  );
   if (snapshot === null) return null;
   const changes = changesSinceAccepted(catalog, snapshot);
   const { id, taken_at } = snapshot;

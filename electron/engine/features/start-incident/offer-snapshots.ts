@@ -1,6 +1,6 @@
 /** Lists the snapshots that a rebuild can use, before its run starts. */
 import type { SnapshotChoice } from '../../../contract/rebuild.ts';
-import type { StartRequest } from '../../recovery/run/manager/start.ts';
+import type { MethodParams } from '../../../contract/methods.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
@@ -12,7 +12,7 @@ import { leadingRestore } from '../../rebuild/leading-restore.ts';
 
 export async function offerSnapshots(
   folder: DataFolder,
-  { id, mode, params }: Pick<StartRequest, 'id' | 'mode' | 'params'>,
+  { id, mode, params, is_attack: isAttack }: MethodParams<'run.snapshots'>,
 ): Promise<SnapshotChoice> {
   const { steps, front } = withExposedParams(folder.library.find(id).runbook);
   const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params });
@@ -23,7 +23,7 @@ export async function offerSnapshots(
   const { system } = front;
   const suspicions = folder.suspicions().get(system) ?? [];
   const madeAt = copy == null ? null : timeOfData(copy);
-  const belongs = nullIfRefused(() => selectSnapshot(catalog, system, '', madeAt, suspicions));
+  const belongs = nullIfRefused(() => selectSnapshot(catalog, system, '', madeAt, { suspicions, isAttack }));
   const { accepted } = catalog.history(system);
   return {
     belongs: belongs?.id ?? null,

@@ -32,6 +32,7 @@ export interface PlannedSystem extends SelectedSystem {
   /** Its server system, and the dependencies that are selected or already part of the incident. */
   after: string[];
   assumed_up: string[];
+  isAttacked: boolean;
 }
 
 export interface IncidentPlan {
@@ -67,7 +68,8 @@ export async function planIncident(
   const is_attack = request.is_attack ?? (tampering !== null || joined?.is_attack === true);
   const incident = request.mode === 'live' ? { outage_at, is_attack } : undefined;
   const restore_point = resolveRestorePoint(timeline, request.restore_point, { joined, incident }, now);
-  const points = restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at).systems;
+  const points =
+    restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at, is_attack).systems;
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
   return {
     systems: selected.map((one) => ({
@@ -79,6 +81,7 @@ export async function planIncident(
       },
       after: listPredecessors(one).filter((name) => known.has(name)),
       assumed_up: one.depends_on.filter((name) => !known.has(name)),
+      isAttacked: is_attack,
     })),
     joined,
     outage_at,

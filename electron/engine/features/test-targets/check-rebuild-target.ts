@@ -79,13 +79,9 @@ async function check(
   // The start form reports a backup that cannot be listed with its restore points.
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
   const madeAt = leading == null ? null : timeOfData(leading);
-  const snapshot = selectSnapshot(
-    store,
-    system.system,
-    readValue(values, 'snapshot'),
-    madeAt,
-    folder.suspicions().get(system.system),
-  );
+  const snapshot = selectSnapshot(store, system.system, readValue(values, 'snapshot'), madeAt, {
+    suspicions: folder.suspicions().get(system.system),
+  });
   const key = context.secrets.get(SNAPSHOT_KEY);
   const resolver = new ResolvedTargets(system, 'check');
   const env = withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir);

@@ -6,6 +6,7 @@ import { formatBytes } from '../../../contract/wording.ts';
 import type { ConfigFile } from '../store/source.ts';
 import { gap, unreadableGap } from './gaps.ts';
 import { type HostEntry, type HostFiles, isInside, type Listing } from './host-files.ts';
+import { endOfSecond } from '../store/upgrades.ts';
 
 /** Every host has these, and a rebuild must not change their owners or modes. */
 export const STANDARD_FOLDER =
@@ -113,6 +114,11 @@ export class ConfigFiles {
 
   modifiedMs(path: string): number {
     return this.#modified.get(this.#real(path)) ?? 0;
+  }
+
+  /** See `Reading.fileTimes`. */
+  times(): Map<string, number> {
+    return new Map([...this.#modified].map(([path, modifiedMs]) => [path, endOfSecond(modifiedMs)]));
   }
 
   /** Returns what has been collected so far, sorted by path. */

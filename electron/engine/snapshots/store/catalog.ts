@@ -8,7 +8,7 @@ import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../bas
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
-import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
+import { DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { UnrestoredFiles } from './unrestored-files.ts';
@@ -26,6 +26,8 @@ const NOTES = {
     confirmed: z.record(SnapshotId, z.iso.datetime()),
     started: z.record(SnapshotId, StartTimes).optional(),
   }),
+  /** Null if production's files did not date the snapshot's changes. */
+  changed: z.record(SnapshotId, DatedSnapshot.shape.changed.unwrap().nullable()),
   accepted: z.object({ id: SnapshotId }),
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId, is_decisive: z.boolean().optional() })),
   hosts: z.array(HostSighting),
@@ -33,6 +35,7 @@ const NOTES = {
   unrestored: z.array(UnrestoredFiles),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
+export type ChangeTimes = z.infer<typeof NOTES.changed>;
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
 const MAX_FITS = 1_000;
 /** Keyed by the folder of a snapshot, which is never modified. The start page asks on every refresh. */
@@ -143,14 +146,17 @@ export class SnapshotCatalog {
   }
 
   /** Returns the snapshots that may describe production when a backup was made, most likely first. */
-  forBackup(system: string, madeAt: number, suspicions: readonly Suspicion[] = []): Snapshot[] {
-    return pairSnapshots(this.dated(system), madeAt, suspicions).flatMap(({ id }) => this.find(system, id) ?? []);
+  forBackup(system: string, madeAt: number, suspicions: readonly Suspicion[] = [], isAttack = false): Snapshot[] {
+    return pairSnapshots(this.dated(system), madeAt, suspicions, isAttack).flatMap(
+      ({ id }) => this.find(system, id) ?? [],
+    );
   }
 
   /** Oldest first, including corrupt snapshots, but none that is stopped or that the next one completes. */
   dated(system: string): DatedSnapshot[] {
     const { confirmed } = this.history(system);
     const started = this.startTimes(system);
+    const changeTimes = this.changeTimes(system);
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
     const running = this.ids(system).filter((id) => !this.isStopped(system, id));
     const stored = running.map((id) => {
@@ -169,7 +175,8 @@ export class SnapshotCatalog {
       const times = (fits.get(snapshot.id) ?? [])
         .filter(({ made_at, is_decisive }) => is_decisive === true || upgrade === undefined || made_at < halfway)
         .map(({ made_at }) => made_at);
-      return { ...snapshot, fits: times, ...(upgrade === undefined ? {} : { upgrade }) };
+      const changed = changeTimes[snapshot.id];
+      return { ...snapshot, fits: times, ...(changed && { changed }), ...(upgrade === undefined ? {} : { upgrade }) };
     });
   }
 
@@ -209,6 +216,19 @@ export class SnapshotCatalog {
     const started = Object.fromEntries(Object.entries(this.startTimes(system)).filter(([id]) => ids.includes(id)));
     if (snapshot !== null && starts !== undefined) started[snapshot.id] = earliestStarts(started[snapshot.id], starts);
     this.#write(system, 'refresh', { last, confirmed, started });
+  }
+
+  /** Keyed by the id of the snapshot. */
+  changeTimes(system: string): ChangeTimes {
+    return NOTES.changed.safeParse(this.#read(system, 'changed')).data ?? {};
+  }
+
+  /** A recorded time stays, so that production cannot move it later. */
+  recordChangeTimes(system: string, more: ChangeTimes): void {
+    if (Object.keys(more).length === 0) return;
+    const ids = this.ids(system);
+    const all = Object.entries({ ...more, ...this.changeTimes(system) });
+    this.#write(system, 'changed', Object.fromEntries(all.filter(([id]) => ids.includes(id))));
   }
 
   /** Returns the exclusions with which the latest snapshot was taken or confirmed. */
@@ -289,6 +309,7 @@ export class SnapshotCatalog {
       this.recordAccepted(system, theirs.accepted);
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
     if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
+    this.recordChangeTimes(system, other.changeTimes(system));
     this.recordHosts(system, other.#sightings(system));
     const tests = [...other.unrestored(system), ...this.unrestored(system)].toSorted((a, b) => a.made_at - b.made_at);
     const unrestored = new Map(tests.map((one) => [one.check, one]));

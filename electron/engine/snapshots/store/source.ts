@@ -101,7 +101,7 @@ export interface JobRepository {
   login: Readonly<Record<string, string>>;
 }
 
-/** The state of production at one time. Two readings of an unchanged system differ only in data sizes and start times. */
+/** The state of production at one time. Two readings of an unchanged system differ only in data sizes and times. */
 export interface Reading {
   deployment: Deployment;
   files: readonly ConfigFile[];
@@ -110,6 +110,8 @@ export interface Reading {
   layers?: readonly PlannedLayer[];
   /** Missing if a local file was read. It is not part of the snapshot, because a restart changes nothing. */
   started?: StartTimes;
+  /** Keyed by path: when it last changed (Unix time in milliseconds). It is not part of the snapshot either. */
+  fileTimes?: ReadonlyMap<string, number>;
   /** The names of the server's other proxies that are running. Missing if they were not listed. */
   runningProxies?: string[];
   /** The fixed host names under which the server's scheduled jobs write backups. */

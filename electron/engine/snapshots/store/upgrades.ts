@@ -19,6 +19,14 @@ export type StartTimes = z.infer<typeof StartTimes>;
 /** The application defines the format of the data, so its upgrade counts before that of a proxy on the same day. */
 const BY_INFLUENCE = ['application', 'database', 'job', 'proxy'] as const;
 
+/** Lists the most influential of the workloads that are new or run other software. */
+export function listUpgraded(before: Software, after: Software): Software['workloads'] {
+  const known = new Map(before.workloads.map((workload) => [workload.name, softwareOf(workload, before)]));
+  const changed = after.workloads.filter((workload) => known.get(workload.name) !== softwareOf(workload, after));
+  const role = BY_INFLUENCE.find((one) => changed.some((workload) => workload.role === one));
+  return changed.filter((workload) => workload.role === role);
+}
+
 /** @param lastSeen When production last matched `before`. */
 export function findUpgrade(
   before: Software,
@@ -26,14 +34,10 @@ export function findUpgrade(
   started: StartTimes,
   lastSeen: number,
 ): DatedSnapshot['upgrade'] {
-  const known = new Map(before.workloads.map((workload) => [workload.name, softwareOf(workload, before)]));
-  const changed = after.workloads.filter((workload) => known.get(workload.name) !== softwareOf(workload, after));
-  const role = BY_INFLUENCE.find((one) => changed.some((workload) => workload.role === one));
-  if (role === undefined) return undefined;
+  const changed = listUpgraded(before, after);
+  if (changed.length === 0) return undefined;
   // A program can be replaced without a restart, and an earlier start then says nothing about the upgrade.
-  const times = changed
-    .flatMap((one) => (one.role === role ? (started[one.name] ?? []) : []))
-    .filter((at) => at > lastSeen);
+  const times = changed.flatMap(({ name }) => started[name] ?? []).filter((at) => at > lastSeen);
   return { at: times.length === 0 ? null : iso(Math.max(...times)) };
 }
 

@@ -208,7 +208,6 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
       ...reasonsOf(draft),
       ...takeOperator(operator),
       what: filled(draft.what.slice(0, 200)),
-      is_attack: draft.isAttack ?? undefined,
       by: filled(draft.by),
       fenced: [...draft.fenced],
       reviewed: draft.reviewed,

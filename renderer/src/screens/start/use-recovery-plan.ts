@@ -122,7 +122,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const isListed = (listing.result ?? listing.error) !== null;
   const isSettled = useIsSettled(draft.point);
 
-  const scope = { mode, locations, restore_point: point ?? undefined };
+  const scope = { mode, locations, restore_point: point ?? undefined, is_attack: draft.isAttack ?? undefined };
   const requestWith = (paramsOf: (id: string) => ParamValues): IncidentRequest => ({
     ...scope,
     ...describeTargets(systems, draft, paramsOf),
@@ -140,8 +140,8 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const check = usePreflight(isChecked ? { ...scope, ...targets } : null);
   const targetsKey = JSON.stringify(targets);
   const restore = useMemo(
-    () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since)),
-    [timeline, point, since],
+    () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since, outlook?.is_attack)),
+    [timeline, point, since, outlook],
   );
   const reload = (): void => {
     listing.reload();

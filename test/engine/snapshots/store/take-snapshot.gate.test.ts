@@ -36,12 +36,29 @@ import { describeUpgrade, selectSnapshot } from '../../../../electron/engine/reb
 import { findUpgrade } from '../../../../electron/engine/snapshots/store/upgrades.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { isUnfinished } from '../../../../electron/contract/nightly.ts';
+import type { SystemdServices } from '../../../../electron/contract/snapshot.ts';
 
 useCheapScryptStandIn();
 
 const BASE = { 'etc/os-release': 'x'.repeat(50_000) };
 const webAt = (version: string, tag = version) => sampleImage(`shop/web:${tag}`, [BASE, { version }]);
 const shopAt = async (version: string, tag = version) => sampleReading({ images: { web: await webAt(version, tag) } });
+
+async function wikiWith(version: string, setting: string | null): Promise<SampleReading> {
+  const reading = await shopAt('1');
+  const runtime: SystemdServices = {
+    kind: 'systemd',
+    version: '252',
+    units: [],
+    accounts: [],
+    groups: [],
+    package_manager: 'dpkg',
+    packages: [{ name: 'wiki', version }],
+    other_packages: [],
+  };
+  const files = setting === null ? [] : [sampleFile('/etc/wiki/conf', setting)];
+  return { ...reading, files, deployment: { ...reading.deployment, runtime } };
+}
 
 let clock: SteppedClock;
 let folder: DataFolder;
@@ -354,6 +371,27 @@ describe('snapshots and backups', () => {
     expect(describeUpgrade(store, selectSnapshot(store, 'shop', '', madeAt), madeAt)).toContain(latest().id);
     await take({ ...(await shopAt('2')), started: { web: madeAt - HOUR_MS } });
     expect(versionsFor(madeAt)).toEqual(['2', '1']);
+  });
+
+  it.each<[string, version: string, setting: string | null, hours: Record<string, number>, expected: number]>([
+    ['a setting', '1', 'new and longer', { '/etc/wiki/conf': 3, '/etc/wiki': 1 }, 3],
+    ['a short setting of the same size', '1', 'new', { '/etc/wiki/conf': 21 }, 21],
+    ['a deletion', '1', null, { '/etc': 3 }, 3],
+    ['a package', '2', 'old', { '/var/lib/dpkg/info/wiki.list': 3 }, 3],
+    ['a package after a setting', '2', 'new', { '/etc/wiki/conf': 3, '/var/lib/dpkg/info/wiki.list': 21 }, 21],
+    ['a file that kept an old time', '1', 'new', { '/etc/wiki/conf': -50 }, 12],
+  ])('dates %s, also for a snapshot that was stored without times', async (_, version, setting, hours, expected) => {
+    const first = clock.now();
+    await take(await wikiWith('1', 'old'));
+    await clock.pass(DAY_MS);
+    const changed = await wikiWith(version, setting);
+    await take(changed);
+    const fileTimes = new Map(Object.entries(hours).map(([path, hour]) => [path, first + hour * HOUR_MS]));
+    await take({ ...changed, fileTimes });
+    const idAt = (hour: number, isAttack = false): string =>
+      selectSnapshot(store, 'shop', '', first + hour * HOUR_MS, { isAttack }).id;
+    const [earlier, later] = store.ids('shop');
+    expect([idAt(expected - 1), idAt(expected + 1), idAt(expected + 1, true)]).toEqual([earlier, later, earlier]);
   });
 
   it('treats new packages as an upgrade of the services restarted since', () => {

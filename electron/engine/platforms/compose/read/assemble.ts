@@ -148,6 +148,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
       gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
     },
     files: collected,
+    fileTimes: config.times(),
     textsInData: data.flatMap((one) => one.texts),
     values: {
       secrets,

@@ -31,6 +31,7 @@ import { NO_LINKS } from '../../../../contract/links.ts';
 import { mergeNeeds } from '../../links/merge-needs.ts';
 import { findGlobalModules, moduleAt } from './global-modules.ts';
 import { withOutsideAddresses } from '../../links/outside-addresses.ts';
+import { readFileTimes } from '../../systemd/read/start-times.ts';
 
 type Walked = ListedJob & { walk: ScriptWalk; recorded?: Pick<HostJob, 'programs' | 'mounts'> | undefined };
 
@@ -89,6 +90,7 @@ export async function readJobs(
     walk.needs.map((need) => ({ ...need, settings: [`the job ${name}`] })),
   );
   const backups = walked.flatMap(({ isPaused, walk }) => (isPaused ? [] : walk.backups));
+  const crontabs = new Set(walked.filter(({ kind }) => kind === 'crontab').map(({ file }) => file));
   const reading: Reading = {
     deployment: {
       runtime: { kind: 'jobs', jobs, ...accounts, package_manager: packagesAmong([]).package_manager, time_zone: zone },
@@ -102,6 +104,7 @@ export async function readJobs(
       ...(needs.length > 0 && { links: { ...NO_LINKS, job_needs: mergeNeeds(needs) } }),
     },
     files,
+    fileTimes: new Map([...collected.config.times(), ...(await readFileTimes(host, [...crontabs]))]),
     values: describeValues(walked),
     backupNames: backups.flatMap(({ hostName }) => hostName ?? []),
     repositories: walked.flatMap(repositoriesOf),

@@ -5,7 +5,7 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
-import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { filesOfRelease, storeObject } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PrivateValues, Reading } from '../../../snapshots/store/source.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
@@ -121,7 +121,7 @@ export async function describeNamespace(
     (object) => {
       const release = helm.releases.find(({ summary }) => isOfRelease(object, summary.name, namespace));
       const more = { release: release?.summary.name ?? null, is_cluster_wide: clusterWide.includes(object) };
-      return storeObject(stripObject(object, live), more);
+      return { ...storeObject(stripObject(object, live), more), changedAt: readChangeTime(object) };
     },
   );
   const reading: Reading = {
@@ -188,6 +188,7 @@ export async function describeNamespace(
       database_accounts: Object.fromEntries(databases.servers.map((one) => [one.server.id, one.accounts])),
       history,
     },
+    fileTimes: new Map(stored.map(({ file, changedAt }) => [file.path, changedAt])),
     started: readStartTimes(workloads, live),
   };
   const surroundings = surroundingsOf({ ...scope, objects, excluded: Object.keys(exclude) });
@@ -212,6 +213,13 @@ function readStartTimes(workloads: readonly LiveWorkload[], live: LiveObjects): 
     return Number.isNaN(created) ? [] : [[id, endOfSecond(created)] as const];
   });
   return Object.fromEntries(times);
+}
+
+/** Controllers update the status all the time, and a snapshot does not store it. */
+function readChangeTime({ metadata }: LiveObject): number {
+  const writers = listAt(metadata, 'managedFields').filter((one) => textAt(one, 'subresource') !== 'status');
+  const times = [textAt(metadata, 'creationTimestamp'), ...writers.map((one) => textAt(one, 'time'))];
+  return endOfSecond(Math.max(...times.map((time) => Date.parse(time ?? '') || 0)));
 }
 
 function nothingDeployed({ context, refused }: NamespaceListing, namespace: string): EngineError {

@@ -4,8 +4,9 @@ import { SERVER_LIMITS, type StorageClass, type StoragePart } from '../../../../
 import type { Package } from '../dpkg/database.ts';
 import { isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
-import type { DiskEntry } from './disk-listing.ts';
+import { changeTimeOf, type DiskEntry } from './disk-listing.ts';
 import type { PackageFiles } from './package-files.ts';
+import { PACKAGE_RECORDS } from '../../../snapshots/store/date-changes.ts';
 
 export interface DiskRules {
   packages: Pick<PackageFiles, 'ownerOf' | 'isUnchanged'>;
@@ -72,6 +73,7 @@ export class DiskClasses {
   /** Logs come back empty, because a service may not be allowed to create its own. */
   readonly logs: DiskEntry[] = [];
   readonly devices: string[] = [];
+  readonly #packageRecords: DiskEntry[] = [];
   readonly #parts = new Map<string, StoragePart & { files: number }>();
   readonly #rules: DiskRules;
   readonly #divided: ReadonlySet<string>;
@@ -86,6 +88,13 @@ export class DiskClasses {
   /** Lists what is in no group. */
   get parts(): StoragePart[] {
     return [...this.#parts.values()];
+  }
+
+  /** See `Reading.fileTimes`. */
+  times(): Map<string, number> {
+    const grouped = [...this.groups.values()].flatMap(({ entries }) => entries ?? []);
+    const all = [...this.folders, ...grouped, ...this.#packageRecords];
+    return new Map(all.map((entry) => [entry.path, changeTimeOf(entry)]));
   }
 
   add(entry: DiskEntry): void {
@@ -129,6 +138,7 @@ export class DiskClasses {
 
   #addNotNeeded(entry: DiskEntry): void {
     const { path, type } = entry;
+    if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const isShallow = path.split('/').length <= 4;
     const isExpected = EXPECTED_FOLDER.test(path) && (isShallow || this.folders.length < MAX_EXPECTED);
     if (type === 'd' && (isExpected || this.#rules.packages.ownerOf(path) !== undefined)) this.folders.push(entry);

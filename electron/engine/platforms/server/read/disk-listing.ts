@@ -26,6 +26,9 @@ export function ownerOfEntry({ stamp }: DiskEntry): { mode: number; uid: number;
   return { mode: Number.parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
 }
 
+/** Unlike the modification time, it also shows a new owner or mode, and a copy does not keep it. */
+export const changeTimeOf = ({ stamp }: DiskEntry): number => Number(stamp.split(':')[3]) * 1000;
+
 function parseEntry(record: string): DiskEntry | null {
   const [, type = '', stamp = '', links, size, blocks, modified, path] = RECORD.exec(record) ?? [];
   if (path === undefined || PARENT_FOLDER.test(path)) return null;

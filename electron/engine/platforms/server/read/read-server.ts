@@ -184,6 +184,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
       database_accounts: Object.fromEntries(databases.map(({ server, accounts }) => [server.id, accounts])),
       server: setup,
     },
+    fileTimes: disks.classes.times(),
     started: await readStartTimes(host, services),
     backupNames: ofJobs.backupNames ?? [],
     repositories: ofJobs.repositories ?? [],

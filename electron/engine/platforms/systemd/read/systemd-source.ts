@@ -29,10 +29,11 @@ import { ServiceWalk } from './service-walk.ts';
 import { portsAmong } from './sockets.ts';
 import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
 import { fullUnitName, listUnits, type Unit } from './units.ts';
-import { readStartTimes } from './start-times.ts';
+import { readFileTimes, readStartTimes } from './start-times.ts';
 import { subjectOfUnits } from './subject.ts';
 import { NO_LINKS } from '../../../../contract/links.ts';
 import { withinLimits } from '../../links/merge-needs.ts';
+import { recordOfPackage } from '../../../snapshots/store/date-changes.ts';
 
 type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 
@@ -142,6 +143,7 @@ async function readServices(
   );
   for (const name of extensions.values()) walk.footprint.packages.programs.add(name);
   const packages = listPackages(installed.stdout.toString(), walk.footprint.packages);
+  const records = packages.packages.map(({ name }) => recordOfPackage(name));
   const reading: Reading = {
     deployment: {
       runtime: { kind: 'systemd', version: listed.version, units, ...accounts, ...packages },
@@ -157,6 +159,7 @@ async function readServices(
     files,
     textsInData: inData.flatMap((one) => one.texts),
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
+    fileTimes: new Map([...walk.config.times(), ...(await readFileTimes(host, records))]),
     started: await readStartTimes(host, services),
   };
   const withData = await withDatabaseFiles(withDataDirectories(reading), host);

@@ -42,7 +42,12 @@ function Overrides({ plan, system, by }: Pick<ParametersProps, 'plan' | 'by'> & 
       ))}
       {run.rebuild !== undefined && (
         <SnapshotField
-          request={{ id: runbook, mode: plan.mode, params: withValue(params, 'snapshot', undefined) }}
+          request={{
+            id: runbook,
+            mode: plan.mode,
+            params: withValue(params, 'snapshot', undefined),
+            is_attack: plan.outlook.is_attack,
+          }}
           chosen={typed['snapshot'] ?? ''}
           onChoose={(id) => set('snapshot', id)}
         />

@@ -44,6 +44,7 @@ const gapsOf = ({ deployment }: Reading): string[] =>
 const withoutSizes = (reading: Reading): Reading => ({
   ...reading,
   started: {},
+  fileTimes: new Map(),
   deployment: { ...reading.deployment, data: reading.deployment.data.map((item) => ({ ...item, size: null })) },
 });
 

@@ -70,7 +70,7 @@ describe('objects', () => {
   it('reads the same after pods have restarted, an autoscaled workload has grown and a CronJob has run', async () => {
     const later = await readCaptured({ items: capturedLater('notices-restarted').toReversed() });
     const { reading } = await readCaptured();
-    expect({ ...later.reading, started: reading.started }).toEqual(reading);
+    expect({ ...later.reading, started: reading.started, fileTimes: reading.fileTimes }).toEqual(reading);
     expect(later.reading.started?.['deployment/notices']).toBeGreaterThan(
       reading.started?.['deployment/notices'] ?? Infinity,
     );
