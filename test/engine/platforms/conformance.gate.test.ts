@@ -9,6 +9,7 @@ import type { HostJobs, SystemdServices } from '../../../electron/contract/snaps
 import { type SnapshotSettings, SourceKind, type Target } from '../../../electron/contract/system.ts';
 import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { platformOf, PLATFORMS } from '../../../electron/engine/platforms/registry.ts';
+import { referencesOf } from '../../../electron/engine/runbooks/format/file-references.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { modelOf, runtimeFacts } from '../../../electron/engine/runbooks/system-file/platforms/models.ts';
@@ -105,6 +106,11 @@ describe.each(SourceKind.options)('the platform %s', (kind) => {
       expect(modelOf(subject)).toBe(platform.model);
     }
     expect(platform.model.nameOf(settings)).toContain(kind === 'jobs' || kind === 'server' ? kind : 'shop');
+  });
+
+  it('refers to no file next to its runbook, apart from backups', () => {
+    const { all, data } = referencesOf(planned('rebuild'));
+    expect(all).toEqual(data);
   });
 
   it('can be discovered', () => {

@@ -1,14 +1,17 @@
 /** Lists the texts of a runbook that may be relative paths. It reads no file. */
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import type { Runbook } from '../../../contract/runbook.ts';
-import { isPartOfRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import type { Runbook, Step } from '../../../contract/runbook.ts';
+import type { StepBlock } from '../../../contract/step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
+import { valuesFilledInto } from './template.ts';
 
 const OWN_FOLDER = '{{runbook_dir}}/';
 const PATH_FIELD = /^(?:at|path|sums|file|glob|cwd|template_file|people|attach|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|pipe|stop|env|params|for_each|tool|default|rehearsal)$/u;
+/** The fields of a compiled block that are read on this laptop. */
+const LOCAL_FIELD = /^(?:backup|copies|file|attach|template_file)$/u;
 export const GLOB = /[*?[{]/u;
 
 /** `all` includes `data`. `live` lists the system's targets, whose contents change and do not belong to the runbook. */
@@ -34,18 +37,35 @@ export function referencesOf(runbook: Runbook): ByUse<Reference> {
   return references;
 }
 
-const isGenerated = (block: StepBlock): boolean => isPartOfRebuild(block) || stageRequestOf(block) !== undefined;
+/**
+ * A command on a target runs there or in the run's folder. So its words are no paths next to the runbook, unless its
+ * author has led it to that folder.
+ */
+function mayNameNeighbours({ block, written }: Step, runbook: Runbook): boolean {
+  if (block.at?.does !== undefined) return false;
+  if (written === undefined || block.kind === 'check' || 'cwd' in block) return true;
+  // A folder target on this laptop may be the runbook's own folder.
+  if (written.kind === 'run' && runbook.system?.files.live.length !== 0) return true;
+  const params = valuesFilledInto(block).map((name) => runbook.front.params?.[name]);
+  return JSON.stringify([block, params]).includes('runbook_dir') || params.some((one) => one?.type === 'directory');
+}
+
+// A step's `at` is a target name, not a path.
+const withoutTarget = (block: StepBlock): StepBlock => ({ ...block, at: undefined });
+const blocksOf = ({ block, rehearsed }: Step): StepBlock[] => [block, rehearsed ?? []].flat().map(withoutTarget);
 
 function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
   const { front, checks, steps, audiences } = runbook;
   const { keys = [], live = [] } = runbook.system?.files ?? {};
   const params = shownParams(runbook).map(([, param]) => param);
-  // A step's `at` is a target name, not a path.
-  const withoutTarget = (block: StepBlock) => ({ ...block, at: undefined });
-  const stepBlocks = steps.flatMap(({ block, rehearsed }) => [block, rehearsed ?? []].flat());
-  const generated = stepBlocks.filter(isGenerated).map(withoutTarget);
-  const placed = stepBlocks.filter((block) => !isGenerated(block)).map(withoutTarget);
-  const blocks = [...checks.map(({ block }) => block), ...placed];
+  const { local = [], placed = [] } = Object.groupBy(steps, (step) =>
+    mayNameNeighbours(step, runbook) ? 'local' : 'placed',
+  );
+  const { own = [], derived = [] } = Object.groupBy(checks, ({ follows, block }) =>
+    follows === undefined || block.kind === 'backup' ? 'own' : 'derived',
+  );
+  const blocks = [...own.map(({ block }) => block), ...local.flatMap(blocksOf)];
+  const compiled = [...derived.map(({ block }) => block), ...placed.flatMap(blocksOf)];
   const composeFiles = live.map((path) => `${path}/{docker-,}compose*.{yml,yaml}`);
   const probes = blocks.map((block) =>
     block.kind === 'check' && typeof block.check !== 'string' ? block.check : block,
@@ -59,39 +79,43 @@ function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
   const folders = params.flatMap((param) => (param.type === 'directory' ? [param.default, param.rehearsal] : []));
   const credentials = probes.flatMap((probe) => (probe.kind === 'credential' ? [probe.path] : []));
   const named = (...values: [value: unknown, as: Context][]): Reference[] => {
-    const texts: Texts = { path: new Set(), command: new Set(), text: new Set() };
+    const texts: Texts = { path: new Set(), command: new Set(), text: new Set(), compiled: new Set() };
     for (const [value, as] of values) collectTexts(value, as, texts);
     const filled = (as: Context): string[] => [...texts[as]].map((text) => withDefaults(text, runbook));
     const paths = new Set(filled('path').map((text) => text.replace(/#[\w-]+$/u, '')));
     const words = new Set(paths);
-    for (const as of ['command', 'text'] as const)
+    for (const as of ['command', 'text', 'compiled'] as const)
       for (const text of filled(as))
         for (const word of wordsIn(text)) if (as === 'command' || word.startsWith(OWN_FOLDER)) words.add(word);
     // A bare word such as `backup` rarely refers to a folder of that name.
     return [...words].flatMap((word) => toReference(word, !paths.has(word) && !word.includes('/'), folder));
   };
-  // A bare word in a generated command, such as `env`, only names a file if it comes from the system file.
-  const written = new Set(named([runbook.system?.definition, 'command']).map(({ pattern }) => pattern));
-  const ofGenerated = named([generated, 'text']).filter((one) => !one.isFileOnly || written.has(one.pattern));
   return {
-    all: [...named([[params, blocks, audiences], 'text'], [[folders, composeFiles], 'path']), ...ofGenerated],
+    all: named([[params, blocks, audiences], 'text'], [compiled, 'compiled'], [[folders, composeFiles], 'path']),
     live: named([live, 'path']),
     data: named([data, 'path']),
     secrets: named([Object.values(front.secrets ?? {}), 'text'], [[credentials, keys], 'path']),
   };
 }
 
-type Context = 'path' | 'command' | 'text';
+/** `compiled` is text whose commands and paths belong to a target. */
+type Context = 'path' | 'command' | 'text' | 'compiled';
 type Texts = Record<Context, Set<string>>;
 
 function collectTexts(value: unknown, as: Context, texts: Texts): void {
   if (typeof value === 'string') {
     // Other text can only name a file through a variable.
-    if (as !== 'text' || value.includes('{')) texts[as].add(value);
+    if (as === 'path' || as === 'command' || value.includes('{')) texts[as].add(value);
   } else if (Array.isArray(value)) for (const item of value) collectTexts(item, as, texts);
   else if (isRecord(value))
-    for (const field of Object.keys(value))
-      collectTexts(value[field], PATH_FIELD.test(field) ? 'path' : COMMAND_FIELD.test(field) ? 'command' : as, texts);
+    for (const field of Object.keys(value)) collectTexts(value[field], contextOf(field, as), texts);
+}
+
+function contextOf(field: string, outer: Context): Context {
+  if (outer === 'compiled' && !LOCAL_FIELD.test(field)) return outer;
+  if (PATH_FIELD.test(field)) return 'path';
+  if (COMMAND_FIELD.test(field)) return 'command';
+  return outer === 'compiled' ? 'text' : outer;
 }
 
 /** The whole argument may be a file name with spaces. */

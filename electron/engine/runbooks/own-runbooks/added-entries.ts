@@ -75,9 +75,8 @@ function judge(
     if (ofFolder.signature.state === 'signed') return ofFolder;
     const recorded = readRecordedFiles(journal, addition);
     const { changed, added, removed } = compareFiles(recorded, files);
-    // Earlier releases also signed a neighbouring file whose name was a word of a generated command.
-    const isUnused = (path: string): boolean =>
-      place.file !== null && /^[\w-]+$/u.test(path) && isFile(join(place.folder, path));
+    // Earlier releases also signed neighbouring files and folders that were named like a word of a generated command.
+    const isUnused = (path: string): boolean => place.file !== null && isFile(join(place.folder, path));
     const isIntact = changed.length + added.length === 0 && removed.length > 0 && removed.every(isUnused);
     if (isIntact && formatSignedList(recorded) === text) return signed;
     const how = changed.length > 0 ? 'changed' : added.length > 0 ? 'added' : 'removed';
