@@ -6,7 +6,6 @@ import { SYSTEM_FILE } from '../engine/runbooks/system-file/read-system.ts';
 import {
   copyExample,
   type ExampleCopy,
-  listKeptNames,
   listOpenValues,
   type OpenValue,
   planCopy,
@@ -49,11 +48,9 @@ export async function copyExampleSystem(session: Session, example: string, optio
   terminal.line(
     'The people in contacts.yaml are fictional, and the RTO, RPO and known gaps come from the example. Replace them with your own.',
   );
-  const kept = listKeptNames(copy, example);
-  if (kept.length > 0)
-    terminal.line(
-      `These application-specific names were kept: ${kept.join(', ')}. Change them if you use a different application.`,
-    );
+  terminal.line(
+    `Hosts, databases, files and workloads keep their names from the example ${example}. Change those that differ in your installation.`,
+  );
   terminal.line(`To lint the runbooks, run: ${session.command(['runbook', 'lint', folder])}`);
   terminal.line(
     `To review the commands, run: ${session.command(['runbook', 'show', join(folder, `${runbooks[0] ?? ''}${RUNBOOK_SUFFIX}`), '--commands'])}`,

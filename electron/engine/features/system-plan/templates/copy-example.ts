@@ -56,12 +56,11 @@ export function copyExample(example: string, system: string, author: Author): Ex
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
     (path) => ![FORMER_FILE, DEMO_FILE, TEMPLATE_FILE].includes(path) && statSync(join(folder, path)).isFile(),
   );
-  const files = new Map(
-    paths.map((path) => {
-      const text = asOwn(readFileSync(join(folder, path), 'utf8').replaceAll('\r\n', '\n'), author);
-      return [renamed(path, example, system), renamed(text, example, system)];
-    }),
-  );
+  const texts = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8').replaceAll('\r\n', '\n')]));
+  const rename = identityRenamer(example, system, [...texts.values()].join('\n'));
+  const files = new Map([...texts].map(([path, text]) => [rename(path), rename(asOwn(text, author))]));
+  const source = `source: {document: Built-in example ${example}}`;
+  files.set(SYSTEM_FILE, files.get(SYSTEM_FILE)?.replace(/^title: .*/mu, `$&\n${source}`) ?? '');
   return { system, author, files, given: new Set() };
 }
 
@@ -82,27 +81,24 @@ function bytesOf(files: ExampleCopy['files'], path: string): Buffer | null {
   return text === undefined ? null : Buffer.from(text);
 }
 
-/**
- * SQL identifiers cannot contain hyphens. Names defined by the application are kept: upper-case variables, and the pod
- * label set by its chart. With a different label, a wait for zero pods would succeed while they are still running.
- */
-function renamed(text: string, from: string, to: string): string {
-  return text.replace(
-    new RegExp(`(_?)(?<![a-z]|kubernetes\\.io/name=)(${from})(?![a-z])(_?)`, 'giu'),
-    (all, before: string, found: string, after: string) => {
-      const isJoined = before !== '' || after !== '';
-      const name = isJoined ? to.replaceAll('-', '_') : to;
-      if (isJoined && found === from.toUpperCase()) return all;
-      return `${before}${found === from ? name : capitalize(name)}${after}`;
-    },
-  );
-}
+/** Where an example declares the ids of runbooks and steps, the names of keys and services, and variables. */
+const DECLARED_NAME = /(?<=^id: |^key: |^lost: \[|- (?:escrow|keychain): )[\w/-]+|(?<=^ {2})\w+_\w+(?=:)/gmu;
 
-/** Returns the application-defined names that were not renamed in the copy. */
-export function listKeptNames({ files }: ExampleCopy, example: string): string[] {
-  const name = new RegExp(String.raw`[\w./=]*(?<![a-z])${example}(?![a-z])\w*`, 'giu');
-  const found = [...files.values()].flatMap((text) => text.match(name) ?? []);
-  return [...new Set(found.map((one) => one.replace(/^.*=(?=[^=]+=|[A-Z_]+$)/u, '')))].toSorted();
+/**
+ * Renames only what Blackstart itself looks up or displays. Any other name may be built into the application, like that
+ * of its database file.
+ * @param declarations The text of all files of the example.
+ */
+function identityRenamer(example: string, system: string, declarations: string): (text: string) => string {
+  const declared = (declarations.match(DECLARED_NAME) ?? []).filter((name) => name.includes(example));
+  const names = String.raw`(?<![\w./-])(?:${declared.join('|')})(?![\w-]|\.(?!runbook)\w)`;
+  const ofSystem = String.raw`(?<=^system: |/media/[\w-]+/|\{\{data_dir\}\}/(?:rehearsal/)?)${example}\b`;
+  const identity = new RegExp(`${names}|${ofSystem}`, 'gmu');
+  const inTitle = new RegExp(String.raw`\b${example}(?![\w-])(?<=^(?:title|subject): .*)`, 'gimu');
+  // A variable name cannot contain a hyphen.
+  const rename = (name: string): string =>
+    name.replace(example, name.includes('_') ? system.replaceAll('-', '_') : system);
+  return (text) => text.replace(inTitle, capitalize(system)).replace(identity, rename);
 }
 
 /**
@@ -116,7 +112,7 @@ function asOwn(text: string, author: Author): string {
 }
 
 /**
- * Also updates unset parameters that contain the old value, such as a path below a folder. The bare system name is
+ * Also updates unset parameters that contain the old value, such as a path below a folder. A single word is
  * excluded, because it occurs in too many values.
  * @throws EngineError `usage`
  */
@@ -125,7 +121,7 @@ export function setValue(copy: ExampleCopy, name: string, value: string): void {
   const former = open.find((one) => one.name === name)?.param.default;
   writeValue(copy, name, value);
   copy.given.add(name);
-  if (typeof former !== 'string' || !/[-_./]/u.test(former.replace(copy.system, ''))) return;
+  if (typeof former !== 'string' || !/[-_./]/u.test(former)) return;
   const whole = new RegExp(String.raw`(?<![\w-])${former.replace(/\W/gu, '\\$&')}(?![\w-])`, 'g');
   for (const other of open.filter((one) => one.name !== name)) {
     const text = String(other.param.default);
