@@ -41,6 +41,7 @@ const OF_READINESS = [
   'backup-missing',
   'production-shrank',
   'required-check',
+  'draft-fault',
   'not-checked',
   'not-rehearsed',
   'rehearsal-failed',

@@ -201,6 +201,8 @@ export const WrittenFrontMatter = z.strictObject({
   source: z
     .strictObject({
       document: z.string(),
+      /** The commands come from the document, so they need a sandbox in a rehearsal and a confirmation in a live run. */
+      imported: z.boolean().optional(),
       author: z.string().optional(),
       date: Day.optional(),
       system_version: z.string().optional(),

@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
+import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { listExamples } from '../../electron/engine/features/system-plan/templates/copy-example.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
@@ -14,8 +16,20 @@ afterEach(() => cli.remove());
 const copy = (from: string, ...more: string[]) =>
   cli.run('runbook', 'new', '--from', from, '--as', 'my-shop', '--json', ...more);
 
+/** Returns the commands, targets and values, without the names of variables and of the system's folders on the laptop. */
+function effectsIn(folder: string): string[] {
+  const effects = listRunbooks([folder]).map(({ runbook }) => [
+    runbook?.steps.map(({ block }) => [commandLinesOf(block), 'stdin' in block && block.stdin]),
+    runbook?.system?.definition.places,
+    runbook?.system?.values.map((name) => runbook.front.params?.[name]?.default),
+  ]);
+  return JSON.stringify(effects)
+    .replace(/(?:\/media\/[\w-]+|data_dir\}\})\/[\w-]+|(?<=\{\{)[\w:]+|"secret":"\w+"/gu, '')
+    .split(',');
+}
+
 it.each(listExamples().map(({ name }) => name))(
-  'copies %s under a new name, with no trace of the old name',
+  'copies %s under a new name, and changes no name that the application may use',
   async (example) => {
     const said = await copy(example);
     expect(said.status, said.stderr).toBe(0);
@@ -24,12 +38,12 @@ it.each(listExamples().map(({ name }) => name))(
     const all = files
       .map(({ parentPath, name }) => `${name}\n${readFileSync(join(parentPath, name), 'utf8')}`)
       .join('\n');
-    // Upper-case variables and chart labels belong to the application, so they are not renamed.
-    const own = all.replace(/\b[A-Z]+(?:_[A-Z\d]+)+\b|kubernetes\.io\/name=\w+/gu, '');
-    expect(own.match(new RegExp(`.*(?<![a-z])${example}(?![a-z]).*|verified: \\d.*|^history:`, 'gimu'))).toBeNull();
+    expect(all).not.toMatch(/verified: \d|^history:/mu);
+    expect(all).not.toMatch(new RegExp(`(?:^id|runbook|escrow|keychain): .*${example}`, 'mu'));
     const entries = listRunbooks([folder]);
     expect(entries.length).toBeGreaterThan(0);
     for (const { runbook } of entries) expect(runbook?.front).toMatchObject({ system: 'my-shop', draft: true });
+    expect(effectsIn(folder)).toEqual(effectsIn(join(findInstallation().runbooks, example)));
   },
 );
 
@@ -55,22 +69,54 @@ it('updates dependent parameters, keeps program variables, and prints commands w
     repository: { default: '/srv/spare/repository' },
     keycloak_url: { default: 'https://keycloak.data.shop.example' },
     mirror_source: { default: 'cold/north' },
-    bucket: { default: 'my-shop-backups' },
+    bucket: { default: 'akko-backups' },
   });
   expect(readFileSync(path, 'utf8')).toContain('AKKO_DOMAIN');
   const { stdout } = await cli.run('runbook', 'show', path, '--commands');
   expect(stdout).toMatch(/\$ kubectl .* patch cronjobs lake-pg-backup /u);
   expect(stdout).toContain(
-    'Use the latest backup at s3://my-shop-backups/pg/keycloak_20*.sql.gz, falling back to /srv/spare/dumps/',
+    'Use the latest backup at s3://akko-backups/pg/keycloak_20*.sql.gz, falling back to /srv/spare/dumps/',
   );
 });
 
-it("keeps and reports the chart's pod label, and prints the commands of wait steps", async () => {
-  const said = await cli.run('runbook', 'new', '--from', 'kravn', '--as', 'torva', '--param', 'release=prod');
-  expect(said.stdout).toMatch(/were kept: .*KRAVN_SECRET, app\.kubernetes\.io\/name=kravn\./u);
+it("keeps the chart's pod label, and prints the commands of wait steps", async () => {
+  await cli.run(
+    'runbook',
+    'new',
+    '--from',
+    'kravn',
+    '--as',
+    'torva',
+    '--param',
+    'release=prod',
+    '--param',
+    'torva_url=https://torva.example.com',
+  );
   const { stdout } = await cli.run('runbook', 'show', join('torva', 'torva-restore.runbook.md'), '--commands');
   expect(stdout).toMatch(/wait until: \$ kubectl .*name=kravn,app\.kubernetes\.io\/instance=prod/u);
   expect(stdout).toContain('https://torva.example.com/api/bootstrap');
+});
+
+it.each([
+  ['kravn', '/data/kravn.sqlite', '/data/my-shop.sqlite'],
+  ['ampora', 'deploy/ampora-web', 'deploy/my-shop-web'],
+  ['akko', 'akko_data', 'my_shop_data'],
+  ['kredete', 'kredete_dba', 'my_shop_dba'],
+  ['veza', 'veza_db', 'my_shop_db'],
+])('warns about a copy of %s in which an earlier release renamed %s', async (example, original, renamed) => {
+  await copy(example);
+  const file = join(cli.folder, 'my-shop', 'system.yaml');
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8')
+      .replace(/^source: .*\n/mu, '')
+      .replaceAll(original, renamed),
+  );
+  for (const command of [
+    ['runbook', 'lint', 'my-shop'],
+    ['status', '--json', '--runbooks', 'my-shop'],
+  ])
+    expect((await cli.run(...command)).stdout).toContain(`changed ${original} to ${renamed}`);
 });
 
 it('reports in system.yaml that a parameter cannot refer to another one', async () => {

@@ -41,7 +41,7 @@ it('gives a new runbook a real check when the backup is on this laptop', async (
 
 it('runs nothing unreviewed, even when called from another runbook', async () => {
   await importScript('touch out');
-  deleteLines('modes');
+  deleteLines('(?:modes|point_of_no_return)');
   const caller = here.write(
     'caller.runbook.md',
     wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
@@ -76,7 +76,10 @@ show last`);
   deleteLines('unreviewed');
   expect(await run(DRAFT)).toMatchObject({ status: 0 });
   expect(existsSync(join(here.folder, 'sub'))).toBe(false);
-  deleteLines('modes');
+  deleteLines('(?:modes|point_of_no_return)');
+  expect((await run(DRAFT)).stderr).toContain('nothing points mkdir at a sandbox');
+  expect(existsSync(join(here.folder, 'sub'))).toBe(false);
+  here.write(DRAFT, read(DRAFT).replace('imported: true', 'imported: false'));
   const { status, stderr } = await run(DRAFT);
   expect(status, stderr).toBe(0);
   const byRunbook = read('out');

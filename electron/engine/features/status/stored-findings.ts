@@ -4,6 +4,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { describeStopped } from '../../../contract/snapshot-changes.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
+import { listDraftFaults } from '../../runbooks/format/drafts/draft-faults.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import { fillRunbook } from './filled-runbook.ts';
@@ -26,10 +27,23 @@ export function listStoredFindings(stored: StoredSystem, known: KnownWays): Find
   return [
     ...findSinglePoints(filled, known),
     ...listRefreshNotes(stored),
+    ...listDraftFindings(stored),
     ...findingsOfExclusions(stored.system, exclude),
     ...listCarriedFindings(stored.journal, stored.system),
     ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),
   ];
+}
+
+function listDraftFindings({ system, runbooks }: StoredSystem): Finding[] {
+  return runbooks.flatMap(listDraftFaults).map(({ message, fix, isCertain }) =>
+    createFinding(system, {
+      code: 'draft-fault',
+      level: isCertain ? 'at-risk' : 'note',
+      text: `${message} ${fix}`,
+      action: actionFor(system, 'open', 'Correct the runbooks of'),
+      can_accept: true,
+    }),
+  );
 }
 
 /** The checks warn once the snapshot is some days old. */

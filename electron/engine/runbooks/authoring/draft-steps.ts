@@ -2,6 +2,7 @@
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import type { ImportNote } from '../../../contract/authoring.ts';
+import { valuesFilledInto } from '../format/template.ts';
 import { escapeMarkdown, formatFence, shorten } from './runbook-text.ts';
 import type { ProgramFields } from './shell/direct-command.ts';
 import { ShellTranslator, type Translated } from './shell/translator.ts';
@@ -123,9 +124,12 @@ export class StepDrafter {
       else this.#addWords(piece, pieces[index + 1]);
     }
     this.#flush();
-    for (const { fields } of this.phases.flatMap(({ steps }) => steps))
+    const steps = this.phases.flatMap((phase) => phase.steps);
+    for (const { fields } of steps)
       if (fields !== null && fields.on === undefined) fields.cwd ??= this.shell.startFolder;
-    for (const name of this.shell.variables.asked.keys())
+    const { variables } = this.shell;
+    variables.dropUnusedBlanks(valuesFilledInto(steps.map(({ fields, context }) => [fields, context])));
+    for (const name of new Set([...variables.asked.keys(), ...variables.blanks.values()]))
       if (!inputs.has(name))
         this.notes.push({
           kind: 'changed',

@@ -6,7 +6,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
-import { destructiveEffectOfLine } from '../format/commands.ts';
+import { mayChangeAnything } from '../format/drafts/imported-steps.ts';
 import { lintRunbook } from '../format/lint.ts';
 import { isRunbookText } from '../own-runbooks/needs-import.ts';
 import { nullIfTooDeep } from '../../base/files/nesting.ts';
@@ -57,8 +57,7 @@ function blockOf({ fields, context }: DraftStep): object {
       checklist: context.length === 0 ? undefined : context,
       modes,
     };
-  const destroys = (fields.pipe ?? [fields.run ?? []]).some((argv) => destructiveEffectOfLine(argv) !== null);
-  return { kind: 'run', ...fields, point_of_no_return: destroys ? true : undefined, modes };
+  return { kind: 'run', ...fields, point_of_no_return: mayChangeAnything(fields) ? true : undefined, modes };
 }
 
 function summarise(notes: readonly ImportNote[]): string[] {
@@ -231,7 +230,7 @@ function importFile(path: string, author: Author, withPlaces: boolean): Imported
       scenario: `Imported from ${name}.`,
       pace: 'steps',
       rehearsal_emulates: 'the imported steps',
-      source: { document: name },
+      source: { document: name, imported: true },
       params: unlessEmpty(params),
       secrets: unlessEmpty(secrets),
     },

@@ -71,6 +71,21 @@ it('carries the folder and the variables to later blocks', () => {
   expect(runbook?.front.params).toMatchObject({ pghost: { default: 'db1' }, db_name: { required: true } });
 });
 
+it('merges equal assignments, and keeps placeholders apart', () => {
+  const { blocks, runbook } = imported(
+    sh('site=live\ndb=<name>\nmillctl $site restore $db') +
+      sh('site=live\ndb=<name>\nmillctl $site retire $db') +
+      sh('site=spare\nmillctl $site clone <name> <name>\nmillctl <name> > /log'),
+  );
+  expect(blocks).toMatchObject([
+    { run: ['millctl', '{{site}}', 'restore', '{{db}}'], point_of_no_return: true },
+    { run: ['millctl', '{{site}}', 'retire', '{{db_2}}'] },
+    { run: ['millctl', '{{site_2}}', 'clone', '{{name}}', '{{name_2}}'] },
+    { kind: 'manual' },
+  ]);
+  expect(Object.keys(runbook?.front.params ?? {})).toHaveLength(6);
+});
+
 it('carries only exported variables between the cells of a notebook', () => {
   expect(imported(sh('cd /srv\nexport A=1', '{"name":"one"}') + sh('ls', '{"cwd":"data"}')).blocks).toMatchObject([
     { cwd: '{{start_folder}}/data', env: { A: '{{a}}' } },

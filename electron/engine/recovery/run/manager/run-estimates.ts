@@ -1,5 +1,6 @@
 /** Estimates the duration and the upload of a run from this laptop's history and the imported kit. */
 import type { Mode } from '../../../../contract/vocabulary.ts';
+import { listUnsafeRehearsals } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { forecastTransfer } from '../../../rebuild/forecast-transfer.ts';
@@ -94,6 +95,7 @@ export class RunEstimates {
     const { mode } = request;
     const { runbook } = this.#deps.findRunbook(idOrPath);
     if (unreviewedSteps(runbook).length > 0) return null;
+    if (mode === 'rehearsal' && listUnsafeRehearsals(runbook).length > 0) return null;
     const durations = this.expectDurations(runbook, request);
     return estimateRecovery(createRunSnapshot(this.#sources(), runbook, { mode, runDir: '' }, durations), mode);
   }

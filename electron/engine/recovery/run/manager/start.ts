@@ -16,6 +16,7 @@ import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
 import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../state/plan.ts';
+import { refuseUnsafeRehearsal } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';
@@ -313,6 +314,7 @@ export function freezeRunbook(sources: FreezeContext, written: Runbook, options:
   // This check covers every runbook in a run: the root runbook, called runbooks and edited versions.
   refuseUnreviewed(written);
   const { mode, runDir, complete = false } = options;
+  if (mode === 'rehearsal') refuseUnsafeRehearsal(written);
   if (mode !== 'rehearsal' && exampleOfDemo(written.front.id) !== undefined)
     throw new EngineError('refused', 'The demo of an example can only run as a rehearsal.', {
       hint: 'To recover a real system, use its own runbook.',

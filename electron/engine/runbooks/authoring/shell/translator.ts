@@ -276,6 +276,7 @@ export class ShellTranslator {
       this.#functions.set(node.name.value, { body: node.body, text });
       return { kind: 'setting' };
     }
+    this.variables.statement = unmarkPlaceholders(text);
     const effects = effectsOf([node], this.#functions);
     const setting =
       node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
@@ -357,10 +358,10 @@ export class ShellTranslator {
     };
     const [, from, fallback] = /^\w+="?\$\{(\w+):?-([\w./:@-]+)\}"?$/u.exec(text) ?? [];
     if (from !== undefined && variables.find(from) === undefined && !SHELL_VARIABLES.has(from))
-      return set(isSecretName(name) ? variables.addSecret(name) : variables.addParam(name, name, fallback), false);
+      return set(isSecretName(name) ? variables.addSecret(name) : variables.addSetting(name, fallback), false);
     const value = assignedValue(assignment, variables);
     if (typeof value === 'string' && /^[\w./][\w./:@,=+-]*$/u.test(value))
-      return set(variables.addParam(name, name, value), false);
+      return set(variables.addSetting(name, value), false);
     if (value !== null)
       return set(
         value,

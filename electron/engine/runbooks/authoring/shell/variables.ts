@@ -33,6 +33,12 @@ export class Variables {
   readonly assigned = new Map<string, Variable>();
   /** Variables that are used but never assigned. The operator is prompted for them. */
   readonly asked = new Map<string, Variable>();
+  /** Placeholders such as `<host>`, keyed by their parameter. */
+  readonly blanks = new Map<string, string>();
+  /** The statement that is being translated. The prompt of a placeholder quotes it. */
+  statement = '';
+  /** Templates, keyed by NAME=value. */
+  readonly #settings = new Map<string, string>();
   readonly #names = new Set<string>(BUILT_IN_VARIABLES);
 
   constructor(inputs: ReadonlyMap<string, SourceInput>) {
@@ -60,6 +66,35 @@ export class Variables {
       ...(value?.startsWith('-') === true ? { leading_dash: true } : {}),
     };
     return `{{${name}}}`;
+  }
+
+  /** A page may repeat an assignment. A second parameter would keep production's value when the first is changed. */
+  addSetting(name: string, value: string | undefined): string {
+    const assignment = `${name}=${value}`;
+    const template = this.#settings.get(assignment) ?? this.addParam(name, name, value);
+    this.#settings.set(assignment, template);
+    return template;
+  }
+
+  /** The same placeholder can stand for the database to restore and the one to delete, so each gets a parameter. */
+  #addBlank(words: string): Value {
+    const blank = `<${words}>`;
+    if (isSecretName(`<${words}`)) return this.read(blank).value;
+    const assigned = /^(?:export +)?(\w+)=["']?<[^<>]+>["']?$/u.exec(this.statement)?.[1];
+    const number = [...this.blanks.values()].filter((earlier) => earlier === blank).length + 1;
+    const label = number === 1 ? blank : `${blank} (${number})`;
+    const template = this.addParam(assigned ?? blank, `${label} in "${shorten(this.statement, 160)}"`);
+    this.blanks.set(template.slice(2, -2), blank);
+    return template;
+  }
+
+  /** In a command that became a manual step, the operator replaces the placeholders. */
+  dropUnusedBlanks(used: readonly string[]): void {
+    for (const name of this.blanks.keys()) {
+      if (used.includes(name)) continue;
+      this.blanks.delete(name);
+      Reflect.deleteProperty(this.params, name);
+    }
   }
 
   addSecret(wanted: string): Value {
@@ -124,7 +159,7 @@ export class Variables {
   #literal(text: string): string | null {
     const parts = escapeTemplate(text)
       .split(BLANK)
-      .map((part, index) => (index % 2 === 0 ? part : this.read(`<${part.replaceAll('·', ' ')}>`).value));
+      .map((part, index) => (index % 2 === 0 ? part : this.#addBlank(part.replaceAll('·', ' '))));
     return parts.every((part) => typeof part === 'string') ? parts.join('') : null;
   }
 }

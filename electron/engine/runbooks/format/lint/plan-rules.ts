@@ -5,6 +5,8 @@ import { parseSchedule } from '../schedule.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
+import { rehearsalRefusalReason } from '../rules/step-rules.ts';
+import { listDraftFaults } from '../drafts/draft-faults.ts';
 import { variablesIn } from '../template.ts';
 import { commandLinesOf } from '../commands.ts';
 import { backTooEarly } from './message-rules.ts';
@@ -244,6 +246,16 @@ function* suggestLines({ runbook, front }: RunbookDraft): Iterable<LintFinding> 
   );
 }
 
+/** These are warnings, because an error would also keep the runbook from a live run. */
+function* draftFaults({ runbook, front, steps }: RunbookDraft): Iterable<LintFinding> {
+  for (const { rule, message, fix, step, param } of listDraftFaults(runbook)) {
+    const isReported = step !== undefined && rehearsalRefusalReason(step, runbook.front.params) !== null;
+    if (isReported) continue;
+    const ofStep = step && steps.get(step)?.(['id']);
+    yield warningAt(ofStep ?? front(param === undefined ? ['system'] : ['params', param]), rule, message, fix);
+  }
+}
+
 export const DRAFT_RULES: readonly ((draft: RunbookDraft, at: Date) => Iterable<LintFinding>)[] = [
   overRto,
   phaseBudgets,
@@ -257,4 +269,5 @@ export const DRAFT_RULES: readonly ((draft: RunbookDraft, at: Date) => Iterable<
   sequenceRules,
   backTooEarly,
   suggestLines,
+  draftFaults,
 ];

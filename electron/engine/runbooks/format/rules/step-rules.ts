@@ -209,18 +209,18 @@ function withoutRehearsalValue(names: readonly string[], params: Params): string
   return names.filter((name) => params?.[name] !== undefined && params[name].rehearsal === undefined);
 }
 
+export const isRunResource = (name: string): boolean => name.startsWith('scratch.') || name === 'run_dir';
+
 /** Returns true if any of the variables has a different value in a rehearsal. */
 function differsInRehearsal(names: readonly string[], params: Params): boolean {
-  return names.some(
-    (name) => params?.[name] !== undefined || name.startsWith('scratch.') || name === 'run_dir' || name === 'data_dir',
-  );
+  return names.some((name) => params?.[name] !== undefined || isRunResource(name) || name === 'data_dir');
 }
 
 /**
  * Returns true if the parameter points a rehearsal at a different target. A value that is the same in both modes, such
  * as a database name or prefix, does not identify a target.
  */
-function redirectsRehearsal(param: NonNullable<Params>[string] | undefined): boolean {
+export function redirectsRehearsal(param: NonNullable<Params>[string] | undefined): boolean {
   return param?.rehearsal !== undefined && param.rehearsal !== param.default;
 }
 

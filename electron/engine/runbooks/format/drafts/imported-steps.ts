@@ -1,0 +1,51 @@
+/** An imported command was written for a person at a production terminal, so it is trusted less than an author's. */
+import type { Runbook, Step } from '../../../../contract/runbook.ts';
+import type { WrittenStepOf } from '../../../../contract/written-step.ts';
+import { isReadOnly } from './read-only-commands.ts';
+
+export interface ImportedStep {
+  step: Step;
+  /** The fields as they are in the file, before the commands are wrapped for a target. */
+  fields: Pick<WrittenStepOf<'run'>, 'run' | 'pipe' | 'env' | 'cwd' | 'stdin' | 'for_each' | 'modes'>;
+}
+
+/** Earlier releases did not set `imported`, so their drafts are recognised by any text that the importer left. */
+function isImported({ front, introduction, phases }: Runbook): boolean {
+  return (
+    front.source?.imported ??
+    (front.scenario.startsWith(`Imported from ${front.source?.document}`) ||
+      front.rehearsal_emulates === 'the imported steps' ||
+      introduction.includes('These steps act on real systems, so a rehearsal only simulates them.') ||
+      phases.some(({ id }) => id === 'import-notes'))
+  );
+}
+
+/** The importer writes no commands outside `run` steps. */
+export function listImportedSteps(runbook: Runbook): ImportedStep[] {
+  if (!isImported(runbook)) return [];
+  return runbook.steps.flatMap((step) => {
+    // A run keeps only the compiled form of a step on a target, which was checked when the run started.
+    const fields = step.written ?? (step.block.at?.confined === true ? undefined : step.block);
+    return fields?.kind === 'run' ? { step, fields } : [];
+  });
+}
+
+export function stagesOf({ run, pipe = [] }: Pick<ImportedStep['fields'], 'run' | 'pipe'>): string[][] {
+  return run === undefined ? pipe.map((stage) => (Array.isArray(stage) ? stage : stage.run)) : [run];
+}
+
+export const mayChangeAnything = (fields: ImportedStep['fields']): boolean => !stagesOf(fields).every(isReadOnly);
+
+/** Earlier releases only marked the dangers that they knew. An explicit `point_of_no_return: false` is respected. */
+export function withLiveConfirmations(runbook: Runbook): Runbook {
+  const unconfirmed = listImportedSteps(runbook)
+    .filter(({ step: { block } }) => block.point_of_no_return === undefined && block.approve === undefined)
+    .flatMap(({ step, fields }) => (mayChangeAnything(fields) ? step : []));
+  const confirm = (step: Step): Step => ({
+    ...step,
+    block: { ...step.block, point_of_no_return: true },
+    written: step.written && { ...step.written, point_of_no_return: true },
+    rehearsed: step.rehearsed ?? step.block,
+  });
+  return { ...runbook, steps: runbook.steps.map((step) => (unconfirmed.includes(step) ? confirm(step) : step)) };
+}

@@ -1,0 +1,126 @@
+/** Tests which imported commands need a confirmation, and which a rehearsal may run. Nothing is executed. */
+import { expect, it } from 'vitest';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
+import { formatBlock, formatYaml } from '../../../../electron/engine/runbooks/authoring/runbook-text.ts';
+import { listDraftFaults } from '../../../../electron/engine/runbooks/format/drafts/draft-faults.ts';
+import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+
+const TENANT = { type: 'string', prompt: 'tenant', default: 'live', rehearsal: 'live-copy' };
+/** As earlier releases wrote it, without `imported`. */
+const FRONT = {
+  blackstart: 1,
+  id: 'mill',
+  title: 'Mill',
+  system: 'mill',
+  owner: 'kim',
+  reviewed: '2026-01-01',
+  severity: 'high',
+  scenario: 'Imported from mill.md.',
+  source: { document: 'mill.md' },
+  params: {
+    tenant: TENANT,
+    zone: { type: 'string', default: 'north' },
+    login: { type: 'string', default: 'live-admin', rehearsal: 'live-admin' },
+    table: { type: 'string', default: 'flour', rehearsal: 'flour' },
+  },
+};
+const SYSTEM = formatYaml({
+  blackstart: 1,
+  system: 'mill',
+  title: 'Mill',
+  places: { web: { ssh: 'web.invalid' }, db: { ssh: 'db.invalid' } },
+  rehearsal: { places: { web: { ssh: 'spare.invalid' } } },
+});
+
+function draft(fields: object, front: object = {}): Runbook {
+  const step = formatBlock('step', { id: 'work', kind: 'run', ...fields });
+  const text = `---\n${formatYaml({ ...FRONT, ...front })}\n---\n### Work\n\n${step}\n`;
+  const readBeside = (file: string): Buffer | null =>
+    'on' in fields && file === 'system.yaml' ? Buffer.from(SYSTEM) : null;
+  const { runbook, findings } = parseRunbook(Buffer.from(text), '/mill/mill.runbook.md', readBeside);
+  return runbook ?? expect.fail(JSON.stringify(findings));
+}
+
+const faultsOf = (runbook: Runbook): string =>
+  listDraftFaults(runbook)
+    .map(({ message }) => message)
+    .join(' ');
+const bash = (script: string): string[] => ['bash', '-c', script];
+
+it.each([
+  ['kubectl -n mill get pods | grep -c web 2>/dev/null', true],
+  ['aws --profile mill rds describe-db-instances', true],
+  ['set -e; DAY=$(date +%F) && printf %s "$DAY"', true],
+  ['sudo systemctl status mill', true],
+  ['kubectl -n get scale deploy/web --replicas 0', false],
+  ['aws s3 cp list-a s3://mill', false],
+  ['vault operator raft snapshot restore -force a.snap', false],
+  ['millctl status', false],
+  ['./ls', false],
+  ['date -s noon', false],
+  ['echo "$(millctl retire)"', false],
+  ['{ echo; } > /etc/mill.conf', false],
+  ['cat commands | sh', false],
+])('knows whether %s is read-only', (script, expected) => {
+  expect(isReadOnly(bash(script))).toBe(expected);
+});
+
+it.each([
+  [{ run: ['millctl', '{{tenant}}', '{{zone}}'] }, 'zone has no rehearsal value'],
+  [{ run: ['millctl', '{{tenant}}', '--as=mill-live'] }, 'production value of tenant'],
+  [{ run: ['millctl', '{{tenant}}', '{{login}}'] }, 'production value of tenant'],
+  [{ run: ['millctl', 'live'], on: 'web' }, 'production value of tenant'],
+  [{ run: ['millctl', '{{table}}'] }, 'nothing points millctl'],
+  [{ run: ['millctl'], cwd: '/{{tenant}}', env: { PGHOST: '{{tenant}}' } }, 'nothing points millctl'],
+  [{ run: ['kubectl', 'get', 'pods'] }, 'nothing points kubectl'],
+  [{ run: ['cp', '{{tenant}}', '/srv/mill'] }, 'nothing points cp'],
+  [
+    {
+      pipe: [
+        ['pg_dump', '{{tenant}}'],
+        ['psql', 'mill'],
+      ],
+    },
+    'nothing points psql',
+  ],
+  [{ run: bash('echo $T; millctl retire'), env: { T: '{{tenant}}' } }, 'nothing points millctl'],
+  [{ run: bash('millctl $T > /srv/dump'), env: { T: '{{tenant}}' } }, 'nothing points /srv/dump'],
+])('keeps %j out of a rehearsal', (fields, reason) => {
+  expect(faultsOf(draft(fields))).toContain(reason);
+});
+
+it.each([
+  { run: ['millctl', '{{tenant}}', '{{table}}'] },
+  { run: bash('millctl "$T" | grep ok'), env: { T: '{{tenant}}' } },
+  { run: ['psql', 'mill'], env: { PGHOST: '{{tenant}}' } },
+  { run: ['mkdir', '-p', 'sacks'], cwd: '/{{tenant}}' },
+  { run: ['millctl'], on: 'web' },
+  { run: ['millctl'], on: 'db' },
+  { run: ['millctl'], modes: { rehearsal: { run: ['millctl', '--practice'] } } },
+  { run: ['date'] },
+])('accepts %j', (fields) => {
+  expect(faultsOf(draft(fields))).toBe('');
+});
+
+it.each([{}, { on: 'web' }])('confirms an unknown command of an earlier draft in a live run: %j', (target) => {
+  const runbook = draft({ run: ['millctl', '{{tenant}}'], ...target });
+  expect(runbookForMode(runbook, 'live', []).steps[0]?.block.point_of_no_return).toBe(true);
+  expect(runbookForMode(runbook, 'rehearsal', []).steps[0]?.block.point_of_no_return).toBeUndefined();
+});
+
+it('leaves a hand-written runbook alone', () => {
+  const runbook = draft({ run: ['millctl'] }, { scenario: 'The mill is lost.' });
+  expect(faultsOf(runbook)).toBe('');
+  expect(runbook.steps[0]?.block.point_of_no_return).toBeUndefined();
+});
+
+it('reports the split settings and merged placeholders of an earlier draft', () => {
+  const params = { tenant: TENANT, tenant_2: TENANT, db: { type: 'string', prompt: '<db>', required: true } };
+  const runbook = draft(
+    { run: ['millctl', 'clone', '{{db}}', '{{db}}'], modes: { rehearsal: 'simulate' } },
+    { params },
+  );
+  expect(faultsOf(runbook)).toMatch(/into tenant and tenant_2\..*merged every <db>/u);
+});
