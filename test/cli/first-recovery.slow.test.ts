@@ -16,7 +16,7 @@ useCheapScryptStandIn();
 it('names the command that runs the checks, and runs them on Enter', { timeout: 120_000 }, async () => {
   const cli = await addTill();
   const check =
-    "{ id: own, kind: command, title: Own check, run: ['true'], verify: [{ exit: 0 }], severity: blocker, expires: 1d }";
+    '{ id: own, kind: command, title: Own check, run: [echo, up], verify: [{ stdout: { equals: up } }], severity: blocker, expires: 1d }';
   appendFileSync(
     join(cli.folder, 'till/till-restore.runbook.md'),
     `\n## Readiness\n\n\`\`\`yaml check\n${check}\n\`\`\`\n`,

@@ -100,6 +100,7 @@ export class DiskClasses {
   add(entry: DiskEntry): void {
     const { path, type } = entry;
     const { packages, otherFiles, excludedFiles } = this.#rules;
+    if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const owner = packages.ownerOf(path);
     const isOwnLink = path.startsWith('/etc/systemd/system/') && isOwnUnit(posix.basename(path));
     const isOfOwnPackage = type !== 'd' && owner !== undefined && isOwnPackage(owner.name);
@@ -138,7 +139,6 @@ export class DiskClasses {
 
   #addNotNeeded(entry: DiskEntry): void {
     const { path, type } = entry;
-    if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const isShallow = path.split('/').length <= 4;
     const isExpected = EXPECTED_FOLDER.test(path) && (isShallow || this.folders.length < MAX_EXPECTED);
     if (type === 'd' && (isExpected || this.#rules.packages.ownerOf(path) !== undefined)) this.folders.push(entry);
