@@ -126,6 +126,21 @@ describe('a dump of one schema', () => {
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 300, tags: 0 } });
   });
 
+  it('gets the schema of its extensions, with a warning', async () => {
+    const hosted = 'CREATE EXTENSION hstore WITH SCHEMA "Add-ons"; CREATE TABLE public.tags (pairs "Add-ons".hstore);';
+    const found = await prove(withSql(hosted));
+    expect(found.summary).toContain('schemas that it does not create: Add-ons');
+    expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 300, tags: 0 } });
+  });
+
+  it('says why an installed extension could not be created', async () => {
+    const dependent = 'CREATE EXTENSION earthdistance SCHEMA public; CREATE TABLE public.sites (at public.earth);';
+    const { outcome, summary } = await prove(withSql(dependent));
+    expect(summary).toMatch(/earthdistance is installed, but could not be created .*cube/u);
+    expect(summary).not.toMatch(/does not have|Install the missing/u);
+    expect(outcome).toBe('unknown');
+  });
+
   it('names an extension that this laptop lacks too', async () => {
     const found = await prove(withSql('CREATE TABLE public.docs (embedding public.vector(3));'));
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { extension: 'vector' } });

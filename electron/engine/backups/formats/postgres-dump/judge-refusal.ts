@@ -8,6 +8,7 @@ import { formatDumpPosition } from './statement.ts';
 import { NOT_SUPPORTED } from './statement-rules.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import type { MissingExtension } from './missing-extensions.ts';
 
 export interface StatementRefusal {
   fault: DatabaseError;
@@ -19,8 +20,8 @@ export interface StatementRefusal {
   server: number;
   /** A locale that is not installed locally and was replaced by the C locale. */
   missingLocale: string | null;
-  /** An extension that is not installed locally, if it could be the cause. */
-  missingExtension: string | null;
+  /** An extension that could not be created, if it could be the cause. */
+  missingExtension: MissingExtension | null;
   /** An object that the statement references but the dump omits, as happens with single-table dumps. */
   leftOut: string | null;
 }
@@ -44,12 +45,16 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
       'refused',
       `The dump attempts an operation that is not allowed in a restore test, such as reading files or running programs (${place}: ${message}). Inspect that statement, and restore the dump manually on a separate machine.`,
     );
-  if (missingExtension !== null)
-    return new InconclusiveError(
-      'extension-missing',
-      `The backup requires the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and try again.${postgresImageAdvice(writtenBy ?? server)}`,
-      { extension: missingExtension },
-    );
+  if (missingExtension !== null) {
+    const { name: extension, refusal: why } = missingExtension;
+    const problem =
+      why === null
+        ? `The backup requires the PostgreSQL extension ${extension}, which is not installed on this laptop (${place}: ${message}). Install it and try again.`
+        : `${why}, so PostgreSQL rejected ${place}: ${message}.`;
+    return new InconclusiveError('extension-missing', `${problem}${postgresImageAdvice(writtenBy ?? server)}`, {
+      extension,
+    });
+  }
   if (missingLocale !== null && /^23|^22P/u.test(code))
     return new InconclusiveError(
       'locale-missing',

@@ -1,6 +1,6 @@
 /**
- * Tracks extensions that a dump requires but that are not installed. Dependent objects are skipped, and everything else
- * is restored.
+ * Tracks extensions that a dump requires but that could not be created. Dependent objects are skipped, and everything
+ * else is restored.
  */
 import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -9,31 +9,44 @@ import { listSome } from '../../contents/list-some.ts';
 import type { Statement } from './statement.ts';
 import { isMissing } from './statement-rules.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
+import type { SqlSession } from '../../contents/postgres/sql-session.ts';
+import { postgresMessageWithoutValues } from '../../core/without-values.ts';
 
 /** Follow-on errors: a foreign key whose unique index was skipped, and a storage option provided by an extension. */
 const FOLLOWING_FAULTS = new Set(['42830', '22023']);
 
+export interface MissingExtension {
+  name: string;
+  /** Why it could not be created although it is installed. Null if it is not installed. */
+  refusal: string | null;
+}
+
 export class MissingExtensions {
-  readonly #names = new Set<string>();
+  readonly #extensions = new Map<string, MissingExtension>();
   readonly #databases = new Set<string>();
   readonly #tables: string[] = [];
   #statements = 0;
   #areAllInDump = true;
 
   get isEmpty(): boolean {
-    return this.#names.size === 0;
+    return this.#extensions.size === 0;
   }
 
-  add(name: string, database: string, { isInDump = true } = {}): void {
+  /** The error does not tell whether it is installed, because that code differs between versions and has other causes. */
+  async add(name: string, fault: DatabaseError, session: SqlSession, { isInDump = true } = {}): Promise<void> {
+    const { text } = await session.run('SELECT name FROM pg_catalog.pg_available_extensions');
+    const refusal = text.split('\n').includes(name)
+      ? `The PostgreSQL extension ${name} is installed, but could not be created (${postgresMessageWithoutValues(fault)})`
+      : null;
     this.#areAllInDump &&= isInDump;
-    this.#names.add(name);
-    this.#databases.add(database);
+    this.#extensions.set(name, { name, refusal });
+    this.#databases.add(session.database);
   }
 
   /** Returns the first missing extension if it could have caused the error. */
-  causeOf(fault: DatabaseError, database: string): string | null {
+  causeOf(fault: DatabaseError, database: string): MissingExtension | null {
     const mayBeCause = this.#databases.has(database) && (isMissing(fault) || FOLLOWING_FAULTS.has(fault.code ?? ''));
-    return mayBeCause ? ([...this.#names][0] ?? null) : null;
+    return mayBeCause ? ([...this.#extensions.values()][0] ?? null) : null;
   }
 
   /** Returns true if the statement is skipped and the restore continues. */
@@ -53,12 +66,15 @@ export class MissingExtensions {
    * @param image Container image used for the restore.
    */
   judge(major: number, image?: string): Pick<RestoredBackup, 'unproven'> & { warnings: string[] } {
-    const [extension] = this.#names;
+    const [extension] = this.#extensions.keys();
     if (extension === undefined) return { warnings: [] };
-    const missing = `${image === undefined ? 'This laptop' : `The image ${image}`} does not have the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
+    const all = [...this.#extensions.values()];
+    const absent = all.flatMap(({ name, refusal }) => (refusal === null ? name : []));
+    const lacking = `${image === undefined ? 'This laptop' : `The image ${image}`} does not have the PostgreSQL ${absent.length === 1 ? 'extension' : 'extensions'} ${listSome(absent)}`;
+    const missing = [absent.length === 0 ? [] : lacking, all.flatMap(({ refusal }) => refusal ?? [])].flat().join('. ');
     if (this.#tables.length > 0) {
       const tables = `${pluralize(this.#tables.length, 'table', 'tables')} (${listSome(this.#tables)})`;
-      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${this.#areAllInDump ? '' : ' The dump also does not create the extension, as happens with pg_dump --schema: run CREATE EXTENSION before a restore.'}${image === undefined ? ' Install the missing extensions and try again.' : ''}${postgresImageAdvice(major)}`;
+      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${this.#areAllInDump ? '' : ' The dump also does not create the extension, as happens with pg_dump --schema: run CREATE EXTENSION before a restore.'}${image === undefined && absent.length > 0 ? ' Install the missing extensions and try again.' : ''}${postgresImageAdvice(major)}`;
       return {
         warnings: [],
         unproven: { reason: 'extension-missing', message, isPartial: true, facts: { extension } },

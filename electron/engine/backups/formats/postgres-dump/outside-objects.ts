@@ -40,6 +40,7 @@ export class OutsideObjects {
   readonly #cluster: ScratchCluster;
   readonly #missing: MissingExtensions;
   readonly #extensions = new Set<string>();
+  readonly #schemas = new Set<string>();
   #hasDiscourseFunctions = false;
 
   constructor(cluster: ScratchCluster, missing: MissingExtensions) {
@@ -61,11 +62,30 @@ export class OutsideObjects {
     const { fault: refusal } = await this.#cluster.runWithAllRights(
       Buffer.from(`CREATE EXTENSION IF NOT EXISTS ${sqlName(needed.name)} SCHEMA ${needed.schema} CASCADE`, 'latin1'),
     );
-    if (refusal !== null) this.#missing.add(needed.name, database, { isInDump: false });
+    if (refusal !== null) await this.#missing.add(needed.name, refusal, this.#cluster.session, { isInDump: false });
     return refusal === null;
   }
 
+  /** Hosted services keep extensions in a schema that their dumps omit. Returns true if the statement can be retried. */
+  async provideExtensionSchema({ code }: DatabaseError, { words }: Statement): Promise<boolean> {
+    const place = words.findIndex(({ kind, value }) => kind === 'word' && value === 'schema');
+    const schema = words[place + 1];
+    if (code !== '3F000' || place < 0 || schema === undefined) return false;
+    await this.#createSchema(schema.raw);
+    this.#schemas.add(Buffer.from(schema.value, 'latin1').toString('utf8'));
+    return true;
+  }
+
   async end(): Promise<{ warnings: string[]; notes: string[] }> {
+    const { warnings, notes } = await this.#describeExtensions();
+    if (this.#schemas.size > 0)
+      warnings.push(
+        `The dump puts extensions in schemas that it does not create: ${listSome([...this.#schemas])}. Run CREATE SCHEMA before a restore, or include these schemas in the dump`,
+      );
+    return { warnings, notes };
+  }
+
+  async #describeExtensions(): Promise<{ warnings: string[]; notes: string[] }> {
     if (this.#extensions.size === 0 && !this.#hasDiscourseFunctions) return { warnings: [], notes: [] };
     const tables = DISCOURSE_TABLES.map((name) => `pg_catalog.to_regclass('public.${name}') IS NOT NULL`);
     const isDiscourse =

@@ -233,8 +233,11 @@ export class StatementRunner {
       await this.#attempt(sql); // Trusted languages need no privileges. Functions in other languages are stubbed.
       return;
     }
-    const { fault } = await this.#cluster.runWithAllRights(sql);
-    if (fault !== null && !isDuplicate(fault)) this.missingExtensions.add(name.value, this.#cluster.session.database);
+    let { fault } = await this.#cluster.runWithAllRights(sql);
+    if (fault !== null && (await this.outside.provideExtensionSchema(fault, statement)))
+      fault = (await this.#cluster.runWithAllRights(sql)).fault;
+    if (fault !== null && !isDuplicate(fault))
+      await this.missingExtensions.add(name.value, fault, this.#cluster.session);
     else if (isNetworkExtension(name.value)) await this.#cluster.forbidExtension(name.value);
     else if (name.value === 'timescaledb') await this.timescale.begin();
   }
