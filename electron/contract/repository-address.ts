@@ -16,9 +16,16 @@ export interface RepositoryAddress {
 const USER = String.raw`(?:(?<user>\w[^\s:/]*)@)?`;
 /** restic would split its `sftp.command` at a quote, a backslash or a comma, and so pass more options to ssh. */
 const SFTP_USER = String.raw`(?:(?<user>\w[^\s:/"'\\,]*)@)?`;
-/** It may have an unescaped "/" or "@". A host with a dot or a port ends it, because the path may have an "@" too. */
-const REST_PASSWORD = String.raw`(?!\d+/)([^/]*(?=@[^/@.:]*[.:][^/@]*/)|.*)`;
-const REST_LOGIN = new RegExp(`^(rest:https?://)([^:/[]*):${REST_PASSWORD}@(.*)$`, 'su');
+/** Any scheme counts, or none, because the password of an unusable address must not be shown either. */
+const REST_SCHEME = String.raw`rest:(?:[\w+]*:?//|(?![\w+]*:?//))`;
+/** The colon of a port or of an IPv6 address does not start a password. */
+const WITHOUT_PASSWORD = String.raw`(?:[^:/]*@)?(?:\[[^/@]*|[^:/@]*:\d+)/`;
+/**
+ * As in restic, the login ends at the last "@" before the path, which may have an "@" too. Unlike there, the password
+ * may have an unescaped "/". That explains `@WORD/…@HOST:PORT`, because a path has no port.
+ */
+const END_OF_LOGIN = String.raw`@(?=[^/@]*(?:/|$))(?![^/.:]*/[^@]*@[^/@]+:\d+(?:/|$))`;
+const REST_LOGIN = new RegExp(`^(${REST_SCHEME})(?!${WITHOUT_PASSWORD})([^:/]*):(.*?)${END_OF_LOGIN}(.*)$`, 'su');
 const HOST = String.raw`(?<host>\[[\da-fA-F:.]+\]|\w[\w.-]*)`;
 const SERVER = String.raw`${HOST}(?::(?<port>\d{1,5}))?`;
 const inBucket = (backend: string): string => String.raw`${backend}:(?<host>\w[\w. -]*)(?::|$)(?<path>.*)`;
@@ -30,7 +37,7 @@ const FORMS: Record<RepositoryBackend, string[]> = {
   // Any other sftp:// URL is a location of files, whose path is absolute.
   sftp: [String.raw`sftp://${SFTP_USER}${SERVER}/(?<path>\.?/[^*?]*)`, `sftp:${SFTP_USER}${HOST}:(?<path>.*)`],
   s3: [`s3:(?:https?://)?${SERVER}/(?<path>.+)`],
-  rest: [`rest:https?://(?:(?<user>[^:/[]*)(?::${REST_PASSWORD})?@)?${SERVER}(?<path>/.*|)`],
+  rest: [`rest:https?://(?:(?<user>[^:/]*)@)?${SERVER}(?<path>/.*|)`],
   rclone: [inBucket('rclone')],
   b2: [inBucket('b2')],
   azure: [inBucket('azure')],
@@ -44,9 +51,12 @@ const WITHOUT_USER = new RegExp(`^${NOT_A_FILE}${HOST}:(?=.)`, 'u');
 
 /** Returns null for a path, and for an `s3://`, `sftp://` or `rclone://` location of files. */
 export function parseRepositoryAddress(at: string): RepositoryAddress | null {
+  const plain = splitRestLogin(at).at;
   for (const { backend, pattern } of PATTERNS) {
-    const { user, host, port, path = '' } = pattern.exec(at)?.groups ?? {};
-    if (host !== undefined) return { program: backend === 'ssh' ? 'borg' : 'restic', backend, user, host, port, path };
+    const { user, host, port, path = '' } = pattern.exec(plain)?.groups ?? {};
+    if (host === undefined) continue;
+    const program = backend === 'ssh' ? 'borg' : 'restic';
+    return { program, backend, user: backend === 'rest' ? user && decode(user) : user, host, port, path };
   }
   return null;
 }
@@ -55,7 +65,7 @@ export const isRepositoryAddress = (at: string): boolean => parseRepositoryAddre
 export const isOverSsh = ({ backend }: RepositoryAddress): boolean => backend === 'ssh' || backend === 'sftp';
 
 /** False for a path on this laptop. */
-export const isRemoteLocation = (at: string): boolean => /:\/\/|^rclone::/u.test(at) || isRepositoryAddress(at);
+export const isRemoteLocation = (at: string): boolean => /:\/\/|^rclone::|^rest:/u.test(at) || isRepositoryAddress(at);
 
 export const withoutLocalScheme = (at: string): string => at.replace(/^(?:local:|file:\/\/(?=\/))/u, '');
 

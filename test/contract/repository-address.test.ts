@@ -42,3 +42,24 @@ it.each(['p%40ss%2Fw', 'p@ss/w'])('the password %s is taken out of an address', 
     variables: { RESTIC_REST_USERNAME: 'ann', RESTIC_REST_PASSWORD: 'p@ss/w' },
   });
 });
+
+it.each([
+  ['https://', 'ann', 'hush', 'nas/ann@example.com/'],
+  ['https://', 'ann@example.com', 'h@u:sh', 'nas/ann@example.com'],
+  ['https://', 'ann', 'hu/sh', 'nas.invalid/ann@example.com/'],
+  ['https://', '', '1234', '[2001:db8::1]:8000/a@b/'],
+  ['https://', 'ann', 'hush', 'näs/ann@example.com/'],
+  ['http+unix://', 'ann', 'hush', '/run/rest.socket:/shop/'],
+  ['HTTPS://', 'ann', 'hush', 'nas'],
+  ['', 'ann', 'hush', 'nas/shop'],
+])('the login of rest:%s%s:%s@%s ends before its server', (scheme, user, password, rest) => {
+  const at = `rest:${scheme}${rest}`;
+  const variables = { RESTIC_REST_USERNAME: user, RESTIC_REST_PASSWORD: password };
+  expect(splitRestLogin(`rest:${scheme}${user}:${password}@${rest}`)).toEqual({ at, variables });
+  expect(splitRestLogin(at)).toEqual({ at, variables: {} });
+});
+
+it.each(['nas', '[2001:db8::1]'])('a user of %s needs no password', (host) => {
+  const address = parseRepositoryAddress(`rest:https://ann%40example.com@${host}:8000/ann@example.com/`);
+  expect(address).toMatchObject({ user: 'ann@example.com', host, port: '8000', path: '/ann@example.com/' });
+});

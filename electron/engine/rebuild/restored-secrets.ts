@@ -11,6 +11,7 @@ import { siteOfBackup, siteOfHost } from '../runbooks/system-file/site-of.ts';
 import { fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { databaseOf } from '../databases/registry.ts';
+import { parseRepositoryAddress } from '../../contract/repository-address.ts';
 
 export type Examined = Pick<RestoredSecret, 'value_id' | 'is_reference'> & { where?: string };
 
@@ -152,8 +153,14 @@ function listStorageAccess(definition: SystemFile | undefined, values: RestoredS
   return Object.entries(definition?.backups ?? {}).flatMap(([id, { at, or_at, wal }]) =>
     [at, wal, typeof or_at === 'object' ? or_at.at : or_at].flatMap((address = '') => {
       const filled = fillValues(address, values);
-      const name = siteOfBackup(filled) ?? STORAGE.exec(filled)?.slice(1).join('');
+      const name = siteOfBackup(filled) ?? STORAGE.exec(withoutRestPath(filled))?.slice(1).join('');
       return name === undefined ? [] : secret('backup-access', 'storage', name, `backup ${id}`);
     }),
   );
+}
+
+/** An "@" in that path does not end a login. */
+function withoutRestPath(at: string): string {
+  const address = parseRepositoryAddress(at);
+  return address?.backend === 'rest' ? at.slice(0, at.length - address.path.length) : at;
 }

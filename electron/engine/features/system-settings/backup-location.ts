@@ -9,7 +9,7 @@ import type { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts
 import { withTopField } from '../../runbooks/authoring/extend-text.ts';
 import { editSystemFile, invalid, readEditedSystem } from '../editing/edit-system.ts';
 import { locationsOf } from './view-settings.ts';
-import { isRepositoryAddress } from '../../../contract/repository-address.ts';
+import { isRepositoryAddress, splitRestLogin } from '../../../contract/repository-address.ts';
 
 type Location = LocationEdit['location'];
 
@@ -26,7 +26,10 @@ export function setLocation(files: RunbookFileEditor, { backup: name, field, loc
       `Its backups are: ${Object.keys(backups).join(', ') || 'none'}.`,
     );
   if (field === 'at' && location.at === '') throw invalid(`Backup ${name} needs a location.`, 'Enter a path or URL.');
-  if (/:\/\/[^\s/:]*:[^\s/]*@/u.test(`${location.at} ${location.endpoint ?? ''}`))
+  if (
+    splitRestLogin(location.at).at !== location.at ||
+    /:\/\/[^\s/:]*:[^\s/]*@/u.test(`${location.at} ${location.endpoint ?? ''}`)
+  )
     throw invalid('The location contains a password.', 'Remove it, because the system file is not encrypted.');
   const at = location.at && withPattern(toSlashes(location.at), backup.at);
   if (field === 'or_at' && at === backup.at && location.endpoint === backup.endpoint)

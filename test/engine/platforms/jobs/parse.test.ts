@@ -30,6 +30,7 @@ it.each([
 
 it.each([
   ['rest:https://ann:p@ss/w@nas.invalid:8000/shop', 'rest:https://nas.invalid:8000/shop'],
+  ['rest:https://ann:hush@nas/ann@example.com/', 'rest:https://nas/ann@example.com/'],
   ['sftp:ann@nas.invalid:/shop', 'sftp:nas.invalid:/shop'],
   ['https://store.invalid/shop?sig=plum', 'https://store.invalid/shop'],
   [':s3,secret_access_key=plum:shop', null],
