@@ -50,6 +50,8 @@ export interface ServerMeasuring extends SharedMeasuring {
 export interface DatabaseFile {
   /** Returns null if there is no such file. */
   stat(suffix: string): Promise<{ size: number; changedBy: number } | null>;
+  /** Returns undefined if the host cannot tell. */
+  createdAt?(suffix: string): Promise<number | undefined>;
   /** Returns the blocks with these indexes, joined. The result is shorter if the file ends or cannot be read. */
   read(suffix: string, blockBytes: number, blocks: readonly number[]): Promise<Buffer>;
 }

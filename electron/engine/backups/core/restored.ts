@@ -45,6 +45,8 @@ export interface RestoredContent {
   velero?: VeleroListing;
   /** Whether a dump grants any privilege. The temporary server does not apply them. */
   hasGrants?: boolean;
+  /** The version of an SQLite file in WAL mode that has no `-wal` file beside it. */
+  versionWithoutLog?: string;
   /** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
   needs?: DumpNeeds;
   exported?: DatabaseExport;

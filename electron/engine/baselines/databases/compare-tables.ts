@@ -72,7 +72,7 @@ function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair):
   };
 }
 
-function cellsOf({ wanted, found }: DatabasePair): Cells {
+export function cellsOf({ wanted, found }: DatabasePair): Cells {
   return {
     part: 'databases',
     item: `Database ${wanted.name}`,

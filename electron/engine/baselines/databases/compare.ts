@@ -8,6 +8,7 @@ import { compareAccounts, compareLocale, compareObjects, compareSettings } from 
 import { compareTables, describeDatabase, describeMissing } from './compare-tables.ts';
 import type { DatabaseEntry, MeasuredDatabase, MeasuredDatabases } from './measured.ts';
 import { indexed, timelineOf, type DatabasePair } from './timeline.ts';
+import { withOmittedLog } from './omitted-log.ts';
 
 export function compareDatabases(compared: Compared<MeasuredDatabases>, occasion: Occasion): ComparisonRow[] {
   const history = compared.history.flat().filter((entry) => entry.kind === 'database');
@@ -55,7 +56,7 @@ function compareDatabase(
   const neighbours = restored.period === undefined ? [] : history.filter(({ at }) => at !== reference.at);
   const timeline = timelineOf([reference, ...neighbours], restored);
   const pair = { wanted: timeline.after ?? timeline.before ?? given, found, timeline, occasion };
-  if (occasion.subject === 'backup') return [...compareTables(pair), ...compareGrants(pair)];
+  if (occasion.subject === 'backup') return [...withOmittedLog(compareTables(pair), pair), ...compareGrants(pair)];
   const tables = restored.has_measured_backup === true ? [] : compareTables(pair);
   return [...tables, ...compareLocale({ ...pair, wanted: given }), ...compareObjects(pair), ...comparePrivileges(pair)];
 }

@@ -63,7 +63,10 @@ export async function measureBackupDatabase(
     if ((restored ?? dump)?.hasGrants === false) for (const table of tables) table.has_grants = false;
     const { id, name } = item;
     const period = withExactEnd(stated, opened);
-    return [withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, tables })];
+    const content = { tables, version_without_log: restored?.versionWithoutLog };
+    return [
+      withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, ...content }),
+    ];
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     return [unmeasuredDatabase(item, 'The tables of the restored backup could not be counted.')];

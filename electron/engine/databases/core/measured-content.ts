@@ -95,6 +95,10 @@ export const DatabaseContent = z.object({
   locale: MeasuredName.optional(),
   /** With implicit tables, the deletions on the whole server. They stand in for those of a table that has vanished. */
   deleted: Count.optional(),
+  /** In production, a write-ahead log with commits that the database file lacks. */
+  log: z.object({ file_version: MeasuredName, created_at: Time.optional() }).optional(),
+  /** In a backup, the version of a database file that has no write-ahead log beside it. */
+  version_without_log: MeasuredName.optional(),
 });
 export type DatabaseContent = z.infer<typeof DatabaseContent>;
 

@@ -39,7 +39,13 @@ export const measureFile: FileMeasuring['measure'] = async (file, digest) => {
       if (pages === null) return { reason: 'Its write-ahead log is too large to read. Run a checkpoint.' };
       const content = await measurePages(pages, (await lastWrite(file)) ?? 0, digest);
       if (pages.withoutLog !== undefined) await addUnloggedState(content.tables, pages.withoutLog);
-      result = withTimes(content, await lastWrite(file));
+      const writtenMs = await lastWrite(file);
+      result = withTimes(content, writtenMs);
+      // A log keeps its frames after a checkpoint has copied them.
+      const isAhead =
+        (writtenMs ?? 0) > before.changedBy || content.tables.some((one) => one.without_log !== undefined);
+      if (pages.withoutLog !== undefined && isAhead)
+        result.log = { file_version: pages.fileVersion, created_at: await file.createdAt?.('-wal') };
     } catch (thrown) {
       if (!(thrown instanceof RangeError)) throw thrown;
     }

@@ -3,6 +3,7 @@
  * See "Database File Format", sections 1 and 4. Whatever is not valid raises a RangeError.
  */
 import type { DatabaseFile } from '../measuring.ts';
+import { fileVersionOf } from './file-version.ts';
 
 const MEBIBYTE = 1024 ** 2;
 /** A smaller file is read in one request, and all its rows are counted. */
@@ -18,6 +19,7 @@ export interface Pages {
   isComplete: boolean;
   usableBytes: number;
   encoding: string;
+  fileVersion: string;
   isExhausted(): boolean;
   read(numbers: readonly number[]): Promise<Buffer[]>;
   /** The database file by itself. Unset if the log has no commits. */
@@ -75,6 +77,7 @@ export async function openPages(file: DatabaseFile, size: number): Promise<Pages
   let visits = 0;
   const withPages = (newer: ReadonlyMap<number, Buffer>): Pages => ({
     isComplete,
+    fileVersion: fileVersionOf(start),
     usableBytes: pageBytes - start.readUInt8(20),
     encoding: ENCODINGS[(newer.get(1) ?? known.get(1))?.readUInt32BE(56) ?? 0] ?? 'utf-8',
     isExhausted: () => sampledBytes > MAX_SAMPLED_BYTES,

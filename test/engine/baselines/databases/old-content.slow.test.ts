@@ -97,3 +97,25 @@ it.each([100, 500_000])('names a copy of %i rows that lacks one more in the writ
   library.sql(tag(1));
   expect(compareMeasured(await library.measure(), plain, { history })).toMatchObject(lacking);
 });
+
+it.each([
+  ['rows', tag(400)],
+  ['an update', 'UPDATE tags SET n = 0'],
+  ['a table', 'CREATE TABLE shelves AS SELECT 1'],
+])('reports a first copy that omits a write-ahead log with %s, although it was written again', async (_, change) => {
+  const library = createLibrary(`${tag(3)} PRAGMA journal_mode = wal;`);
+  const closed = await library.backUp();
+  const online = join(makeFolder(), 'online.db');
+  library.sql(`.backup ${online}`);
+  const complete = await library.backUp(readFileSync(online));
+  library.sql(change);
+  const plain = await library.backUp();
+  library.sql('UPDATE tags SET n = 7 WHERE id = 1');
+  const production = await library.measure();
+  const differences = (backup: MeasuredDatabases) =>
+    compareMeasured(production, backup).filter(({ result }) => result === 'different');
+  expect(differences(plain)).toMatchObject([
+    { found: expect.stringContaining('without its -wal file'), difference: { effect: 'at-risk' } },
+  ]);
+  expect([closed, complete].flatMap(differences)).toEqual([]);
+});

@@ -11,7 +11,7 @@ import { writePlain } from '../../commands/stock-command.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
 import { withFile, readAt } from '../../../base/files/file-access.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
-import { checkSqliteHeader, usesWriteAheadLog } from './sqlite-header.ts';
+import { checkSqliteHeader, readFileVersion, usesWriteAheadLog } from './sqlite-header.ts';
 import { hasLostCommits } from './sqlite-log.ts';
 
 const COPY_SAFELY =
@@ -111,14 +111,15 @@ async function describeLog(path: string, signal: AbortSignal): Promise<Pick<Rest
 }
 
 /**
- * A `.backup` copy looks the same as a file copied without its WAL. Only a `-shm` file shows that the database was
- * open.
+ * By itself, a `.backup` copy looks the same as a file copied without its WAL. Only a `-shm` file or the comparison with
+ * production shows that the database was open.
  */
-function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
+function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note' | 'versionWithoutLog'> {
   if (!usesWriteAheadLog(path)) return {};
   return existsSync(`${path}-shm`)
     ? { warning: `The -shm file is present, but the -wal file with the latest changes is missing. ${COPY_SAFELY}` }
     : {
+        versionWithoutLog: readFileVersion(path),
         note: 'If the database file was copied while the application was running, the latest changes in its -wal file are not included.',
       };
 }

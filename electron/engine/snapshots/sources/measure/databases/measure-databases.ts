@@ -1,4 +1,5 @@
 /** Measures the database servers and database files of a system. Its platform says how to reach them. */
+import { posix } from 'node:path';
 import type { DatabaseId } from '../../../../../contract/databases.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../../contract/snapshot.ts';
 import {
@@ -177,6 +178,10 @@ async function measureFile(
     async stat(suffix) {
       const { stdout } = await host.ask('database_stat', [path, suffix]);
       return parseFileTimes(stdout.toString()).get('.') ?? null;
+    },
+    async createdAt(suffix) {
+      const { stdout } = await host.ask('file_times', [posix.dirname(path), `./${posix.basename(path)}${suffix}`]);
+      return Number.parseFloat(stdout.toString()) * 1000 || undefined;
     },
     async read(suffix, blockBytes, blocks) {
       if (budget.bytes <= 0) return Buffer.of();
