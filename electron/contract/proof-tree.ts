@@ -1,6 +1,7 @@
 /** The result of a restore test is a tree: the backup, and the dumps, databases and archives nested inside it. */
 import { z } from 'zod';
 import { BackupEngine } from './check.ts';
+import { KnownAnswer } from './known-answer.ts';
 
 export const ProofOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
 export type ProofOutcome = z.infer<typeof ProofOutcome>;
@@ -14,6 +15,8 @@ export interface RestoreTestNode {
   title: string;
   /** Set for a part that was opened. Absent in results from older versions. */
   engine?: BackupEngine | undefined;
+  /** Set if the part is a file that the backup's key has decrypted. */
+  cipher?: KnownAnswer | undefined;
   /** When a nested dump or archive was created. */
   made_at?: string | undefined;
   /** A later part of the same series is stored next to it. */
@@ -27,10 +30,11 @@ export interface RestoreTestNode {
   parts: RestoreTestNode[];
 }
 
-export const RestoreTestNode: z.ZodType<RestoreTestNode, RestoreTestNode> = z.object({
+export const RestoreTestNode: z.ZodType<RestoreTestNode> = z.object({
   name: z.string(),
   title: z.string(),
   engine: BackupEngine.optional(),
+  cipher: KnownAnswer.optional(),
   made_at: z.string().optional(),
   is_superseded: z.boolean().optional(),
   outcome: ProofOutcome,

@@ -13,6 +13,7 @@ export const StageRequest = z.strictObject({
   backup: BackupToProve,
   /** If any of these services is down, the backup is fetched from `or_at`. */
   needs_alive: z.array(Id),
+  /** For JSON output only. A run derives them from `backup`, because earlier releases left out a key's passphrase. */
   secrets: z.array(Name),
   time: z.string().optional(),
   before: z.string(),

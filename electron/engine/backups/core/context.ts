@@ -25,6 +25,8 @@ import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import type { CheckVerdict } from './outcome.ts';
 import type { ProductionWitness } from './production-witness.ts';
 import type { RestoreScope } from './restore-scope.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
 
 type BackupInput = string | StreamIn<BackupContext>;
 
@@ -58,6 +60,8 @@ export interface BackupContext {
   secrets: SecretStore;
   /** Name of the secret to try on a password-protected archive and any archives nested in it. */
   passwordSecret?: string | undefined;
+  /** The runbook's secrets, including those that are not available. */
+  declaredSecrets?: FrontMatter['secrets'];
   redactor: Redactor;
   /** Resolves a runbook path, which is relative to the runbook's folder, to an absolute path. */
   resolve(path: string): string;
@@ -147,6 +151,13 @@ export function requireSecret(
     ...facts,
     missing_secret: name,
   });
+}
+
+/** Returns the name of the key or of its declared passphrase, if that is not available. The backup is then not to blame. */
+export function findMissingKeyPart({ secrets, declaredSecrets }: BackupContext, key: string): string | undefined {
+  const passphrase = passphraseSecretOf(key);
+  const parts = declaredSecrets?.[passphrase] === undefined ? [key] : [key, passphrase];
+  return parts.find((name) => secrets.get(name) === null);
 }
 
 /** Guards a step that restores the root of an archive, which may turn out to hold a whole server. */

@@ -124,6 +124,7 @@ function toNode(part: JudgedPart, hasData: boolean): RestoreTestNode | null {
   const { amount, parts } = result;
   const time = part.node.state === 'opened' ? timeOfPart(part.found, part.node.timing) : undefined;
   const node = (outcome: ProofOutcome, text: string): RestoreTestNode => ({
+    ...(part.cipher && { cipher: part.cipher }),
     name,
     title,
     ...(part.node.state === 'opened' ? { engine: part.node.engine } : {}),

@@ -11,6 +11,7 @@ import type { BackupContext } from '../core/context.ts';
 import { tryKeyAt } from './try-key.ts';
 import { type NamedBackup, sourcesOf } from '../recognise/recognise-named.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 export interface UsedKey {
   /** Name of the key in the context's secrets. */
@@ -29,7 +30,7 @@ export async function recordKeyUse(
   const { secrets, nodePath, signal } = context;
   const handle = secrets.get(secret);
   if (handle === null || signal.aborted) return;
-  const key = { secret: handle.bytes(), passphrase: secrets.get(`${secret}_passphrase`)?.bytes() };
+  const key = { secret: handle.bytes(), passphrase: secrets.get(passphraseSecretOf(secret))?.bytes() };
   const register = readRegister(journal);
   // A failure of this lookup must not affect the test result.
   const enrolled = await findEnrolledVersion(register, key, { nodePath, signal }).catch(() => undefined);

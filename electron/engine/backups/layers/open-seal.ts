@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { decryptInChild } from '../../keys/verify/decrypt-in-child.ts';
-import { type BackupContext, requireSecret } from '../core/context.ts';
+import { type BackupContext, requireSecret, findMissingKeyPart } from '../core/context.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -16,6 +16,7 @@ import { type DecryptionFault, NOT_DECRYPTED } from '../../keys/verify/known-ans
 import { findSystemError, GPG_HEAD_BYTES, GpgSession, judgeMessage } from '../core/prove-by-gpg.ts';
 import { requireProgram } from '../core/run-program.ts';
 import { ByteSource } from './byte-source.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 export type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
 
@@ -36,7 +37,10 @@ async function* decryptByGpg(
   const session = new GpgSession(gpg, context);
   const { cwd, env } = session;
   try {
-    const passphrase = await session.load(secret.bytes(), context.secrets.get(`${secret.name}_passphrase`)?.bytes());
+    const passphrase = await session.load(
+      secret.bytes(),
+      context.secrets.get(passphraseSecretOf(secret.name))?.bytes(),
+    );
     if ('opens' in passphrase) return faultOf(passphrase);
     const head = await source.peek(GPG_HEAD_BYTES);
     source.giveBack(passphrase);
@@ -79,6 +83,8 @@ export async function* decryptStream(
       'not-decrypted',
       `Decryption was inconclusive: ${fault.undecided}. The key and the backup may both be valid.`,
     );
+  const missing = fault === null ? undefined : findMissingKeyPart(context, name);
+  if (missing !== undefined) requireSecret(context, missing, 'the backup cannot be decrypted');
   // A user who passed the key to a command does not know its internal secret name.
   const tried = name === BACKUP_SECRET ? '' : ` (using secret ${name})`;
   return fault === null

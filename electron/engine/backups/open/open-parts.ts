@@ -159,7 +159,7 @@ async function openPart(part: IdentifiedPart, opener: PartOpener, context: Backu
     'repository' in FORMATS[spec.engine] && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';
   return isLocked
     ? { ...closedPart(found, hasOwnKey(), title), name }
-    : { found, name, title, looksLikeDatabase, node };
+    : { found, name, title, looksLikeDatabase, cipher: spec.cipher?.answer, node };
 }
 
 /**

@@ -12,6 +12,7 @@ import type { StoredFile } from '../sources/stored-file.ts';
 import type { CountedDump } from './read-dump.ts';
 import type { VerifiedStream } from './verified-stream.ts';
 import { CopiedDump } from './copied-dump.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 const ARCHIVES: ReadonlySet<BackupEngine> = new Set(['tar', 'zip', '7z', 'folder']);
 const MIN_COPIED_BYTES = 1024 ** 2;
@@ -23,7 +24,7 @@ function findOpen(reads: SharedReads, key: string): SuspendedRead | undefined {
 
 /** A listing does not test the key of an archive, so only tests with the same key may share it. */
 function digestSecrets({ spec: { engine, cipher }, context }: ReadTask): (string | null)[] {
-  const names = cipher === undefined ? [] : [cipher.secret, `${cipher.secret}_passphrase`];
+  const names = cipher === undefined ? [] : [cipher.secret, passphraseSecretOf(cipher.secret)];
   if (engine !== 'tar') names.push(context.passwordSecret ?? BACKUP_SECRET);
   return names.map((name) => {
     const secret = context.secrets.get(name);

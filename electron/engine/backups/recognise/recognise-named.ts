@@ -5,7 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { verdictFromError } from '../core/finding-of.ts';
-import type { BackupContext } from '../core/context.ts';
+import { type BackupContext, findMissingKeyPart } from '../core/context.ts';
 import { listSome } from '../contents/list-some.ts';
 import { seriesPattern } from '../names/series.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -89,7 +89,7 @@ export async function recogniseNamed(
   }
 }
 
-function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup, { secrets }: BackupContext) {
+function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup, context: BackupContext) {
   if (needs === null) return null;
   if (needs === 'store-keys') return unknown('credentials-missing', toSentence(summary));
   if (cipher === undefined)
@@ -97,9 +97,10 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
       'secret-missing',
       `The backup is encrypted. Set the field key to the name of the secret that holds its ${needs}.`,
     );
-  if (secrets.get(cipher.secret) !== null) return backupFailed('wrong-key', toSentence(summary), { level: 'seen' });
-  return unknown('secret-missing', `The secret ${cipher.secret} is not available, so the backup cannot be opened.`, {
-    missing_secret: cipher.secret,
+  const missing = findMissingKeyPart(context, cipher.secret);
+  if (missing === undefined) return backupFailed('wrong-key', toSentence(summary), { level: 'seen' });
+  return unknown('secret-missing', `The secret ${missing} is not available, so the backup cannot be opened.`, {
+    missing_secret: missing,
   });
 }
 

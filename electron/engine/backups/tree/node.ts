@@ -13,6 +13,7 @@ import type { BackupTiming } from '../core/reading.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
 import type { MainFiles } from '../parts/main-files.ts';
+import type { KnownAnswer } from '../../../contract/known-answer.ts';
 
 export type BackupNode = OpenedNode | ClosedNode;
 
@@ -96,6 +97,7 @@ export interface PartNode {
   title: string;
   /** For an unopened part, true if its name or first bytes suggest a database. */
   looksLikeDatabase: boolean;
+  cipher?: KnownAnswer | undefined;
   node: BackupNode;
 }
 

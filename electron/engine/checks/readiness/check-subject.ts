@@ -10,11 +10,11 @@ import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { quoteValue } from '../../../contract/quoting.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { secretFilesIn } from '../../runbooks/format/template.ts';
 import type { ValuesByName } from './check-scopes.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isOnCluster } from '../../../contract/system.ts';
 import { LOGIN_VARIABLES } from '../../runbooks/system-file/platforms/kubernetes/cluster-variables.ts';
+import { secretNamesIn } from '../../runbooks/format/probe-secrets.ts';
 
 export interface CheckSubject {
   exact: string;
@@ -104,13 +104,4 @@ function isRelative(value: unknown, field: string): boolean {
   if (typeof value !== 'string' || isAbsolute(value) || /^(?:\{\{data_dir\}\}|[a-z][a-z\d+]+:)/u.test(value))
     return false;
   return field === 'tool' ? /[/\\]/u.test(value) : PATH_FIELD.test(field);
-}
-
-/** An object store's `credentials` field can also refer to a secret. */
-function secretNamesIn(value: unknown, field = ''): string[] {
-  if (typeof value === 'string')
-    return field === 'secret' || field === 'credentials' ? [value.replace(/^secret:/u, '')] : secretFilesIn(value);
-  if (Array.isArray(value)) return value.flatMap((item) => secretNamesIn(item));
-  if (!isRecord(value)) return [];
-  return [...new Set(Object.entries(value).flatMap(([inner, item]) => secretNamesIn(item, inner)))].sort();
 }

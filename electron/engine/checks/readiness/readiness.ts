@@ -368,6 +368,7 @@ export class ReadinessChecks {
       ...(escrow === undefined ? {} : { escrow }),
       ...(snapshots === undefined ? {} : { snapshot: (probe, context) => snapshots.probe(probe, context, runbook) }),
       secrets: run.secrets(scope),
+      declaredSecrets: runbook.front.secrets,
       redactor: run.redactor,
       signal: run.signal,
       env: withToolbox(env, dataDir),

@@ -19,6 +19,9 @@ import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-fo
 import type { RunTool } from '../../base/tool/tool.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { ProbeOf } from '../../../contract/check.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 export interface RestoreTestDeps {
   clock: Clock;
@@ -36,9 +39,17 @@ export interface BackupAccess {
   passphrase?: Uint8Array | string | undefined;
   /** The secrets that `key` and `source.credentials` refer to. */
   secrets?: SecretStore | undefined;
+  /** The secret that opens the backup, unless the user has typed a passphrase or named a key file. */
+  keySecret?: string | undefined;
+  declaredSecrets?: BackupContext['declaredSecrets'];
   hosts?: BackupContext['hosts'];
   reads?: BackupContext['reads'];
   signal?: AbortSignal | undefined;
+}
+
+/** Gives a test the key of a runbook's backup under its own name, by which its passphrase is found. */
+export function keyOfBackup({ front }: Runbook, { cipher }: ProbeOf<'backup'>): BackupAccess {
+  return { keySecret: cipher?.secret, declaredSecrets: front.secrets };
 }
 
 export async function withProofContext<T>(
@@ -52,7 +63,7 @@ export async function withProofContext<T>(
   const scratchDir = join(dataDir, 'scratch');
   const secrets = createSecretStore();
   try {
-    takeSecrets(secrets, source, access, deps.env);
+    const passwordSecret = takeSecrets(secrets, source, access, deps.env);
     const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(env)]);
     const context: BackupContext = {
       clock,
@@ -62,6 +73,8 @@ export async function withProofContext<T>(
       keychain,
       scratchDir,
       secrets,
+      passwordSecret,
+      declaredSecrets: access.declaredSecrets,
       redactor,
       env: withToolbox(env, dataDir),
       credentialsEnv: { ...pickStoreVariables(deps.env), ...env },
@@ -82,14 +95,19 @@ export async function withProofContext<T>(
   }
 }
 
+/** Returns the name of the secret that opens the backup. */
 function takeSecrets(
   secrets: SecretStore,
   source: BackupSource,
   access: BackupAccess,
   env: RestoreTestDeps['env'],
-): void {
+): string {
   for (const one of access.secrets?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
   const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
+  const { keySecret } = access;
+  const isReplaced = (access.passphrase ?? keyFile) !== undefined;
+  if (keySecret !== undefined && !isReplaced && (secrets.get(keySecret) !== null || (file ?? variable) === undefined))
+    return keySecret;
   if (keyFile !== undefined) {
     const key = readNamedFile(keyFile, SIZE_LIMITS.secret);
     // A binary OpenPGP key may end in a newline byte, which must not be trimmed.
@@ -101,7 +119,8 @@ function takeSecrets(
   }
   const passphrase =
     access.passphrase ?? (file === undefined ? env[variable ?? ''] : readNamedFile(file, SIZE_LIMITS.secret));
-  if (passphrase === undefined || passphrase.length === 0) return;
-  const name = keyFile === undefined ? BACKUP_SECRET : `${BACKUP_SECRET}_passphrase`;
+  if (passphrase === undefined || passphrase.length === 0) return BACKUP_SECRET;
+  const name = keyFile === undefined ? BACKUP_SECRET : passphraseSecretOf(BACKUP_SECRET);
   secrets.put(name, normalizeSecret(Buffer.from(passphrase)), 'passphrase');
+  return BACKUP_SECRET;
 }

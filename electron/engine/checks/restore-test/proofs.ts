@@ -182,7 +182,7 @@ export class BackupRestoreTests {
     const place = { ...backup.source, at: copy.at ?? backup.pattern };
     // In a repository, only the latest restore point can be referenced.
     if (isNewest || copy.at !== undefined) {
-      const secret = request.check?.cipher?.secret ?? BACKUP_SECRET;
+      const secret = request.check?.cipher?.secret ?? context.passwordSecret ?? BACKUP_SECRET;
       await recordKeyUse(journal, { secret, place, isNewest: isNewest && copy.at !== backup.source.at }, context);
     }
     return proof;

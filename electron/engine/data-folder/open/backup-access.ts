@@ -11,6 +11,7 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import { type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { listSystemBackups, type SystemSources } from './system-backups.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 type Sources = CheckSources & SystemSources & { readonly proofs: BackupRestoreTests };
 
@@ -82,7 +83,8 @@ function storeKeyVariants(secrets: SecretStore, { secret, passphrase }: KeyToTry
   const names = spellings.map((bytes, index) => {
     const name = `escrowed_key_${index + 1}`;
     secrets.put(name, Buffer.from(bytes), 'escrow');
-    if (passphrase !== undefined) secrets.put(`${name}_passphrase`, Buffer.from(normalizeSecret(passphrase)), 'escrow');
+    if (passphrase !== undefined)
+      secrets.put(passphraseSecretOf(name), Buffer.from(normalizeSecret(passphrase)), 'escrow');
     return name;
   });
   typed.fill(0);

@@ -19,6 +19,7 @@ import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import type { Laptop } from '../../backups/recognise/backup-locations.ts';
 import { answerTimeoutSignal } from '../../base/platform/answer-timeout.ts';
 import { readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
+import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
@@ -43,11 +44,11 @@ export function recogniseOwnBackup(
     async (secrets) => {
       for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
       const signal = answerTimeoutSignal(LIST_TIMEOUT_MS);
-      return folder.proofs.withContext({ at: backup.at }, { secrets, signal }, async (given) => {
+      const access = { ...keyOfBackup(runbook, backup), secrets, signal };
+      return folder.proofs.withContext({ at: backup.at }, access, async (given) => {
         const context: BackupContext = {
           ...given,
           hosts: hostsOfSystem(folder.dataDir, runbook.system?.definition),
-          passwordSecret: backup.cipher?.secret,
           ...laptopOf(folder, runbook),
         };
         const listed = await recogniseNamed(backup, context);

@@ -47,6 +47,7 @@ import { listRepositoryPasswords } from '../../platforms/jobs/repositories.ts';
 import { JobRepositories } from './job-repositories.ts';
 import { proposeRepositories } from './propose-repositories.ts';
 import type { ProposedBackup } from '../../../contract/add-server.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -420,7 +421,7 @@ export class FoundBackups {
 function keyAccessOf(runbook: Runbook, key = ''): { key_file: string | undefined; secret: string } {
   const { secrets = {} } = runbook.front;
   const spec = secrets[key];
-  const secret = `${key}_passphrase`;
+  const secret = passphraseSecretOf(key);
   const file = spec?.sources.find((source) => typeof source === 'object' && 'file' in source)?.file;
   if (file === undefined || (spec?.binary !== true && secrets[secret] === undefined))
     return { key_file: undefined, secret: key };

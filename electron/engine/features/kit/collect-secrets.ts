@@ -22,6 +22,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { fillSecretSpec, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import { readStorageAccess } from './read-storage-access.ts';
 import type { RunbookGroup } from './select-runbooks.ts';
+import { secretsOfProbe } from '../../runbooks/format/probe-secrets.ts';
 
 export class CollectedSecrets {
   /** The plaintext of each file in the kit, keyed by its path. */
@@ -106,9 +107,11 @@ async function collectSecret(folder: DataFolder, wanted: WantedSecret, collected
     if (obtained.kind === 'found') return addSecret(collected, { system, name, ids }, obtained.secret.bytes());
     // An escrowed key has its own share sheets.
     if (sources.some((source) => 'escrow' in source)) return;
-    const isBackupKey = wanted.backups.some(({ cipher }) => cipher?.secret === name);
+    const opensBackup = wanted.backups.some((backup) =>
+      secretsOfProbe({ ...backup, key: undefined }, runbook.front).includes(name),
+    );
     if (obtained.tried.length > 0) report(obtained.tried.map(({ source, why }) => `${source}: ${why}`).join('; '));
-    else if (isBackupKey) report('it is only ever typed in');
+    else if (opensBackup) report('it is only ever typed in');
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;
     report(describeError(thrown));

@@ -66,6 +66,7 @@ import { findingsOfCheck } from '../../findings/of-check.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { refreshInventories } from '../servers/refresh-inventory.ts';
 import { readServerStatus } from '../servers/server-status.ts';
+import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -384,7 +385,8 @@ async function proveLatest(
   });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');
-  const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
+  const { reason, missing_secret: missing = (check.cipher ?? check.key)?.secret } = factsOf(result.evidence);
+  const secret = reason === 'secret-missing' ? missing : undefined;
   const advice =
     secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck(
@@ -447,9 +449,9 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isVerified(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
-    const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
+    const { database, ...named } = sourcesOf(own.check)[0] ?? own.check;
     const hosts = hostsOfSystem(folder.dataDir, own.runbook.system?.definition);
-    const access = { secrets, signal, hosts, reads, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
+    const access = { secrets, signal, hosts, reads, ...keyOfBackup(own.runbook, own.check) };
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack, or one that failed while it was the latest, must not alert again.

@@ -23,6 +23,7 @@ import { BaselineStore } from '../../baselines/store.ts';
 import { findCoverageProbe } from '../../checks/readiness/related-checks.ts';
 import { BackupComparer, type Observer } from '../../snapshots/checks/comparison/backup-comparer.ts';
 import { coversBackup, findOwnBackup, type OwnBackup, backupsOf, listOwnEntries } from './own-backups.ts';
+import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -136,7 +137,7 @@ export function proveCopy(
   return folder.proofs.prove({
     ...request,
     ...watchProduction(folder, own, request),
-    passphrase: request.passphrase ?? (isByContent ? secret?.bytes() : undefined),
+    ...keyOfBackup(own.runbook, own.check),
     backup: {
       ...backup,
       engine: backup.engine ?? engine,

@@ -10,6 +10,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 import { refreshSystem, hasProduction } from '../refresh/refresh-system.ts';
 import { listSnapshotSystems } from './night-snapshots.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
+import { secretsOfProbe } from '../../runbooks/format/probe-secrets.ts';
 
 const READ_MS = 45_000;
 
@@ -39,7 +40,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
 
 async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): Promise<string | null> {
   fillCheck(check, valuesFor(folder, runbook)); // Throws if a parameter has no value.
-  const needed = [check.cipher, check.key].flatMap((use) => use?.secret ?? []);
+  const needed = secretsOfProbe({ ...check, or_at: undefined }, runbook.front);
   const missing = await withRunbookSecrets(folder, runbook, async (secrets) =>
     needed.find((name) => secrets.get(name) === null),
   );

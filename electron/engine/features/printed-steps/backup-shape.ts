@@ -23,8 +23,6 @@ export interface BackupShape {
   roots: readonly string[];
   /** Some restore points depend on earlier ones. */
   isChained: boolean;
-  /** The key is an OpenPGP private key instead of a passphrase. */
-  hasPrivateKey: boolean;
 }
 
 export interface TestedShape extends BackupShape {
@@ -91,7 +89,6 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
       parts: tree?.parts ?? [],
       roots,
       isChained: chain.length > 0,
-      hasPrivateKey: cipher?.kind === 'openpgp' && source.key_file !== undefined,
     },
   ];
 }
@@ -142,5 +139,5 @@ export function guessShape(
   const engine = given ?? parseRepositoryAddress(at)?.program ?? engineOfName(at, staging);
   if (engine === undefined || (key !== undefined && !('repository' in FORMATS[engine]))) return undefined;
   const level = levelOfName(engine, at);
-  return { pattern: at, level, parts: [], roots: [], isChained: false, hasPrivateKey: false };
+  return { pattern: at, level, parts: [], roots: [], isChained: false };
 }

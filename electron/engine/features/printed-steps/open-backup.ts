@@ -40,8 +40,10 @@ import {
 import { type BackupUse, NoPrintedCommand, StepList } from './printed-step.ts';
 import { isRemoteLocation, isRepositoryAddress, withoutLocalScheme } from '../../../contract/repository-address.ts';
 import { loadLogin, TRUST_HOSTS, withoutRestAddress } from './repository-login.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 const UNPACK_FUNCTIONS = scriptFile(new URL('./unpack-functions.sh', import.meta.url));
+const WITH_KEY = scriptFile(new URL('./with-key.sh', import.meta.url));
 
 /** What the commands of the formats write where a credential belongs. */
 const CREDENTIALS = new Map([
@@ -101,6 +103,8 @@ export class BackupOpener {
         `The format of the backup at ${showWord(at)} is unknown, because it had no restore test when this kit was packed. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and pack a new kit.`,
       );
     const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
+    const passphrase = passphraseSecretOf(backup.key ?? '');
+    if (runbook.front.secrets?.[passphrase] !== undefined) values.secretFile(passphrase);
     const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
     const inKit = pem === null ? undefined : procedure.file(`${name}-ca.pem`, () => pem);
     this.#caForServer = isDataFolder(shape.level.engine) ? inKit : undefined;
@@ -115,7 +119,7 @@ export class BackupOpener {
       // The endpoint may have come with the credentials, where not every tool looks for it.
       endpoint: fill(backup.endpoint) ?? shape.level.evidence.endpoint ?? undefined,
       ca: this.#caForServer === undefined ? (inKit ?? ca) : `${PWD}/${name}-ca.pem`,
-      ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
+      passphrase_file: key,
     };
     this.shape = shape;
     this.database = fill(database ?? backup.database);
@@ -148,7 +152,10 @@ export class BackupOpener {
 
   /** Opens a nested backup at a path that has been unpacked. */
   openPart(level: Level, path: string): OpenLevel {
-    const { commands: _, ...opened } = this.#planLevel({ ...level, cipher: this.shape.level.cipher }, path);
+    const { commands: _, ...opened } = this.#planLevel(
+      { ...level, cipher: level.cipher ?? this.shape.level.cipher },
+      path,
+    );
     return opened;
   }
 
@@ -226,6 +233,8 @@ export class BackupOpener {
 
   #lines(commands: readonly StockCommand[]): string[] {
     return commands.map((command) => {
+      if ('run' in command && (command.run?.[0] === 'borg' || command.run?.[0] === 'duplicity'))
+        return this.#procedure.line({ ...command, run: this.#withKey(command.run) });
       if (!('variables' in command)) return this.#procedure.line(withoutRestAddress(command));
       const filled = Object.entries(command.variables).map(
         ([name, one]) => [name, CREDENTIALS.get(one) ?? one] as const,
@@ -269,7 +278,19 @@ export class BackupOpener {
       throw new NoPrintedCommand(
         `The backup at ${showWord(this.#source.at)} is encrypted, and the system file does not say how. Restore it with the tool that created it.`,
       );
+    const { input } = planned.places;
+    input.stages = input.stages.map((argv) =>
+      argv[0] === 'gpg' ? this.#withKey(['gpg', ...argv.slice(argv.indexOf('--decrypt'))]) : argv,
+    );
     return planned;
+  }
+
+  /** Only the secret's content tells how the program must get it, and the steps are printed without any secret. */
+  #withKey(argv: string[]): string[] {
+    const { passphrase_file: key } = this.#source;
+    if (key === undefined) return argv;
+    this.#procedure.needs(argv[0] ?? '');
+    return ['bash', this.#procedure.scriptFile('with-key.sh', WITH_KEY), key, ...argv];
   }
 
   #select(): StepList {
@@ -374,13 +395,12 @@ export class BackupOpener {
     }
   }
 
-  /** These tools only take a passphrase from the environment. */
+  /** pgBackRest only takes a passphrase from the environment. */
   #unlock(): string[] {
     const { key } = this.#backup;
-    const { engine } = this.shape.level;
-    if (key === undefined && engine === 'pgbackrest') return ['unset PGBACKREST_REPO1_CIPHER_TYPE'];
-    if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
-    return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
+    if (this.shape.level.engine !== 'pgbackrest') return [];
+    if (key === undefined) return ['unset PGBACKREST_REPO1_CIPHER_TYPE'];
+    return [`export PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
   }
 }
 

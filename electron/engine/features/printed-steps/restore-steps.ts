@@ -65,11 +65,11 @@ export function addRestore(
 }
 
 function listParts(nodes: readonly RestoreTestNode[], above: Part = { path: '', way: [] }): Part[] {
-  return nodes.flatMap(({ name, engine, parts }) => {
+  return nodes.flatMap(({ name, engine, cipher, parts }) => {
     if (engine === undefined) return [];
     const part = {
       path: posix.join(above.path, name),
-      way: [...above.way, levelOfName(engine, patternOfPart(name, nodes))],
+      way: [...above.way, { ...levelOfName(engine, patternOfPart(name, nodes)), cipher }],
     };
     return [part, ...listParts(parts, part)];
   });

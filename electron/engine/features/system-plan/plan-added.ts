@@ -42,6 +42,7 @@ import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { ownRunbookId } from '../../runbooks/format/examples.ts';
 import { adoptExample } from './adopt/adopt-example.ts';
 import type { Fit } from './adopt/fit-template.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 
 export interface AddedSystemRequest {
   system: string;
@@ -238,7 +239,7 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers'], meas
         ([, { at, stanza }]) => at === escapeTemplate(pattern) && stanza === source.stanza,
       ) ?? [];
     if (name === undefined || entry === undefined) return addBackup(plan, one, tried);
-    const secret = source.key_file === undefined ? (entry.key ?? '') : `${entry.key}_passphrase`;
+    const secret = source.key_file === undefined ? (entry.key ?? '') : passphraseSecretOf(entry.key ?? '');
     return { ...one, name, entry, passphraseFor: plan.existing?.secrets?.[secret] === undefined ? null : secret };
   });
   const restores = backups.flatMap((backup, index) =>

@@ -15,6 +15,8 @@ import { listIn } from './offer-parts.ts';
 import { toAssertions } from './propose-checks.ts';
 import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
+import { flattenTree, type RestoreTestNode } from '../../../contract/proof-tree.ts';
 
 export interface PlannedBackup extends TriedBackup {
   /** The backup's name in the system file. */
@@ -29,11 +31,22 @@ type Opened = Pick<TriedBackup, 'proof' | 'passphrase'>;
 const hasPassphrase = ({ passphrase, proof: { backup } }: Opened): boolean =>
   (passphrase ?? backup.source.passphrase_file ?? backup.source.passphrase_env) !== undefined;
 
+/** The key may be for a nested part only, such as an encrypted dump in a plain archive. */
+function levelsOf({ proof: { backup, tree } }: Opened): Pick<RestoreTestNode, 'engine' | 'cipher'>[] {
+  const nodes = tree ? flattenTree(tree) : [];
+  // A zip file without a dump in it is usually somebody's document.
+  const backups = nodes.filter(
+    ({ engine, cipher, parts }) => engine !== 'zip' || cipher !== undefined || parts.length > 0,
+  );
+  return [{ engine: backup.engine ?? undefined, cipher: backup.cipher }, ...backups];
+}
+
 export function isEncrypted(tried: Opened): boolean {
-  const { backup } = tried.proof;
-  if (repositoryOf(backup.engine)?.isAlwaysEncrypted === true || backup.cipher !== undefined) return true;
-  const mayHavePassword = backup.engine !== null && FORMATS[backup.engine].mayHavePassword === true;
-  return mayHavePassword && (hasPassphrase(tried) || backup.source.key_file !== undefined);
+  const hasKey = hasPassphrase(tried) || tried.proof.backup.source.key_file !== undefined;
+  return levelsOf(tried).some(({ engine, cipher }) => {
+    if (repositoryOf(engine)?.isAlwaysEncrypted === true || cipher !== undefined) return true;
+    return hasKey && engine !== undefined && FORMATS[engine].mayHavePassword === true;
+  });
 }
 
 const inFile = (path: string, prompt: string, variable?: string): SecretSpec => ({
@@ -44,7 +57,7 @@ const inFile = (path: string, prompt: string, variable?: string): SecretSpec => 
 /** @param stored Name of the passphrase in the credential store. */
 function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: string) {
   if (!isEncrypted(tried)) return { key: undefined, passphraseFor: null };
-  const { source, cipher } = tried.proof.backup;
+  const { source } = tried.proof.backup;
   if (tried.ownKey !== undefined && source.key_file === undefined) return { key: tried.ownKey, passphraseFor: null };
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = source;
   const prompt = 'Backup passphrase';
@@ -59,11 +72,11 @@ function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: stri
           prompt,
         }
       : inFile(file, prompt);
-  const binary = cipher?.kind === 'openpgp' ? { binary: true } : {};
+  const binary = levelsOf(tried).some(({ cipher }) => cipher?.kind === 'openpgp') ? { binary: true } : {};
   const spec = keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Backup key'), ...binary };
   const key = plan.share('secrets', BACKUP_SECRET, spec, name);
   if (keyFile === undefined) return { key, passphraseFor: key };
-  const passphraseFor = hasPassphrase(tried) ? `${key}_passphrase` : null;
+  const passphraseFor = hasPassphrase(tried) ? passphraseSecretOf(key) : null;
   if (passphraseFor !== null && plan.existing?.secrets?.[passphraseFor] === undefined)
     plan.entries.secrets[passphraseFor] = passphrase;
   return { key, passphraseFor };

@@ -11,6 +11,7 @@ import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
 import { laptopOf, recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
 import type { CopyToTest } from '../../../contract/restore-timeline.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
+import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
 /** Applies the runbook's checks. */
 export async function proveOfferedRestorePoint(
@@ -25,11 +26,11 @@ export async function proveOfferedRestorePoint(
       hint: 'Test the backup by its path instead.',
     });
   const source = await findSource(folder, own, location);
-  const { at, database, cipher } = source;
+  const { at, database } = source;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
-    const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
+    const key = keyOfBackup(runbook, source);
     const hosts = hostsOfSystem(folder.dataDir, runbook.system?.definition);
-    const series = await folder.proofs.recognise({ ...locationOf(source), database }, { secrets, passphrase, hosts });
+    const series = await folder.proofs.recognise({ ...locationOf(source), database }, { ...key, secrets, hosts });
     const engine = series.engine ?? (series.needs === null ? await findFormatElsewhere(folder, own) : null);
     // The backups of other series come last, because none of them may count as the latest of this one.
     const backup = { ...series, engine, copies: [...series.copies, ...(series.other_copies ?? [])] };

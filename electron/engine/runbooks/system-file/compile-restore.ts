@@ -22,6 +22,7 @@ import type { LoadTarget } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
 import { modelOf } from './platforms/models.ts';
 import { usualPathOfVolume } from './rebuild/data-of-target.ts';
+import { secretsOfProbe } from '../format/probe-secrets.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -64,7 +65,7 @@ export function compileRestore(
     name: step.backup,
     backup: probeOfBackup({ ...backup, only: step.only ?? backup.only, database: step.database ?? backup.database }),
     needs_alive: backup.needs_alive ?? [],
-    secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
+    secrets: secretsOfProbe(probeOfBackup(backup), system),
     time: step.time,
     before: step.before ?? '',
     copy: step.copy,
@@ -177,12 +178,6 @@ function findBackup({ backup: name }: Restore, { system }: ResolvedTargets): Bac
   const meant = closestWord(name, Object.keys(system?.backups ?? {}));
   const fix = meant === null ? 'Add it to backups in the system file.' : `Did you mean ${meant}?`;
   throw new TargetError(`Unknown backup: ${name}.`, fix, ['backup']);
-}
-
-/** `credentials` can refer to a secret, a profile or a file. */
-function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
-  const names = [key, credentials, typeof other === 'object' ? other.credentials : undefined];
-  return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
 }
 
 export const describeTime = (time: string): string =>

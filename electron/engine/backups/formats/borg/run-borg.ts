@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
-import type { BackupContext } from '../../core/context.ts';
+import { type BackupContext, findMissingKeyPart } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
@@ -15,6 +15,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import type { Backend } from '../../sources/repository/with-backend.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SshCommand } from '../../sources/repository/ssh-command.ts';
+import { passphraseSecretOf } from '../../../base/secrets/key-passphrase.ts';
 
 /** Large enough for a listing of several million files. */
 const MAX_LISTED_BYTES = 400 * 1024 * 1024;
@@ -95,7 +96,7 @@ export function borgRunner(
     secret === undefined ? null : paperKeyAnswers(Buffer.from(secret.buffer, secret.byteOffset, secret.length));
   const isFile = secret !== undefined && Buffer.from(secret.subarray(0, 9)).toString('latin1') === 'BORG_KEY ';
   const isKey = isFile || paper !== null;
-  const passphrase = isKey ? context.secrets.get(`${name}_passphrase`)?.bytes() : secret;
+  const passphrase = isKey ? context.secrets.get(passphraseSecretOf(name))?.bytes() : secret;
   if (isFile) writeFileSync(join(hidden, 'key'), secret, { mode: 0o600 });
   writeFileSync(join(hidden, 'passphrase'), passphrase ?? '', { mode: 0o600 });
   const ssh = backend?.ssh;
@@ -111,7 +112,7 @@ export function borgRunner(
     TZ: 'UTC',
     LC_ALL: 'C.UTF-8',
   };
-  const key = { name, hasPassphrase: passphrase !== undefined, isKey };
+  const key = { name: findMissingKeyPart(context, name) ?? name, hasPassphrase: passphrase !== undefined, isKey };
   const classify = (text: string, command = '', known = key): Error =>
     (ssh && classifyRemoteError(text, repository, ssh)) ?? classifyBorgError(text, known, command);
   const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {

@@ -25,6 +25,7 @@ import { fileLocationOf } from '../../../backups/sources/repository/file-locatio
 import { hasSecret } from '../../../backups/sources/repository/login-text.ts';
 import { listTrustedKeys } from '../../../backups/sources/repository/ssh-command.ts';
 import { withBackend } from '../../../backups/sources/repository/with-backend.ts';
+import { keyOfBackup } from '../../../checks/restore-test/proof-context.ts';
 
 export interface SourceStore {
   context: BackupContext;
@@ -58,13 +59,15 @@ export function withSourceContext<T>(
 ): Promise<T> {
   const hosts = hostsOfSystem(folder.dataDir, runbook.system?.definition);
   return withRunbookSecrets(folder, runbook, (secrets) =>
-    folder.proofs.withContext({ at: source.at }, { secrets, signal, hosts }, (context) =>
-      work({
-        ...context,
-        hidesData: true,
-        passwordSecret: source.cipher?.secret,
-        resolve: (path) => resolve(runbookFolder(runbook), path),
-      }),
+    folder.proofs.withContext(
+      { at: source.at },
+      { ...keyOfBackup(runbook, source), secrets, signal, hosts },
+      (context) =>
+        work({
+          ...context,
+          hidesData: true,
+          resolve: (path) => resolve(runbookFolder(runbook), path),
+        }),
     ),
   );
 }

@@ -36,6 +36,7 @@ import { listPutBackSteps } from '../rules/put-back.ts';
 import { Finding, mergeFindings } from '../../../../contract/findings.ts';
 import { createFinding } from '../../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../../findings/of-comparison.ts';
+import { findProbeSecrets } from '../steps/step-probe.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -201,7 +202,8 @@ export function findTypedSecrets(
   { runState, secrets }: Pick<RunViewSource, 'runState' | 'secrets'>,
   step: StepState,
 ): string[] {
-  return findStepSecrets(step.plan.block, selectPrograms(runState, step).stages).filter(
+  const ofPrograms = findStepSecrets(step.plan.block, selectPrograms(runState, step).stages);
+  return [...new Set([...ofPrograms, ...findProbeSecrets(runState, step)])].filter(
     (name) => secrets.get(name)?.source === TYPED_BY_PERSON,
   );
 }

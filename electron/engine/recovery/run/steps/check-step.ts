@@ -13,9 +13,9 @@ import { recordRestoreTestOfRun } from '../../../keys/register/record-restore-te
 import { viewEscrowKey } from '../../../keys/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
-import { probeOf, runProbe } from '../../../checks/readiness/run-probe.ts';
+import { runProbe } from '../../../checks/readiness/run-probe.ts';
 import { withoutEmptyLimits } from '../../../runbooks/format/empty-limits.ts';
-import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
+import { fillAroundSecretFiles } from '../../../runbooks/format/template.ts';
 import { SnapshotChecks } from '../../../snapshots/checks/snapshot-checks.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
@@ -34,15 +34,12 @@ import { judgeClock } from '../../../audit-log/journal/judge-clock.ts';
 import { engineVariablesOf } from '../../../backups/servers/container-engine.ts';
 import { imagesOfSystem } from '../../../snapshots/store/database-images.ts';
 import { hostsOfSystem } from '../../../snapshots/store/catalog.ts';
+import { findProbeSecrets, findStepProbe } from './step-probe.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
   const probe = filledProbe(context, step);
-  const wanted = [
-    ...secretNames(probe),
-    ...credentialSecret(context, step, probe),
-    ...findAssertionSecrets(step.plan.block),
-  ];
+  const wanted = [...findProbeSecrets(context.runState, step), ...findAssertionSecrets(step.plan.block)];
   if (await isSecretMissing(context, step, wanted)) return;
   const attempt = step.attempts + 1;
   await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `runs the ${probe.kind} check` });
@@ -107,47 +104,19 @@ function evidenceOf(context: RunContext, { evidence }: ProbeResult): { sha256: s
 function filledProbe(context: RunContext, step: StepState): Probe {
   const { block, scope, path } = step.plan;
   if (block.kind !== 'check') throw new Error(`${path} is not a check`);
+  const probe = findStepProbe(context.runState, step);
+  if (probe === undefined)
+    throw new EngineError('not-found', `Check ${JSON.stringify(block.check)} not found in the runbook.`, {
+      hint: 'Correct the check name in the runbook.',
+    });
   const names = context.templateVariables(scope);
   return Probe.parse(
     withoutEmptyLimits(
-      fillNestedTemplates(namedProbe(context, step), (written) =>
+      fillNestedTemplates(probe, (written) =>
         fillAroundSecretFiles(written, (text) => fillWithVariables(text, names, 'text')),
       ),
     ),
   );
-}
-
-function namedProbe(context: RunContext, { plan: { block, scope } }: StepState): Probe {
-  if (block.kind !== 'check') throw new Error('not a check');
-  if (typeof block.check !== 'string') return block.check;
-  const id = block.check;
-  const check = runbookOf(context.runState.plan, scope).checks.find((known) => known.id === id);
-  if (check === undefined)
-    throw new EngineError('not-found', `Check "${id}" not found in the runbook.`, {
-      hint: 'Correct the check name in the runbook.',
-    });
-  return probeOf(check.block);
-}
-
-/** Collects every `secret: NAME` and `{{secret_file:NAME}}` in a probe. */
-function secretNames(value: unknown): string[] {
-  if (typeof value === 'string') return secretFilesIn(value);
-  if (Array.isArray(value)) return value.flatMap(secretNames);
-  if (typeof value !== 'object' || value === null) return [];
-  return [
-    ...new Set(
-      Object.entries(value).flatMap(([name, item]) =>
-        name === 'secret' && typeof item === 'string' ? [item] : secretNames(item),
-      ),
-    ),
-  ];
-}
-
-/** An object store's `credentials` can name a secret, a profile or a file. Only secrets are returned. */
-function credentialSecret(context: RunContext, step: StepState, probe: Probe): string[] {
-  if ((probe.kind !== 'backup' && probe.kind !== 's3-object') || probe.credentials === undefined) return [];
-  const name = probe.credentials.replace(/^secret:/u, '');
-  return name in (runbookOf(context.runState.plan, step.plan.scope).front.secrets ?? {}) ? [name] : [];
 }
 
 export function probeContextOf(

@@ -7,7 +7,6 @@ import { findFrozenRunbook } from '../rules/template-variables.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { valuesForCall } from '../rules/passed-values.ts';
 import type { StepLaunch } from '../rules/next-actions.ts';
-import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { normalizeLines } from '../../../base/files/decode-text.ts';
 import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
@@ -43,6 +42,7 @@ import { verifyPinnedTargets } from './pin-places.ts';
 import { exclusiveName, hostWaitOf, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 import { inspectInterruptedStep } from './inspect-interrupted.ts';
 import { recordKnownFindings } from './record-findings.ts';
+import { findProbeSecrets } from './step-probe.ts';
 
 export async function executeStep(
   context: RunContext,
@@ -66,14 +66,11 @@ export async function executeStep(
 }
 
 async function executeByKind(context: RunContext, execution: StepExecution): Promise<void> {
-  const { block, path, scope } = execution.step.plan;
+  const { block, path } = execution.step.plan;
   switch (block.kind) {
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
-      // The snapshot is selected for a restore point, which can only be listed with the backup's key.
-      const leading =
-        block.at?.verb === 'check-target' ? leadingRestore(runbookOf(context.runState.plan, scope).steps) : undefined;
-      if (leading !== undefined && (await isSecretMissing(context, execution.step, leading.secrets))) return;
+      if (await isSecretMissing(context, execution.step, findProbeSecrets(context.runState, execution.step))) return;
       if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined
         ? executeProgramStep(context, execution)

@@ -6,7 +6,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
-import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
+import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../audit-log/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
@@ -54,7 +54,6 @@ export function findStepSecrets(block: StepBlock, stages: readonly (readonly str
       ...findAssertionSecrets(block),
       ...stdin,
       ...ofActions,
-      ...(stageRequestOf(block)?.secrets ?? []),
       ...(block.at?.verb === undefined ? [] : [SNAPSHOT_KEY]),
     ]),
   ];

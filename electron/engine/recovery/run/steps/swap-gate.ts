@@ -19,6 +19,7 @@ import { causeOf, fillOrder, verifyBackup, withStagingFolder } from './restore-s
 import type { RowRunner } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import type { RunContext } from './run-context.ts';
+import { findProbeSecrets } from './step-probe.ts';
 
 /** Ends an attempt without a failure. The step starts over once the operator has dealt with the blocking one. */
 export class RestoreHeld extends Error {
@@ -50,7 +51,7 @@ export async function isJointSecretMissing(context: RunContext, step: StepState)
     (one) => one.state === 'waiting' || !areNeedsMet(runState, one),
   );
   for (const other of idle.filter((one) => !awaitsPreparation(runState, one)))
-    for (const name of stageRequestOf(other.plan.block)?.secrets ?? []) {
+    for (const name of findProbeSecrets(runState, other)) {
       if (context.secrets.get(name) !== null) continue;
       const secret = await fetchFromSources(context, other, name);
       if (secret === null) {
