@@ -1,10 +1,13 @@
 // @needs hosts, postgres
-/** One stored server is rebuilt after an attack, on a target that is in use, and behind a firewall that locks the operator out. */
+/** One stored Debian 12 server is rebuilt after an attack and a lockout, and on a target that is in use. */
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { RunDocument } from '../../electron/contract/run.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
+import { RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { firewallFor, startSmallServer } from '../support/hosts/projects/small-server.ts';
 import { runProgram } from '../support/hosts/shell.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -21,6 +24,8 @@ const ANYWAY = ['--proceed-not-ready', 'It was recovered before'];
 describe('a whole server', { timeout: FIRST_START_MS }, () => {
   let lab: HostLab;
   let laptop: Laptop;
+  let fresh: Host;
+  let lockedOutRun: string;
   const logIn = (account: string, { address }: Host): Promise<string> =>
     runProgram(['ssh', '-F', lab.sshConfig, '-o', 'BatchMode=yes', `${account}@${address}`, 'id -un']);
 
@@ -51,9 +56,39 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     };
   }, FIRST_START_MS);
 
-  it('keeps passwords and keys locked after an attack, until they are released', async () => {
-    const fresh = await lab.startHost({ systemd: 'bare' });
+  it('asks before it replaces the data on a disk that has survived', async () => {
+    fresh = await lab.startHost({ systemd: 'bare' });
+    await fresh.run('mkdir /srv/share; truncate --size 40M /srv/share/newer');
     const run = await laptop.rebuildOn(fresh, '--attack');
+    expect(troubleOf(run)).toMatch(/overwrite: waiting/u);
+    await laptop.run('abort', run.id, '--reason', 'A test', '--by', 'Kim');
+    await fresh.run('rm -r /srv/share');
+  });
+
+  it('undoes a firewall that would lock the operator out', async () => {
+    await fresh.run('ip link set eth0 down; ip link set eth0 name wan0 up');
+    const run = await laptop.rebuildOn(fresh, '--attack', ...ANYWAY);
+    lockedOutRun = run.id;
+    expect(troubleOf(run)).toMatch(/install: failed .*has undone both/u);
+    expect(await logIn('root', fresh)).toBe('root\n');
+    expect(await fresh.run('systemctl is-enabled nftables || true; systemctl is-active nginx || true')).toBe(
+      'disabled\ninactive\n',
+    );
+  });
+
+  it('continues once that is fixed, and keeps passwords and keys locked until they are released', async () => {
+    await fresh.run('ip link set wan0 down; ip link set wan0 name eth0 up');
+    const answers = laptop.write('answers.yaml', RECOVERY_ANSWERS);
+    const resumed = await laptop.run(
+      'resume',
+      lockedOutRun,
+      '--retry',
+      '--operator=Kim',
+      '--answers',
+      answers,
+      '--json',
+    );
+    const { run } = z.object({ run: RunDocument }).parse(resumed.json());
     expect(run.state, troubleOf(run)).toBe('succeeded');
     const differences = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
     expect(differences).toMatchObject([{ item: 'File /var/lib/zones/firm.db' }]);
@@ -79,25 +114,5 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     const different = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
     expect(different?.map(({ item }) => item).join()).toMatch(/nginx/u);
     await used.destroy();
-  });
-
-  it('asks before it replaces the data on a disk that has survived', async () => {
-    const fresh = await lab.startHost({ systemd: 'bare' });
-    await fresh.run('mkdir /srv/share; truncate --size 40M /srv/share/newer');
-    const run = await laptop.rebuildOn(fresh, ...ANYWAY);
-    expect(troubleOf(run)).toMatch(/overwrite: waiting/u);
-    await laptop.run('abort', run.id, '--reason', 'A test', '--by', 'Kim');
-    await fresh.destroy();
-  });
-
-  it('undoes a firewall that would lock the operator out', async () => {
-    const fresh = await lab.startHost({ systemd: 'bare' });
-    await fresh.run('ip link set eth0 down; ip link set eth0 name wan0 up');
-    const run = await laptop.rebuildOn(fresh, ...ANYWAY);
-    expect(troubleOf(run)).toMatch(/install: failed .*has undone both/u);
-    expect(await logIn('root', fresh)).toBe('root\n');
-    expect(await fresh.run('systemctl is-enabled nftables || true; systemctl is-active nginx || true')).toBe(
-      'disabled\ninactive\n',
-    );
   });
 });
