@@ -145,6 +145,6 @@ export function fileOfRoot(path: string, content: string | Buffer): ConfigFile {
   return { path, kind: 'file', uid: 0, gid: 0, mode: 0o644, content: Buffer.from(content) };
 }
 
-export function privateFileOfRoot(path: string, text: string): ConfigFile {
+export function privateFileOfRoot(path: string, text: string | Buffer): ConfigFile {
   return { ...fileOfRoot(path, text), mode: 0o600 };
 }

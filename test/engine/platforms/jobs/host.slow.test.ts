@@ -101,7 +101,10 @@ describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
     expect(await packages('install_packages', ['sqlite3', 'restic-'])).toBe('failed restic-\n');
     expect(await packages('list_installable', ['nginx'])).toBe('');
     await host.run('rm /opt/chores/export.sql');
-    for (const job of ['save', 'save', 'tally', 'tidy', 'stamp.timer']) await release(job);
+    await host.run('crontab -u clerk -l >/run/listed; crontab -u clerk /dev/null');
+    await expect(release('tally')).rejects.toThrow('the line of tally is no longer in');
+    await host.run('crontab -u clerk /run/listed');
+    for (const job of ['save', 'save', 'tally', 'tally', 'tidy', 'stamp.timer']) await release(job);
     await host.run(
       'grep ^15 /etc/cron.d/save; systemctl is-active stamp.timer; ls /opt/chores/export.sql /etc/cron.monthly/tidy',
     );

@@ -18,6 +18,15 @@ it("pauses every line but the distribution's own, and keeps the bytes of the fil
   expect(withoutPauses(paused)).toEqual(content);
 });
 
+it("keeps an account's paused jobs below the three comments that the crontab command drops", () => {
+  const path = '/var/spool/cron/crontabs/ida';
+  const content = Buffer.from('# Plants\n0 7 * * * water\n');
+  const pause = (text: Buffer): Buffer => withPauses(path, text, (line) => `job${line}`);
+  const paused = pause(pause(content));
+  expect(paused.toString().replace(/^(?:#.*\n){0,3}/u, '')).toBe('# Plants\n#blackstart-paused:job1 0 7 * * * water\n');
+  expect(withoutPauses(paused)).toEqual(content);
+});
+
 it.each([
   ['5 6 * * *', 'daily at 06:05'],
   ['0 22 * * 7', 'every Sunday at 22:00'],

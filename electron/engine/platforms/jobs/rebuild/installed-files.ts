@@ -5,7 +5,7 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 import { type ConfigFile, privateFileOfRoot } from '../../../snapshots/store/source.ts';
-import { isUserCrontab, withPauses } from '../crontab.ts';
+import { isUserCrontab, lineAt, withPauses } from '../crontab.ts';
 import {
   jobsOf,
   PAUSED_LINE,
@@ -21,6 +21,9 @@ const RELEASE = scriptFile(new URL('./release.sh', import.meta.url));
 /** Holds the files that another system brings back. A release installs those that are still missing. */
 const COPIES = `${STATE_FOLDER}/shared`;
 
+/** A release looks for this line if the paused one is gone. It can have a secret, so it is never an argument. */
+const savedLineOf = (job: string): string => `${STATE_FOLDER}/${job}.line`;
+
 type IsShared = (path: string) => boolean;
 
 export function listInstalledFiles(
@@ -29,11 +32,15 @@ export function listInstalledFiles(
   isShared: IsShared,
 ): ConfigFile[] {
   const jobs = jobsOf(deployment);
-  const stored = files.flatMap((file): ConfigFile | [] => {
+  const stored = files.flatMap((file): ConfigFile | ConfigFile[] => {
     const { path, content } = file;
     const own = jobs.filter((job) => job.file === path);
     const nameAt = (index: number): string | undefined => own.find(({ line }) => line === index)?.name;
-    if (own[0]?.kind === 'crontab') return { ...file, content: withPauses(path, content, nameAt) };
+    if (own[0]?.kind === 'crontab')
+      return [
+        { ...file, content: withPauses(path, content, nameAt) },
+        ...own.map(({ name, line = 0 }) => privateFileOfRoot(savedLineOf(name), lineAt(content, line))),
+      ];
     if (own[0]?.kind === 'periodic') return { ...file, path: pausedPathOf(path) };
     if (own.length > 0 || !isShared(path)) return file;
     return file.kind === 'folder' ? [] : { ...file, path: COPIES + path };
@@ -63,6 +70,7 @@ function releaseScript(job: HostJob, deployment: Deployment, isShared: IsShared)
     account: accounts.some(({ name }) => name === job.user) ? job.user : '',
     owner: isUserCrontab(job.file) ? job.user : '',
     mark: PAUSED_LINE + job.name,
+    saved_line: savedLineOf(job.name),
     paused_file: pausedPathOf(job.file),
     record: recordOf(job.name),
     draft: `${STATE_FOLDER}/crontab`,

@@ -42,19 +42,34 @@ without_pause() {
   LC_ALL=C awk -v mark="$mark " 'index($0, mark) == 1 { $0 = substr($0, length(mark) + 1) } 1'
 }
 
-# Debian's `crontab -l` takes the first three comments for its header, even if they are paused jobs.
-is_as_installed() {
-  grep -qsF -- "$mark " "$file" && ! head -n 1 "$file" | grep -q '^# DO NOT EDIT'
+print_crontab() {
+  if [ -n "$owner" ]; then crontab -u "$owner" -l; else cat "$file"; fi
+} 2>/dev/null
+
+is_paused() {
+  LC_ALL=C awk -v mark="$mark " 'index($0, mark) == 1 { found = 1 } END { exit !found }'
+}
+
+nothing_to_release() {
+  tell "Nothing was released, because $1"
+  exit 1
+}
+
+release_script() {
+  ! exists "$paused_file" || mv -f -- "$paused_file" "$file"
+  [ -x "$file" ] || nothing_to_release "$file is missing or not executable. Restore it."
 }
 
 release_line() {
-  if [ -n "$owner" ] && ! is_as_installed && crontab -u "$owner" -l 2>/dev/null | grep -qF -- "$mark "; then
-    crontab -u "$owner" -l | without_pause >"$draft"
-  elif grep -qF -- "$mark " "$file"; then
+  if print_crontab | is_paused; then
+    print_crontab | without_pause >"$draft"
+  elif print_crontab | LC_ALL=C grep -qxFf "$saved_line"; then
+    return
+  elif [ -f "$file" ] && is_paused <"$file"; then
+    # The crontab command of another distribution uses another folder.
     without_pause <"$file" >"$draft"
   else
-    [ -f "$file" ]
-    return
+    nothing_to_release "the line of $job is no longer in $file. Add it again from $saved_line."
   fi
   if [ -n "$owner" ]; then
     crontab -u "$owner" - <"$draft"
@@ -121,7 +136,7 @@ done
 
 case $kind in
   crontab) release_line ;;
-  periodic) ! exists "$paused_file" || mv -f -- "$paused_file" "$file" ;;
+  periodic) release_script ;;
   timer)
     systemctl daemon-reload
     systemctl enable --now -- "$unit"
