@@ -2,6 +2,7 @@
 import type { HostPort, MeasuredServer, UnitState } from '../../../baselines/host/measured.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../../snapshots/sources/socket-address.ts';
 import { isOwnUnit } from '../name-patterns.ts';
+import { isScheduler } from '../schedulers.ts';
 import { because, type Excuse, inSandbox, type Section, type Sides, TARGETS_OWN, unknown } from './section.ts';
 
 const HAS_OWN_ROW = because('services are compared in their own rows');
@@ -25,7 +26,7 @@ function excuseUnit(
 ): Excuse | null {
   if (isOwnUnit(unit)) return TARGETS_OWN;
   const isJob = runtime.kind === 'server' && runtime.jobs.some((job) => job.unit === unit);
-  if (isJob || paused.includes(unit)) return because('jobs and tunnels are paused');
+  if (isJob || isScheduler(unit) || paused.includes(unit)) return because('jobs and tunnels are paused');
   return excluded.map(stemOf).includes(stemOf(unit)) ? because('some are excluded') : null;
 }
 

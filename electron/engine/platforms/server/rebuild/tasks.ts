@@ -5,7 +5,8 @@ import { lastWords } from '../../../base/tool/last-words.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { type RebuildTask, resultOf, type Runners } from '../../../rebuild/task.ts';
-import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
+import { listSchedulers } from '../schedulers.ts';
+import { listUnitsToPause, SYSTEMD, withWords } from '../../systemd/rebuild/tasks.ts';
 import { inspectServer, judgeServer, selectExtent } from './inspect-server.ts';
 import { mergeServerAccounts } from './merge-accounts.ts';
 import { copySettings, createFolders, installSettings } from './merge-settings.ts';
@@ -17,6 +18,11 @@ import { extractJobPrograms, JOBS_ONLY_TASKS } from './jobs-only.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
 const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
+
+const pauseUnits = withWords((context) => [
+  ...listUnitsToPause(context),
+  ...listSchedulers(context.snapshot()).map(({ unit }) => unit),
+]);
 
 const initialiseDatabases: RebuildTask = async ({ snapshot, run }) => {
   const scripts = snapshot().database_servers.flatMap((server) => {
@@ -70,7 +76,7 @@ const TASKS: Runners<'server'> = {
 };
 
 export const SERVER: HostPlatform = {
-  tasks: { ...JOBS.tasks, ...SYSTEMD.tasks, ...JOBS_ONLY_TASKS, ...TASKS },
+  tasks: { ...JOBS.tasks, ...SYSTEMD.tasks, ...JOBS_ONLY_TASKS, ...TASKS, 'systemd-pause': pauseUnits },
   inspection: inspectServer,
   judge: judgeServer,
   files: listSettings,

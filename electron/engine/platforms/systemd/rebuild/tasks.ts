@@ -96,7 +96,7 @@ const putBack: RebuildTask = async (context) => {
 };
 
 /** A database server that the target already runs must stop before its directory is replaced. */
-function listUnitsToPause(context: TaskContext): string[] {
+export function listUnitsToPause(context: TaskContext): string[] {
   const snapshot = context.snapshot();
   const copied = copiedServersOf(snapshot, context.system).filter(({ id }) => loadedServers(context).includes(id));
   return namesOf(
