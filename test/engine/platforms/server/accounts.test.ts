@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import {
   formatTable,
+  listUnmergedLines,
   mergeAccounts,
   parseAccounts,
   withPasswordLocks,
@@ -67,4 +68,22 @@ it.each([
   });
   const { tables } = mergeAccounts(withPasswordLocks(PRODUCTION, attack === 'yes'), TARGET, operator);
   for (const [name, content] of Object.entries(filesOf(tables))) expect(read(`etc/${name}`)).toBe(content.toString());
+});
+
+it('names each line that is not merged, without its content, and keeps the file', () => {
+  const files = Object.entries({
+    passwd: '# Staff\n ida:x:1200:100::/:\nole:x:12O1:100::/:\n\nida:x:0:0::/:\n+::::::\n',
+    shadow: 'ida:$y$ida:1::::::\nole:$y$ole:1::::::\npia$y$pia\n',
+    group: 'users:x:100:\ncrew:x\n',
+    gshadow: 'users:!::\n',
+  }).map(([name, text]) => ({ path: `/etc/${name}`, content: Buffer.from(text) }));
+  const unmerged = listUnmergedLines(files);
+  expect(unmerged.map(({ summary }) => summary)).toEqual([
+    '/etc/passwd: line 3 is malformed, line 5 repeats a name, line 6 is a NIS entry.',
+    '/etc/shadow: line 2 has no valid line in /etc/passwd, line 3 is malformed.',
+    '/etc/group: line 2 is malformed.',
+  ]);
+  expect(unmerged[1]?.advice).toContain('vipw -s');
+  expect(unmerged[1]?.copy).toMatchObject({ mode: 0o600, content: files[1]?.content });
+  expect(formatTable(parseAccounts(files).passwd).toString()).toBe('ida:x:1200:100::/:\n');
 });

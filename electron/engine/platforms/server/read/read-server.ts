@@ -5,7 +5,7 @@ import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import type { SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
-import { sortGaps } from '../../../snapshots/sources/gaps.ts';
+import { gap, sortGaps } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { imagesOfLayers } from '../../../snapshots/store/layer-images.ts';
 import type { ConfigFile, FetchFiles, Reading } from '../../../snapshots/store/source.ts';
@@ -19,7 +19,7 @@ import { portsAmong } from '../../systemd/read/sockets.ts';
 import { readStartTimes } from '../../systemd/read/start-times.ts';
 import { privilegesOf } from '../../systemd/read/unit-gaps.ts';
 import { fullUnitName, listUnits } from '../../systemd/read/units.ts';
-import { describeAccounts } from '../account-files.ts';
+import { describeAccounts, listUnmergedLines } from '../account-files.ts';
 import { type Package, withDependencies } from '../dpkg/database.ts';
 import { listServiceInstances } from '../instances.ts';
 import { isOwnPackage } from '../name-patterns.ts';
@@ -140,6 +140,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     workloads: servers.filter(({ data_directory: folder }) => folder === item.path).map(({ id }) => id),
   }));
   const gaps = [disks, tls, copy, ...databases, ...services].flatMap((one) => one.gaps);
+  for (const { summary, advice } of listUnmergedLines(files)) gaps.push(gap('config', 'warn', `${summary} ${advice}`));
   const { cronFiles, ...setup } = describeSetup({ ...disks, answers, packages, layout, units, jobs, fstab });
   const runtime: WholeServer = {
     kind: 'server',
