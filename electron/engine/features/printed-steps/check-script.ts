@@ -64,6 +64,7 @@ export function checkScript(rebuild: Rebuild, platform: HostPlatform, softwareTe
         ]),
     diskTest(rebuild, platform),
     '[ $status = 0 ]',
+    `echo "$facts" | awk '$1 == "ip" && $2 !~ /^(127[.]|::1|fe80:)/ { print "The server has the address", $2, $3 }'`,
     `echo ${quote(SERVER_IS_READY)}`,
   ]);
 }

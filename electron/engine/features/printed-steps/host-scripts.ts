@@ -1,15 +1,15 @@
 /** The scripts that install and start a system on the new server. */
-import { isIP } from 'node:net';
 import type { StepAction } from '../../../contract/step.ts';
 import type { RebuildSite, RebuildTarget } from '../../runbooks/system-file/rebuild/rebuild-target.ts';
 import { StepPlacer } from '../../runbooks/system-file/step-placer.ts';
-import { filesWithAddress, ownAddresses } from '../../rebuild/addresses.ts';
+import { archiveOf, filesOfArchive } from '../../snapshots/store/files-archive.ts';
+import { describeOldAddresses, fillPlaceholders, withPlaceholders } from './old-addresses.ts';
 import type { HostPlatform } from '../../rebuild/platform.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../snapshots/store/source.ts';
 import { databasesOf } from './database-steps.ts';
 import type { OpenSnapshot } from './procedure.ts';
 import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
-import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
+import { quote, quoteAll, shellScript } from './shell-syntax.ts';
 import { keepCommand } from '../../runbooks/system-file/rebuild/keep-files.ts';
 import { checkScript } from './check-script.ts';
 import { hasTask, isTaskName, task, type TaskName, TASKS } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
@@ -82,17 +82,24 @@ export class HostScripts {
 
   config = async (open: OpenSnapshot): Promise<Buffer> => {
     const [archive] = await new Recorder(this.#rebuild, open).inputsOf(task('files'));
-    return archive ?? Buffer.alloc(0);
+    const files = await filesOfArchive(archive ?? Buffer.alloc(0));
+    if (files === null) throw new Error('the task files gave no archive');
+    return archiveOf(withPlaceholders(this.#rebuild.snapshot, files));
   };
 
-  /** Its argument is the address of the new server. */
+  oldAddresses = async (open: OpenSnapshot): Promise<string> => {
+    const files = this.#parts.platform.files(offlineContext(this.#rebuild, {}), await open());
+    return describeOldAddresses(this.#rebuild.snapshot, files);
+  };
+
+  /** Its argument is `ADDRESSES`. */
   afterConfig = async (open: OpenSnapshot): Promise<string> => {
     const rebuild = this.#rebuild;
     const opened = await open();
     const { snapshot } = rebuild;
     const files = this.#parts.platform.files(offlineContext(rebuild, {}), opened);
     return shellScript([
-      ...replaceAddresses(ownAddresses(snapshot), files),
+      ...fillPlaceholders(snapshot, files),
       ...(await this.#record(open, this.#install()[1])),
       ...this.#parts.finishInstall(files, opened),
       `echo ${quote(IS_INSTALLED)}`,
@@ -112,22 +119,4 @@ export class HostScripts {
       ...(await this.#parts.verifyRunning(this.target, new Recorder(this.#rebuild, open))),
       `echo ${quote(IS_STARTED)}`,
     ]);
-}
-
-/** Only a person knows which new address replaces which, if the configuration has several old ones. */
-export function replaceAddresses(own: readonly string[], files: readonly ConfigFile[]): string[] {
-  const used = own.map((old) => ({ old, paths: filesWithAddress(files, old) })).filter(({ paths }) => paths.length > 0);
-  const isClear = used.filter(({ old }) => isIP(old) === 4).length === 1;
-  return used.flatMap(({ old, paths }) => {
-    const where = paths.join(', ');
-    if (!isClear || isIP(old) !== 4)
-      return `printf '%s\\n' ${quote(`ACTION NEEDED: on the server, replace the old address ${old} in ${where}.`)}`;
-    // Repeated, because a match consumes the character that separates it from the next one.
-    const replace = String.raw`s/(^|[^0-9.])${old.replaceAll('.', '[.]')}($|[^0-9.]|[.]$|[.][^0-9])/\1`;
-    return [
-      `case $1 in '' | *[!0-9.]*) ${failWith('Set ADDRESS to the IPv4 address of the new server.')} ;; esac`,
-      `for _ in 1 2; do LC_ALL=C sed -Ei ${quote(replace)}"$1"'\\2/g' -- ${quoteAll(paths)}; done`,
-      `printf 'Replaced %s with %s in %s.\\n' ${quote(old)} "$1" ${quote(where)}`,
-    ];
-  });
 }

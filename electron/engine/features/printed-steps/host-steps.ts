@@ -8,9 +8,10 @@ import { baselineText } from './baseline-text.ts';
 import { oldSiteScript, publishedPorts } from './check-script.ts';
 import { ADDRESS, isLoopback } from './health-check.ts';
 import { HostScripts, type KeepTask, type ScriptParts } from './host-scripts.ts';
+import { ADDRESSES, ASK_FOR_ADDRESSES } from './old-addresses.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
-import { hasVariable, KIT, shellScript, showWord, variable } from './shell-syntax.ts';
+import { hasVariable, KIT, quoteAll, shellScript, showWord, variable } from './shell-syntax.ts';
 import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './printed-step.ts';
 import type { HostPlatform } from '../../rebuild/platform.ts';
@@ -65,6 +66,13 @@ export abstract class HostSteps implements SiteSteps {
     return procedure.line({ pipe: [print, this.on('sh')] });
   }
 
+  /** Returns the line that sets `ADDRESSES`. Only its first use asks, but each step that needs them can be resumed. */
+  protected addresses(): string {
+    const { procedure } = this.rebuild;
+    procedure.include(ASK_FOR_ADDRESSES);
+    return quoteAll(['ask_for_addresses', procedure.file('old-addresses.txt', this.scripts.oldAddresses)]);
+  }
+
   check(list: StepList): void {
     const rebuild = this.rebuild;
     const { host } = rebuild.snapshot;
@@ -78,7 +86,7 @@ export abstract class HostSteps implements SiteSteps {
       `You need an empty Linux server${processor === '' ? '' : ` with an ${processor} processor`}${ports.length === 0 ? '' : `, free ports (${ports.join(', ')})`}, and ${software}. The rebuild itself needs no internet.${host === null ? '' : ` Production ran ${host.os}.`}`,
       ...notes,
     );
-    list.run(this.script('check.sh', this.scripts.check));
+    list.run(this.script('check.sh', this.scripts.check), this.addresses());
     askForAddress(list);
   }
 
@@ -101,9 +109,10 @@ export abstract class HostSteps implements SiteSteps {
     const { procedure } = this.rebuild;
     const extract = this.on('tar', '-xpf', '-', '--numeric-owner', ...tarOptions, '-C', '/');
     list.run(
+      this.addresses(),
       this.keep('keep-config.sh', 'keep-files'),
       procedure.line({ pipe: [procedure.secretFile('config.tar', this.scripts.config), extract] }),
-      this.script('after-config.sh', this.scripts.afterConfig, variable(ADDRESS)),
+      this.script('after-config.sh', this.scripts.afterConfig, variable(ADDRESSES)),
     );
   }
 

@@ -11,9 +11,14 @@ for my $side ([target => \%target], [production => \%production]) {
   my ($folder, $tables) = @$side;
   for my $table (@files) {
     open my $file, '<', "$folder/$table" or die "$folder/$table: $!\n";
-    for (grep { /^[^#:+\s-][^:]*:/ } <$file>) {
-      chomp;
+    while (<$file>) {
+      s/^\s+|\n//g;
+      next if /^(#|$)/;
       my @fields = split /:/, $_, -1;
+      if (!/^[^:+-][^:]*:/ || $tables->{$table}{ $fields[0] }) {
+        warn "Warning: The target's /etc/$table: line $. is not merged. It is only kept in /var/lib/blackstart-kept.\n";
+        next;
+      }
       $tables->{$table}{ $fields[0] } = \@fields;
       push @{ $order{$folder}{$table} }, $fields[0];
     }

@@ -83,7 +83,7 @@ merge_settings() (
     _print_layers files
     age -d -i "$KEY" "$R"/settings.tar.age
   } | _run_script server-copy-settings
-  _run_script adapt-settings "${ADDRESS:?}" "${ATTACK:?}" < /dev/null
+  _run_script adapt-settings "${ADDRESSES:?}" "${ATTACK:?}" < /dev/null
   _run_script target-verbs expose_login < /dev/null
   _with_new_login _run_script target-verbs record_login
   if ! _firewalls=$(_run_script server-settings < /dev/null); then

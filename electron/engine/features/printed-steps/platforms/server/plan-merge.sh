@@ -9,6 +9,7 @@ cp /etc/passwd /etc/group /etc/shadow /etc/gshadow /var/lib/dpkg/status target
 cat /var/lib/dpkg/diversions > target/diversions || true
 if [ "$1" = accounts ]; then
   perl merge-accounts.pl "${SUDO_USER:-root}" "$2"
+  cat warnings >&2
   chgrp shadow etc/*shadow
   chmod 640 etc/*shadow
   tar -cf - .plan etc/*

@@ -1,13 +1,17 @@
 /** The kit's files for the merge of a whole server. What depends on the target is computed there. */
 import { scriptFile } from '../../../../base/shell/script-file.ts';
-import { ACCOUNT_FILES, formatTable, parseAccounts } from '../../../../platforms/server/account-files.ts';
+import {
+  ACCOUNT_FILES,
+  formatTable,
+  listUnmergedLines,
+  parseAccounts,
+} from '../../../../platforms/server/account-files.ts';
 import { OWN_PACKAGE_PATTERN } from '../../../../platforms/server/name-patterns.ts';
 import { MAX_PEOPLE } from '../../../../platforms/server/rebuild/inspect-server.ts';
 import { listStagedSettings } from '../../../../platforms/server/rebuild/merge-settings.ts';
 import { withNewInterface } from '../../../../platforms/server/rebuild/settings-files.ts';
 import { openSetup, planFiles, serverOf, TARGET_VERBS } from '../../../../platforms/server/rebuild/target.ts';
 import { SERVER } from '../../../../platforms/server/rebuild/tasks.ts';
-import { ownAddresses } from '../../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../../rebuild/task.ts';
 import { KIT_PATHS } from '../../../../runbooks/kit/kit-layout.ts';
 import { describeRelease } from '../../../../runbooks/system-file/platforms/server/model.ts';
@@ -20,7 +24,8 @@ import { listStoredLayers } from '../../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { type ConfigFile, fileOfRoot } from '../../../../snapshots/store/source.ts';
 import { demand, NOT_ROOT, refuse } from '../../check-script.ts';
-import { type HostScripts, replaceAddresses, type ScriptParts } from '../../host-scripts.ts';
+import type { HostScripts, ScriptParts } from '../../host-scripts.ts';
+import { fillPlaceholders, withPlaceholders } from '../../old-addresses.ts';
 import type { OpenSnapshot } from '../../procedure.ts';
 import { offlineContext, type Rebuild, Recorder } from '../../recorder.ts';
 import { quote, quoteAll, shellScript } from '../../shell-syntax.ts';
@@ -70,10 +75,17 @@ function ownerNamesOf({ snapshot }: Rebuild): OwnerNames {
 
 async function mergeArchive(context: TaskContext): Promise<Buffer> {
   const { status, diversions } = await openSetup(context);
-  const accounts = parseAccounts((await context.open()).files);
+  const { files } = await context.open();
+  const accounts = parseAccounts(files);
+  const unmerged = listUnmergedLines(files);
   return archiveOf([
     ...Object.entries(PLANNERS).map(([name, text]) => fileOfRoot(`/${name}`, text)),
     ...ACCOUNT_FILES.map((name) => fileOfRoot(`/production/${name}`, formatTable(accounts[name]))),
+    ...unmerged.map(({ copy }) => copy),
+    fileOfRoot(
+      '/warnings',
+      toLines(unmerged.map(({ summary, advice }) => `Warning: Production's ${summary} ${advice}`)),
+    ),
     fileOfRoot('/production/status', status),
     fileOfRoot('/production/diversions', diversions),
     fileOfRoot('/own-packages', OWN_PACKAGE_PATTERN),
@@ -85,18 +97,25 @@ async function mergeArchive(context: TaskContext): Promise<Buffer> {
 const listStaged = (context: TaskContext): Promise<ConfigFile[]> =>
   listStagedSettings(context, { operator: { account: 'root', port: '22' }, interfaces: [] });
 
+const isPlanList = ({ path }: ConfigFile): boolean => /^\/\.plan\/[^/]+$/u.test(path);
+
 async function settingsArchive(context: TaskContext, names: OwnerNames): Promise<Buffer> {
   const logs = (await openSetup(context)).logs.map(
     ({ uid, gid, mode, path }) =>
       `${names.users.get(uid) ?? uid}:${names.groups.get(gid) ?? gid} ${mode.toString(8)} ${path}`,
   );
-  return archiveOf([...(await listStaged(context)), ...planFiles({ logs })], names);
+  const staged = await listStaged(context);
+  const settings = withPlaceholders(
+    context.snapshot(),
+    staged.filter((file) => !isPlanList(file)),
+  );
+  return archiveOf([...settings, ...staged.filter(isPlanList), ...planFiles({ logs })], names);
 }
 
 async function adaptScript(context: TaskContext): Promise<string> {
   const { interface: old } = await openSetup(context);
   const files = (await listStaged(context))
-    .filter(({ path }) => !/^\/\.plan\/[^/]+$/u.test(path))
+    .filter((file) => !isPlanList(file))
     .map((file) => ({ ...file, path: `root${file.path}`.replace(/^root\/\.plan/u, 'plan') }));
   const withInterface = files.filter((file) => withNewInterface(file, old, '') !== file);
   return toScript([
@@ -105,7 +124,7 @@ async function adaptScript(context: TaskContext): Promise<string> {
     TARGET_VERBS,
     ADAPT_SETTINGS,
     quoteAll(['replace_interface', old, ...withInterface.map(({ path }) => path)]),
-    ...replaceAddresses(ownAddresses(context.snapshot()), files),
+    ...fillPlaceholders(context.snapshot(), files),
   ]);
 }
 
@@ -140,15 +159,15 @@ async function putBackSettings(rebuild: Rebuild, open: OpenSnapshot): Promise<st
   if (archive == null) return [];
   const [digests] = await recorder.inputsOf(task('keep-files-in-data', { folders: 'all' }));
   const files = (await filesOfArchive(archive)) ?? [];
-  const named = await archiveOf(files, ownerNamesOf(rebuild));
+  const named = await archiveOf(withPlaceholders(rebuild.snapshot, files), ownerNamesOf(rebuild));
   return [
     `printf %s ${quote(digests?.toString() ?? '')} | ${quoteAll(keepCommand(rebuild.system.system))}`,
     `echo ${named.toString('base64')} | base64 -d | (umask 022; tar -xpf - --warning=no-timestamp -C /)`,
-    ...replaceAddresses(ownAddresses(rebuild.snapshot), files),
+    ...fillPlaceholders(rebuild.snapshot, files),
   ];
 }
 
-/** Its argument is the address of the new server. It has settings, so it must be stored encrypted. */
+/** Its argument is `ADDRESSES`. It has settings, so it must be stored encrypted. */
 export async function startScript(rebuild: Rebuild, scripts: HostScripts, open: OpenSnapshot): Promise<string> {
   return shellScript([
     ...(await putBackSettings(rebuild, open)),

@@ -3,7 +3,7 @@ import { scriptFile } from '../../../../base/shell/script-file.ts';
 import { releaseScriptPath } from '../../../../platforms/server/rebuild/releases.ts';
 import { serverOf } from '../../../../platforms/server/rebuild/target.ts';
 import { describeRelease } from '../../../../runbooks/system-file/platforms/server/model.ts';
-import { ADDRESS } from '../../health-check.ts';
+import { ADDRESSES } from '../../old-addresses.ts';
 import { askForAddress } from '../../host-steps.ts';
 import type { StepList } from '../../printed-step.ts';
 import type { Rebuild } from '../../recorder.ts';
@@ -25,7 +25,7 @@ export class ServerSteps extends SystemdSteps {
   override check(list: StepList): void {
     const release = describeRelease(serverOf(this.rebuild.snapshot).release);
     list.say(`You need a newly installed server with ${release}. It needs no other packages, and no internet.`);
-    list.run('require_key_login', this.script('check.sh', this.scripts.check));
+    list.run('require_key_login', this.script('check.sh', this.scripts.check), this.addresses());
     askForAddress(list);
   }
 
@@ -38,14 +38,14 @@ export class ServerSteps extends SystemdSteps {
     list.say(
       'The server undoes the firewall and the SSH policy unless a new login succeeds within 45 seconds. Replaced files are kept in /var/lib/blackstart-kept.',
     );
-    list.run('merge_settings');
+    list.run(this.addresses(), 'merge_settings');
   }
 
   override start(list: StepList): void {
     const { procedure } = this.rebuild;
     const print = procedure.secretFile('start.sh', (open) => startScript(this.rebuild, this.scripts, open));
     list.say('Jobs, tunnels and outgoing mail stay paused.');
-    list.run(procedure.line({ pipe: [print, this.on('sh', '-s', variable(ADDRESS))] }));
+    list.run(this.addresses(), procedure.line({ pipe: [print, this.on('sh', '-s', variable(ADDRESSES))] }));
   }
 
   /** Only the script knows whether the incident is an attack. The operator's login is released last. */
