@@ -7,6 +7,7 @@ import type { Measurement } from './measurement.ts';
 import type { Compared, Occasion } from './occasion.ts';
 import { arrangeRows } from './rows.ts';
 import { compareServices } from './services/compare.ts';
+import { compareExposure } from './services/compare-exposure.ts';
 import { compareSites } from './sites/compare.ts';
 
 export function compareMeasurements(compared: Compared<Measurement>, occasion: Occasion): ComparisonRow[] {
@@ -19,6 +20,7 @@ export function compareMeasurements(compared: Compared<Measurement>, occasion: O
   return arrangeRows([
     ...compareSites(partOf(compared, 'sites'), occasion),
     ...compareServices(partOf(compared, 'services'), occasion),
+    ...compareExposure(compared, occasion),
     ...data,
   ]);
 }

@@ -15,7 +15,7 @@ import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
-import { isWildcard } from './judge-host.ts';
+import { isWildcard } from '../snapshots/sources/socket-address.ts';
 import { serviceOnPort, ServiceWatch } from './service-watch.ts';
 import { type CommandResult, type ContextOf, type Runner, waitUntil } from './task.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';

@@ -1,4 +1,5 @@
 /** Compares a target with what a snapshot needs on every platform: processor, programs, disk space and ports. */
+import { isWildcard } from '../snapshots/sources/socket-address.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import type { DiskUse, RebuildFinding } from '../../contract/rebuild.ts';
 import { formatBytes } from '../../contract/wording.ts';
@@ -73,8 +74,6 @@ export function judgeDisks(disks: readonly DiskUse[], isResumed: boolean): Rebui
     return [free < 1.5 * needed ? warning('disk', text, fix) : passed('disk', text, brief)];
   });
 }
-
-export const isWildcard = (address: string): boolean => ['', '0.0.0.0', '::', '[::]', '*'].includes(address);
 
 /** @param addresses Replacements for the old host's IP addresses. */
 export function judgePorts(

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { NO_LINKS } from '../../../electron/contract/links.ts';
+import { compareMeasurements } from '../../../electron/engine/baselines/compare.ts';
+import { NOTHING_MEASURED } from '../../../electron/engine/baselines/measurement.ts';
 import type { Occasion } from '../../../electron/engine/baselines/occasion.ts';
 import { compareServices } from '../../../electron/engine/baselines/services/compare.ts';
 import { listUncomparedParts } from '../../../electron/engine/baselines/services/completeness.ts';
 import { missingService, pairServices } from '../../../electron/engine/baselines/services/judge-state.ts';
-import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
+import type { MeasuredService, PublishedPort } from '../../../electron/engine/baselines/services/measured.ts';
 import { Settling } from '../../../electron/engine/baselines/settling.ts';
 import { compareSites } from '../../../electron/engine/baselines/sites/compare.ts';
 import type { MeasuredSite } from '../../../electron/engine/baselines/sites/measured.ts';
@@ -54,6 +56,24 @@ function site(...responses: string[]): MeasuredSite {
 const html = (title: string, body = '<h1>Desk</h1>'): string => `200 OK\r\n\r\n<title>${title}</title>${body}`;
 const redirect = (to: string): string => `302 Found\r\nLocation: ${to}\r\n\r\n`;
 const GATEWAY = '502 Bad Gateway\r\n\r\n';
+
+describe('the addresses of a port', () => {
+  const on = (scope: PublishedPort['scope']): Change => ({ published: [{ inner: '53/udp', port: 5353, scope }] });
+  const measure = (change: Change) => ({ ...NOTHING_MEASURED, services: [service(change)] });
+  const workloads = deployment.workloads.map((one) => ({ ...one, privileges: ['network_mode: host'] }));
+  const live: Occasion = { ...REHEARSAL, subject: 'live', deployment: { ...deployment, workloads } };
+
+  it.each<[Change, Change, string]>([
+    [on('loopback'), on('all addresses'), 'different'],
+    [on('selected addresses'), on('all addresses'), 'different'],
+    [on('loopback'), on('loopback'), 'matches'],
+    [{}, on('all addresses'), 'not-compared'],
+    [{ ports: [{ ...PORT, is_loopback: true }] }, {}, 'different'],
+  ])('from %j to %j: %s', (before, after, result) => {
+    const [worst] = compareMeasurements({ expected: measure(before), found: measure(after), history: [] }, live);
+    expect(worst?.result).toBe(result);
+  });
+});
 
 describe('services', () => {
   const resultsOf = (before: Change, after: Change, occasion = REHEARSAL, history: Change[] = []): string =>

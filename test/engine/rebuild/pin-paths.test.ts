@@ -16,7 +16,8 @@ const shop = await storeSnapshot(home, await sampleShop());
 function pin(compose: string, source: string, env = ''): string {
   const runtime = { ...projectOf(shop), folder: '/srv/a', files: ['/srv/a/compose.yaml'], env_files: [] };
   const mounts = [{ kind: 'bind' as const, source, target: '/in', is_read_only: false }];
-  const workloads = shop.workloads.map((workload) => ({ ...workload, mounts }));
+  const ports = [9100, 0].map((port) => ({ address: '127.0.0.1', port, protocol: 'tcp' as const, inner_port: 91 }));
+  const workloads = shop.workloads.map((workload) => ({ ...workload, mounts, ports }));
   const files = Object.entries({ 'compose.yaml': compose, '.env': env }).map(([name, text]) => ({
     path: `/srv/a/${name}`,
     kind: 'file' as const,
@@ -59,4 +60,18 @@ volumes: { data: { driver_opts: { o: bind, device: ${path('data')} } } }
 `;
   const written = compose((name) => `$HOME/${name}`);
   expect(pin(written, '/home/ann/in')).toBe(compose((name) => `"/home/ann/${name}"`));
+});
+
+it.each([
+  ['9100:91', '"127.0.0.1:9100:91"'],
+  ['${PORT}:91/tcp', '"127.0.0.1:${PORT}:91/tcp"'],
+  ['${UNSET:-}:9100:91', '"127.0.0.1:9100:91"'],
+  ['91', '"127.0.0.1::91"'],
+  ['{ target: 91, published: 9100 }', '{ host_ip: "127.0.0.1", target: 91, published: 9100 }'],
+  ['target: 91', 'host_ip: "127.0.0.1"\n        target: 91'],
+  ['127.0.0.1:9100:91', '127.0.0.1:9100:91'],
+  ['9100:91/udp', '9100:91/udp'],
+])("keeps the port %s on production's address", (written, pinned) => {
+  const publishing = (port: string): string => `services:\n  web:\n    ports:\n      - ${port} # Metrics\n`;
+  expect(pin(publishing(written), '/in', 'PORT=9100')).toBe(publishing(pinned));
 });

@@ -36,6 +36,13 @@ export type MeasuredMount = z.infer<typeof MeasuredMount>;
 const ListeningPort = z.object({ port: Count.max(65_535), protocol: z.enum(['tcp', 'udp']), is_loopback: z.boolean() });
 export type ListeningPort = z.infer<typeof ListeningPort>;
 
+/** From the narrowest to the widest. */
+export const SCOPES = ['loopback', 'selected addresses', 'all addresses'] as const;
+
+/** `inner` is the container's side, such as "80/tcp". */
+const PublishedPort = z.object({ inner: Text, port: Count, scope: z.enum(SCOPES) });
+export type PublishedPort = z.infer<typeof PublishedPort>;
+
 const MeasuredService = z.object({
   name: Text,
   /** A service that is `stopped` was never started, or is suspended. */
@@ -58,6 +65,8 @@ const MeasuredService = z.object({
   mounts: z.array(MeasuredMount).max(SERVICE_LIMITS.mounts),
   /** Null if its sockets could not be read. Ephemeral ports are left out. */
   ports: z.array(ListeningPort).max(SERVICE_LIMITS.ports).nullable(),
+  /** What the container engine has bound on the host. Earlier baselines lack it. */
+  published: z.array(PublishedPort).max(SERVICE_LIMITS.ports).optional(),
   /** The services to which it has a TCP connection open. */
   connected_to: z.array(Text).max(SNAPSHOT_LIMITS.workloads),
   uses_internet: z.boolean(),

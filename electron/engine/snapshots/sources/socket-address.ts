@@ -10,6 +10,8 @@ export const FIRST_EPHEMERAL = 32_768;
 
 export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
+export const isWildcard = (address: string): boolean => ['', '0.0.0.0', '::', '[::]', '*'].includes(address);
+
 /** An address is printed as 32-bit words in the byte order of the processor. */
 function addressOf(hex: string): string {
   const bytes = Buffer.from(hex, 'hex').swap32();

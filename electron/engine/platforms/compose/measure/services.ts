@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
-import { SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
+import { type PublishedPort, SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
 import { isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import {
   type Instance,
@@ -15,6 +15,7 @@ import {
 import { readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
+import { isLoopback, isWildcard } from '../../../snapshots/sources/socket-address.ts';
 import { labelOf } from '../read/container-labels.ts';
 import { jsonOf } from '../read/inspect.ts';
 
@@ -122,6 +123,20 @@ function publishedPorts({ NetworkSettings }: RunningContainer): Instance['publis
     );
 }
 
+function scopeOf(address: string): PublishedPort['scope'] {
+  if (isWildcard(address)) return 'all addresses';
+  return isLoopback(address) ? 'loopback' : 'selected addresses';
+}
+
+function measureScopes({ NetworkSettings }: RunningContainer): PublishedPort[] {
+  const all = Object.entries(NetworkSettings.Ports).flatMap(([inner, bindings]) =>
+    bindings.map(({ HostIp, HostPort }) => ({ inner, port: Number(HostPort), scope: scopeOf(HostIp) })),
+  );
+  return all
+    .filter(({ inner, port }) => /^\d{1,5}:\d{1,5}\/\w{3,4}$/u.test(`${port}:${inner}`))
+    .slice(0, SERVICE_LIMITS.ports);
+}
+
 /** Traefik has a rule in a label, and caddy-docker-proxy a list of names. */
 function hostNamesOf({ Config }: RunningContainer): string[] {
   const lines = Object.entries(Config.Labels).map(([name, value]) =>
@@ -166,6 +181,7 @@ async function toInstance(
       restarts: container.RestartCount,
       uptime_seconds: processes === null ? null : (processes.uptime ?? secondsSinceStart(processes.now)),
       image: container.Config.Image,
+      published: measureScopes(container),
     },
     users: processes?.users ?? [],
     mounts: mountsOf(container, volumes),

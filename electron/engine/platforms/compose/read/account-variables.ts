@@ -26,6 +26,8 @@ export interface AccountVariables {
   values: ReadonlyMap<string, string>;
   /** Includes the files that these include or extend. */
   composeFiles: ReadonlySet<string>;
+  /** Fills in the project's variables. */
+  expand: (written: string) => string;
   /** Returns a path as production resolved it, or null if it does not depend on `values`. */
   resolve: (written: string) => string | null;
 }
@@ -58,6 +60,7 @@ export function findAccountVariables(project: RunningProject): AccountVariables 
   return {
     values,
     composeFiles: new Set(paths.map((path) => posix.normalize(fill(path, known)))),
+    expand,
     resolve(written) {
       const template = expand(written);
       const path = fill(template, known);

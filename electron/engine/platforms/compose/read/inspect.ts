@@ -50,6 +50,8 @@ const inspectedObject = <Shape extends z.ZodRawShape>(shape: Shape) =>
     z.object({ ...shape, inspected: z.unknown().optional() }),
   );
 
+const PortBindings = z.record(z.string(), z.array(z.object({ HostIp: Text, HostPort: Text })).catch([])).catch({});
+
 const Container = inspectedObject({
   Id: z.string().regex(/^[0-9a-f]{64}$/u),
   Name: Text,
@@ -58,7 +60,7 @@ const Container = inspectedObject({
   State: z.object({ Running: Flag, StartedAt: Text }),
   Config,
   HostConfig: z.object({
-    PortBindings: z.record(z.string(), z.array(z.object({ HostIp: Text, HostPort: Text })).catch([])).catch({}),
+    PortBindings,
     Privileged: Flag,
     CapAdd: Words,
     SecurityOpt: Words,
@@ -69,7 +71,10 @@ const Container = inspectedObject({
   }),
   GraphDriver: z.object({ Data: z.object({ UpperDir: Text }) }).catch({ Data: { UpperDir: '' } }),
   Mounts: z.array(z.object({ Type: Text, Name: Text, Source: Text, Destination: Text, RW: z.boolean() })).nullable(),
-  NetworkSettings: z.object({ Networks: z.record(z.string(), z.object({ Aliases: Words })).catch({}) }),
+  NetworkSettings: z.object({
+    Ports: PortBindings,
+    Networks: z.record(z.string(), z.object({ Aliases: Words })).catch({}),
+  }),
 });
 export type Container = z.infer<typeof Container>;
 

@@ -1,6 +1,7 @@
 /** Describes a service from its container, or from the Compose files if it has none. */
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import { isWildcard } from '../../../snapshots/sources/socket-address.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { readServiceVariables } from '../../../snapshots/compose-file/env-files.ts';
 import { hasGeneratedName, isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
@@ -103,7 +104,12 @@ export function runningService(files: ProjectFiles, declared: Service, container
   const ports = Object.entries(HostConfig.PortBindings).flatMap(([inner, bindings]) => {
     const [target = '', protocol = ''] = inner.split('/');
     return bindings.flatMap(({ HostIp, HostPort }) =>
-      expandPort({ address: HostIp, published: HostPort, target, protocol }),
+      expandPort({
+        address: boundAddress(container, inner, { HostIp, HostPort }),
+        published: HostPort,
+        target,
+        protocol,
+      }),
     );
   });
   const mounts = (Mounts ?? []).flatMap(({ Type, Name, Source, Destination, RW }): ServiceMount[] => {
@@ -139,10 +145,20 @@ export function runningService(files: ProjectFiles, declared: Service, container
   };
 }
 
+type Binding = Container['HostConfig']['PortBindings'][string][number];
+
+/** The daemon or the network can have a default address, which a new server lacks. */
+function boundAddress({ NetworkSettings }: Container, inner: string, { HostIp, HostPort }: Binding): string {
+  if (!isWildcard(HostIp)) return HostIp;
+  const isFixed = /^[1-9]\d*$/u.test(HostPort);
+  const actual = NetworkSettings.Ports[inner]?.filter((one) => !isFixed || one.HostPort === HostPort) ?? [];
+  return actual.some((one) => isWildcard(one.HostIp)) ? HostIp : (actual[0]?.HostIp ?? HostIp);
+}
+
 const normalise = (path: string): string => posix.resolve('/', path);
 
 /** A range on both sides maps each port. A range only on the host's side lets the engine choose, like no port. */
-function expandPort(port: ServiceDefinition['ports'][number]): Workload['ports'] {
+export function expandPort(port: ServiceDefinition['ports'][number]): Workload['ports'] {
   const [[from = 0, to = from] = [], [inner = 0, innerEnd = inner] = []] = [port.published, port.target].map((text) =>
     text.split('-').map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
   );
