@@ -26,7 +26,9 @@ printf 'export %s\\n' PGHOST=localhost PGDATABASE=club PGUSER=clerk PGPASSWORD=$
 sed 's/WORD=.*/WORD=outdated/' /etc/club.env >/etc/a-club.env; touch -d '1 year ago' /etc/a-club.env
 cd /; systemctl start postgresql@15-main
 runuser -u postgres -- psql -c "CREATE USER clerk PASSWORD '${PASSWORD}'" -c 'CREATE DATABASE club OWNER clerk'
-(. /etc/club.env; psql -c "CREATE TABLE members AS SELECT 1 AS id, 'Lund' AS name")
+(. /etc/club.env; psql -c "CREATE TABLE members AS SELECT 1 AS id, 'Berg' AS name")
+runuser -u postgres -- pg_dump -Fc club >/var/backups/before-upgrade.dump; touch -d '1 hour ago' /var/backups/*.dump
+runuser -u postgres -- psql club -c "UPDATE members SET name = 'Lund'"
 runuser -u postgres -- psql club -c 'CREATE USER mara; CREATE USER auditor; GRANT SELECT ON members TO mara, auditor'
 echo '/dev/sdb1 /srv/photos ext4 defaults 0 2' >>/etc/fstab
 BORG_PASSPHRASE=${REPOSITORY.passphrase} borg init --encryption repokey-blake2 ${REPOSITORY.path}; borgmatic create`;

@@ -204,7 +204,9 @@ export interface PackagedServer {
   /**
    * Shell functions for the copy of a lost server. They can call `unpack FILE`.
    * - `list_absent` prints the product, major version and folder of each enabled server without a data directory.
-   * - `load_dump FILE NAME` uses the name if the dump has none, and `run_sql` runs its input.
+   * - `outline_dump FILE NAME` prints the SQL for the dump's accounts and empty databases, for `run_definitions`. For each
+   *   database, descriptor 3 gets the number of tables, 1 or 0 for whether data was dumped, and the name or else NAME.
+   * - `run_client COMMAND…` runs a client as the superuser, and `run_sql` runs its input.
    * - `list_databases` and `list_accounts` leave out the server's own.
    * - `admit_local_accounts` goes through the accounts that only a dump names, and lets those with a Unix account log in.
    *   For each, it prints the name, `admitted` or `locked`, the SQL that admits it and its databases, separated by tabs.

@@ -20,11 +20,13 @@ const ANSWER_BYTES = 64 * 1024 * 1024;
 const reads = ({ stdin }: StepAction, file: string): boolean =>
   stdin !== undefined && 'file' in stdin && stdin.file.endsWith(`/${file}`);
 
+export type PlanTarget = Pick<TargetServer, 'run'>;
+
 export class PlanRunner implements DataReceiver {
   /** The facts, extended with the captured values. */
   readonly values: Record<string, string>;
   readonly #actions: readonly StepAction[];
-  readonly #server: TargetServer;
+  readonly #server: PlanTarget;
   readonly #signal: AbortSignal;
   /** The action that reads the data, once the target is ready for it. */
   #opened: StepAction | null = null;
@@ -32,7 +34,7 @@ export class PlanRunner implements DataReceiver {
   /** The backup reader turns exceptions into verdicts, so the target's failure is kept here. */
   #failure: { action: StepAction; thrown: unknown } | null = null;
 
-  constructor(actions: readonly StepAction[], server: TargetServer, { scratchDir, signal }: BackupContext) {
+  constructor(actions: readonly StepAction[], server: PlanTarget, { scratchDir, signal }: BackupContext) {
     this.values = { staged: scratchDir };
     this.#actions = actions;
     this.#server = server;
@@ -72,7 +74,8 @@ export class PlanRunner implements DataReceiver {
   }
 
   async query(sql: string): Promise<{ ok: boolean; printed: string }> {
-    const { run = [] } = this.#actions.find((action) => reads(action, STAGED.counts)) ?? {};
+    const { run = [] } =
+      this.#actions.find((action) => reads(action, STAGED.counts) && applies(action, this.values)) ?? {};
     const options = { stdin: { bytes: Buffer.from(sql) }, keepBytes: ANSWER_BYTES };
     try {
       return { ok: true, printed: await this.#server.run(fillArgs(run, this.values), options) };
@@ -158,7 +161,7 @@ export class PlanRunner implements DataReceiver {
 }
 
 /** Returns a description of what was left behind, or null if nothing was. */
-async function cleanUp({ on_failure: failure }: StepAction, values: Values, server: TargetServer) {
+async function cleanUp({ on_failure: failure }: StepAction, values: Values, server: PlanTarget) {
   if (failure === undefined) return null;
   const left = fillTemplate(failure.left, values, { in: 'text' });
   if (failure.run === undefined) return left;

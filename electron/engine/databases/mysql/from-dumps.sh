@@ -1,5 +1,6 @@
 #!/bin/sh
 # The functions that `PackagedServer.fromDumps` documents.
+# shellcheck disable=SC2016 # The dollar signs are for awk.
 
 list_absent() {
   [ -x /usr/sbin/mysqld ] || [ -x /usr/sbin/mariadbd ] || return 0
@@ -11,18 +12,38 @@ list_absent() {
   [ -d "$folder/mysql" ] || echo "$product 0 ${folder%/}"
 }
 
-run_sql() {
-  "$(command -v mariadb || command -v mysql)" --no-defaults --max-allowed-packet=1G -BN "$@"
+run_client() {
+  shift
+  "$(command -v mariadb || command -v mysql)" --no-defaults "$@"
 }
 
-load_dump() {
-  if unpack "$1" | head -c 100000 | grep -aq '^CREATE DATABASE'; then
-    unpack "$1" | run_sql
-    return
-  fi
-  name=$(unpack "$1" | head -n 10 | sed -n 's/^-- Host: .*Database: //p')
-  run_sql -e "CREATE DATABASE IF NOT EXISTS \`${name:-$2}\`"
-  unpack "$1" | run_sql "${name:-$2}"
+run_sql() {
+  run_client mysql --max-allowed-packet=1G -BN "$@"
+}
+
+run_definitions() {
+  run_sql mysql
+}
+
+# The accounts are rows of the database mysql. They only take effect in list_accounts, because they may lock root out.
+outline_dump() {
+  unpack "$1" | NAME=$2 BACKUP=/dev/stdin read_dump '
+    BEGIN { database = ENVIRON["NAME"] }
+    NR < 10 && match(statement, /^-- Host: .*Database: /) { database = substr(statement, RLENGTH + 1) }
+    statement ~ /^CREATE TABLE / { tables[database]++; has_started = 1 }
+    statement ~ /^(INSERT|REPLACE|LOCK TABLES) / { has_data[database] = 1 }
+    statement ~ /^(\/\*! *)?FLUSH |^(\/\*![0-9]+ )?DROP DATABASE / { next }
+    statement ~ /^CREATE DATABASE .*;$/ && match(statement, /`.*`/) {
+      name = substr(statement, RSTART, RLENGTH)
+      if (name !~ /^`(mysql|sys)`$/) print "DROP DATABASE IF EXISTS " name ";\n" $0
+      next
+    }
+    statement ~ /^CREATE (USER|ROLE) / && !/ IF NOT EXISTS / { sub(/USER|ROLE/, "& IF NOT EXISTS") }
+    database == "mysql" || statement ~ /^(CREATE USER|CREATE ROLE|GRANT) / || (!has_started && /^\/\*M?![0-9]+ SET .*;$/)
+    END {
+      for (name in tables)
+        if (name !~ /^(mysql|sys|(information|performance)_schema)$/) print tables[name], has_data[name] + 0, name | "cat >&3"
+    }'
 }
 
 list_databases() {

@@ -1,20 +1,7 @@
 #!/bin/bash
 # shellcheck disable=SC2016 # The dollar signs are for awk.
 # Verifies a MariaDB or MySQL dump, and writes it so that it only affects the target. See ManualStaging.
-
-# Runs an awk program on the dump. The body of a routine can contain any text, so it is no statement.
-read_dump() {
-  awk '
-    { head = substr($0, 1, 300); sub(/\r$/, "", head) }
-    head ~ /^DELIMITER / { in_routine = head != "DELIMITER ;" }
-    { statement = in_routine ? "" : head }
-    toupper(statement) ~ /^USE .*;$/ {
-      database = substr(statement, 5, length(statement) - 5)
-      gsub(/^`|`$/, "", database)
-      gsub(/``/, "`", database)
-    }
-    '"$1" < "${BACKUP:?}"
-}
+# It follows read-dump.sh.
 
 # A dump ends with a footer. Without comments, it ends by restoring the settings that it saved at its start.
 read_dump '

@@ -1,5 +1,6 @@
 #!/bin/sh
 # The functions that `PackagedServer.fromDumps` documents. Dumps are loaded into the default cluster.
+# shellcheck disable=SC2016 # The dollar signs are for awk.
 
 list_absent() {
   for config in /etc/postgresql/*/*/postgresql.conf; do
@@ -10,12 +11,12 @@ list_absent() {
   done
 }
 
-as_postgres() {
+run_client() {
   runuser -u postgres -- "$@"
 }
 
 run_sql() {
-  as_postgres psql -XqAt -v ON_ERROR_STOP=1 "$@"
+  run_client psql -XqAt -v ON_ERROR_STOP=1 "$@"
 }
 
 print_sql() {
@@ -28,18 +29,24 @@ print_sql() {
   fi
 }
 
-# The dump of a cluster always fails to create the role postgres, so errors are not final. The restore test judges it.
-load_dump() {
-  outline=$(print_sql "$1" | grep -aE '^(CREATE (DATABASE|ROLE) |(ALTER .* OWNER|GRANT .*) TO [^ ]*;$)' || true)
-  printf '%s\n' "$outline" | sed -n 's/.* TO /CREATE ROLE /p' | sort -u | run_sql -v ON_ERROR_STOP=0
-  name=postgres
-  if ! printf '%s\n' "$outline" | grep -q '^CREATE'; then
-    name=$2
-    owner=$(printf '%s\n' "$outline" | sed -n 's/^ALTER TABLE .* OWNER TO "\{0,1\}\([^";]*\).*/\1/p' | head -n 1)
-    as_postgres dropdb --if-exists -- "$name"
-    as_postgres createdb --owner="${owner:-postgres}" -- "$name"
-  fi
-  print_sql "$1" | run_sql -v ON_ERROR_STOP=0 -d "$name" >/dev/null
+# Some of the roles always exist, so errors are not final.
+run_definitions() {
+  run_sql -v ON_ERROR_STOP=0
+}
+
+outline_dump() {
+  print_sql "$1" | NAME=$2 read_sql '
+    BEGIN { database = ENVIRON["NAME"] }
+    statement ~ /^CREATE (UNLOGGED )?TABLE / { tables[database]++ }
+    /^(COPY|INSERT INTO) / { has_data[database] = 1 }
+    statement !~ /;$/ || statement ~ /^CREATE DATABASE (postgres|template1) / { next }
+    /^(ALTER .* OWNER|GRANT .*) TO [^ ]*;$/ && !is_named[$NF]++ { print "CREATE ROLE " $NF }
+    /^CREATE DATABASE .* WITH / {
+      print "DROP DATABASE IF EXISTS " substr($0, 17, index($0, " WITH ") - 17) ";"
+      sub(/ TABLESPACE = [^ ;]+/, "")
+    }
+    /^((CREATE|ALTER) (ROLE|DATABASE)|(GRANT|REVOKE) [A-Z, ]+ ON (DATABASE|PARAMETER)) / || (/^GRANT / && !/ ON /)
+    END { for (name in tables) if (name != "template1") print tables[name], has_data[name] + 0, name | "cat >&3" }'
 }
 
 list_databases() {

@@ -53,6 +53,6 @@ export function findRoot(restored: RestoredRoot): RestoredRoot {
   return {
     folder: `${folder}/${prefix}`,
     paths: new Map([...paths].flatMap(([path, listed]) => inside(path).map((own) => [own, listed] as const))),
-    dumps: dumps.flatMap(({ path, format }) => inside(path).map((own) => ({ path: own, format }))),
+    dumps: dumps.flatMap((dump) => inside(dump.path).map((path) => ({ ...dump, path }))),
   };
 }

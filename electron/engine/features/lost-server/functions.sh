@@ -12,6 +12,17 @@ unpack() {
   esac <"$1"
 }
 
+# Creates what a rebuild takes from a snapshot, and lists the databases of the dump. Arguments: FILE NAME
+prepare_for_dump() {
+  outline_dump "$@" | {
+    run_definitions
+    status=$?
+    # The list comes at the end of the dump, so an error must not stop its reader.
+    cat
+    return $status
+  } >/dev/null
+} 3>&1
+
 # Prints the settings files that have a password and one of the names on the input, latest first. Any user
 # can write to a home folder, so those come last.
 list_settings_with() {

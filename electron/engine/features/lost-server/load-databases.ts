@@ -9,11 +9,11 @@ import type { KnownAccount } from '../../databases/server-engine.ts';
 import { guessAccounts } from './guess-accounts.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
-
-export interface EmptyServer {
-  engine: EngineWithServer;
-  functions: string;
-}
+import { DAY_MS } from '../../../contract/wording.ts';
+import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { type CopyInWork, type EmptyServer, restoreDatabase } from './restore-database.ts';
+import { type DumpedDatabase, parseDumpedDatabases, selectDumps } from './select-dumps.ts';
 
 interface FoundAccount extends KnownAccount {
   file: string;
@@ -36,12 +36,15 @@ export async function initialiseDatabases(host: CopyHost): Promise<EmptyServer[]
 }
 
 /** Returns the latest dump of each series, oldest first. */
-function selectDumps({ dumps, paths }: RestoredRoot, engine: EngineWithServer): string[] {
+function listDumps({ dumps, paths }: RestoredRoot, engine: EngineWithServer): RestoredRoot['dumps'] {
   const timeOf = (path: string): number => paths.get(path)?.mtimeMs ?? 0;
-  const own = dumps.flatMap(({ path, format }) => (Object.hasOwn(engine.staging.formats, format) ? path : []));
-  const sorted = own.toSorted((a, b) => timeOf(a) - timeOf(b));
-  const latest = new Map(sorted.map((path) => [seriesPattern(path), path]));
-  return sorted.filter((path) => latest.get(seriesPattern(path)) === path);
+  const own = dumps.filter(({ format }) => Object.hasOwn(engine.staging.formats, format));
+  // A copy has a later file time than its dump. A stated time has no zone, so the file time decides within a day.
+  const dateOf = ({ path, madeMs = Infinity }: RestoredRoot['dumps'][number]): number =>
+    madeMs + DAY_MS < timeOf(path) ? madeMs : timeOf(path);
+  const sorted = own.toSorted((a, b) => dateOf(a) - dateOf(b));
+  const latest = new Map(sorted.map((dump) => [seriesPattern(dump.path), dump]));
+  return sorted.filter((dump) => latest.get(seriesPattern(dump.path)) === dump);
 }
 
 const databaseNamedLike = (path: string): string => posix.basename(path).replace(/(?:[-_]\d{4}|\.).*/u, '');
@@ -101,13 +104,38 @@ async function createAccounts(
   return texts.map((text) => gap('keys', 'warn', `The backup lacks ${text}`));
 }
 
-export async function loadDatabases(host: CopyHost, server: EmptyServer, root: RestoredRoot): Promise<SnapshotGap[]> {
+export async function loadDatabases(copy: CopyInWork, server: EmptyServer, root: RestoredRoot): Promise<SnapshotGap[]> {
+  const { host } = copy;
   const { engine, functions } = server;
   const lost = (text: string): SnapshotGap => gap('backups', 'fail', text, `dumps:${engine.id}`);
   const gaps: SnapshotGap[] = [];
-  for (const path of selectDumps(root, engine)) {
-    const { status } = await host.ask(call('load_dump', functions), [`/${path}`, databaseNamedLike(path)]);
-    if (status !== 0) gaps.push(lost(`The dump /${path} did not load into the server's own ${engine.family}.`));
+  const dumped: DumpedDatabase[] = [];
+  for (const { path, part } of listDumps(root, engine)) {
+    const { status, stdout } = await host.ask(call('prepare_for_dump', functions), [
+      `/${path}`,
+      databaseNamedLike(path),
+    ]);
+    if (status !== 0)
+      gaps.push(gap('keys', 'warn', `The accounts in the dump /${path} did not load. Check them after the rebuild.`));
+    const found = parseDumpedDatabases(stdout, part);
+    if (found.length === 0 && !hasSystemDumpName(path))
+      gaps.push(
+        gap(
+          'backups',
+          'warn',
+          `No table could be read from the dump /${path}. If it has data, restore it after the rebuild.`,
+        ),
+      );
+    dumped.push(...found);
+  }
+  for (const { fuller, ...database } of selectDumps(dumped)) {
+    const subject = `The latest dump of the ${engine.family} database ${database.name}, /${database.part},`;
+    if (fuller !== undefined)
+      gaps.push(gap('backups', 'warn', `${subject} has fewer tables than /${fuller}. Check that it is complete.`));
+    await restoreDatabase(copy, server, database).catch((thrown: unknown) => {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      gaps.push(lost(`${subject} did not load. ${thrown.message}`));
+    });
   }
   const databases = (await host.ask(call('list_databases', functions))).stdout.match(/.+/gu) ?? [];
   if (databases.length > 0) return [...gaps, ...(await createAccounts(host, server, databases))];

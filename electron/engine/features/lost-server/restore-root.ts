@@ -16,13 +16,14 @@ import { FileTransfer } from '../../backups/transfer/file-transfer.ts';
 import { planLocalFolder } from '../../backups/transfer/local-folder.ts';
 import { passOverExtracted } from '../../backups/transfer/pass-over-tree.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
+import type { BackupSpec } from '../../backups/core/spec.ts';
 import { buildSpec } from '../../backups/recognise/build-spec.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { type BackupRestoreRequest, levelOfCopy } from '../../backups/restore/staged.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
-import { stageBackup, judgeStaging } from '../../backups/restore/stage-backup.ts';
+import { type Staging, stageBackup, judgeStaging } from '../../backups/restore/stage-backup.ts';
 import { explainNothingStaged } from '../../backups/restore/conclude-restore.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
@@ -32,7 +33,8 @@ export interface RestoredRoot {
   /** Where the backup's top folder is in the host. */
   folder: string;
   paths: ReadonlyMap<string, ListedPath>;
-  dumps: { path: string; format: BackupEngine }[];
+  /** `part` is the path in the backup, even if the root is in a folder of it. */
+  dumps: { path: string; part: string; format: BackupEngine; madeMs?: number | undefined }[];
 }
 
 export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'passphrase' | 'signal' | 'onProgress'> {
@@ -92,12 +94,26 @@ function notRestored({ outcome, summary }: { outcome: string; summary: string })
   });
 }
 
-async function sendFiles(host: CopyHost, request: RootRequest, context: BackupContext): Promise<RestoredRoot> {
-  const { backup, copy } = request;
-  const spec = await buildSpec(request, copy, context).catch((thrown: unknown) =>
-    verdictFromError(thrown, context.signal),
-  );
-  if ('outcome' in spec) throw notRestored(spec);
+/** @throws EngineError if nothing is staged */
+export async function stagePart(
+  { backup, copy }: RootRequest,
+  spec: BackupSpec,
+  order: BackupRestoreRequest,
+  context: BackupContext,
+): Promise<Staging> {
+  const level = levelOfCopy(backup, copy, spec.engine);
+  const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
+  context.signal.throwIfAborted();
+  if (staging.staged.length === 0) throw notRestored(explainNothingStaged(judgeStaging(staging), order));
+  return staging;
+}
+
+async function sendFiles(
+  host: CopyHost,
+  request: RootRequest,
+  spec: BackupSpec,
+  context: BackupContext,
+): Promise<RestoredRoot> {
   const root: RestoredRoot = { folder: FOLDER, paths: new Map(), dumps: [] };
   if (FORMATS[spec.engine].content !== FILES) return root;
   const order: BackupRestoreRequest = {
@@ -107,24 +123,26 @@ async function sendFiles(host: CopyHost, request: RootRequest, context: BackupCo
     takesOwners: () => false,
     destination: destinationOf(host, (paths) => (root.paths = paths)),
   };
-  const level = levelOfCopy(backup, copy, spec.engine);
-  const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
-  context.signal.throwIfAborted();
-  if (staging.staged.length === 0) throw notRestored(explainNothingStaged(judgeStaging(staging), order));
+  const staging = await stagePart(request, spec, order, context);
   const dumps = staging.nodes.flatMap(({ part, node }) =>
-    node.state === 'opened' ? { path: part, format: node.engine } : [],
+    node.state === 'opened' ? { path: part, part, format: node.engine, madeMs: node.timing?.at } : [],
   );
   return { ...root, dumps };
 }
 
 /** @throws EngineError `bad` if the restore point is corrupt */
-export function restoreRoot(
+export const restoreRoot = (folder: DataFolder, host: CopyHost, request: RootRequest): Promise<RestoredRoot> =>
+  restoreToSandbox(folder, request, null, (spec, context) => sendFiles(host, request, spec, context));
+
+/** Opens the restore point, and journals the work as a restore. */
+export function restoreToSandbox<Result>(
   { proofs, journal }: DataFolder,
-  host: CopyHost,
   request: RootRequest,
-): Promise<RestoredRoot> {
+  only: string | null,
+  work: (spec: BackupSpec, context: BackupContext) => Promise<Result>,
+): Promise<Result> {
   const { backup, copy, by } = request;
-  const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: 'sandbox', only: null, copy: copy.name };
+  const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: 'sandbox', only, copy: copy.name };
   const record = (type: 'restore.started' | 'restore.ended', data: Record<string, string>): void => {
     journal.append({ type, run: null, actor: 'engine', data: { ...about, ...data } });
   };
@@ -132,11 +150,16 @@ export function restoreRoot(
     const { report } = trackProgress(context.clock, request.onProgress);
     record('restore.started', { at: backup.pattern, by });
     try {
-      const root = await removeAfter(createTemporaryFolder(context.scratchDir), (scratchDir) =>
-        sendFiles(host, request, { ...context, scratchDir, hidesData: true, progress: report }),
-      );
+      const result = await removeAfter(createTemporaryFolder(context.scratchDir), async (scratchDir) => {
+        const own = { ...context, scratchDir, hidesData: true, progress: report };
+        const spec = await buildSpec(request, copy, own).catch((thrown: unknown) =>
+          verdictFromError(thrown, own.signal),
+        );
+        if ('outcome' in spec) throw notRestored(spec);
+        return work(spec, own);
+      });
       record('restore.ended', { outcome: 'pass', written: 'all' });
-      return root;
+      return result;
     } catch (thrown) {
       record('restore.ended', { outcome: 'unknown', error: toEnvelope(thrown).code });
       throw thrown instanceof ReceiverFailed ? new EngineError('refused', thrown.message) : thrown;

@@ -42,7 +42,8 @@ async function findAbsentMounts(host: CopyHost, { paths }: RestoredRoot): Promis
   );
 }
 
-async function boot(host: CopyHost, root: RestoredRoot, { copy, onStage }: CopyRequest): Promise<ServerCopy> {
+async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, request: CopyRequest): Promise<ServerCopy> {
+  const { copy, onStage } = request;
   const read = (...paths: string[]): Promise<string> => host.read(...paths.map((path) => root.folder + path));
   const matching = (pattern: RegExp): string[] => [...root.paths.keys()].filter((path) => pattern.test(path));
   const network = parseOldNetwork({
@@ -60,7 +61,7 @@ async function boot(host: CopyHost, root: RestoredRoot, { copy, onStage }: CopyR
   const emptyServers = await initialiseDatabases(host);
   await host.run(BOOT_BACKUP);
   const gaps = await findAbsentMounts(host, root);
-  for (const server of emptyServers) gaps.push(...(await loadDatabases(host, server, root)));
+  for (const server of emptyServers) gaps.push(...(await loadDatabases({ folder, host, request }, server, root)));
   await host.run(call('start_again'));
   gaps.push(...(await startContainers(host, root, daemon['data-root'], containers)));
   const failed = [...new Set(await host.run(call('list_failed')))].filter((name) => !isOwnUnit(name));
@@ -84,7 +85,7 @@ export async function startServerCopy(folder: DataFolder, request: CopyRequest):
   signal?.addEventListener('abort', cancel);
   try {
     const root = findRoot(await restoreRoot(folder, host, request));
-    return { ...(await boot(host, root, request)), stop };
+    return { ...(await boot(folder, host, root, request)), stop };
   } catch (thrown) {
     await stop();
     signal?.throwIfAborted();

@@ -9,7 +9,9 @@ const ROOT = ['etc/passwd', 'etc/shadow', 'var/lib/dpkg/status', 'usr/lib/system
 function rootAmong(names: readonly string[]) {
   const listing = new FileListing();
   for (const name of names) listing.add({ name, type: 'file', target: '', size: 2000, stored: 2000, mtimeMs: 0 }, 0);
-  const dumps = names.filter((path) => path.endsWith('.sql')).map((path) => ({ path, format: 'mysqldump' as const }));
+  const dumps = names
+    .filter((path) => path.endsWith('.sql'))
+    .map((path) => ({ path, part: path, format: 'mysqldump' as const }));
   return findRoot({ folder: '/staged', paths: listing.paths, dumps });
 }
 
