@@ -80,7 +80,16 @@ export const Workload = z.object({
   /** Those of a pod's init containers and sidecars, or of a service's hooks and image volumes. */
   other_images: many(ImageUse.extend({ container: Text })).optional(),
   user: Text,
-  ports: many(z.object({ address: Text, port: Count, protocol: z.enum(['tcp', 'udp']), inner_port: Count })),
+  /** `is_default_address` is set if the address comes from the container engine, and not from the config. */
+  ports: many(
+    z.object({
+      address: Text,
+      is_default_address: z.literal(true).optional(),
+      port: Count,
+      protocol: z.enum(['tcp', 'udp']),
+      inner_port: Count,
+    }),
+  ),
   /** In a cluster, the source of a `volume` is a claim. That of a `bind` is a host path, or the file of an object. */
   mounts: many(
     z.object({ kind: z.enum(['volume', 'bind', 'tmpfs']), source: Text, target: Text, is_read_only: z.boolean() }),
@@ -151,6 +160,8 @@ export const DataItem = z.object({
   size: Count.nullable(),
   /** The id of the database server whose files these are. Dumps of its databases then cover them. */
   files_of: Text.nullable(),
+  /** For a database of a lost server, the dump in its backup that was measured. */
+  loaded_from: Text.optional(),
   /** Set for a database that is a file. `holder` is the id of its volume or folder, and `path` is relative to that. */
   file: z.object({ engine: DatabaseId, holder: Text, path: Text }).optional(),
   /** The item stands for everything on its server, whose databases have no names or could not be listed. */

@@ -99,6 +99,12 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
   const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MAX_ADDRESSES).map(probe));
+  // Stopping the containers has always been enough for a config that publishes a port, so SSH does not block that.
+  const isHiddenByEngine =
+    published.length === 0 &&
+    snapshot.workloads.some((workload) => workload.ports.some((port) => port.is_default_address));
+  if (isHiddenByEngine && probed.some(({ open }) => open.length > 0))
+    return unknownState('its server is up, and its ports are private', 'Check there that its containers are stopped.');
   for (const { host, open } of probed)
     if (open.length > 0)
       return {

@@ -16,6 +16,7 @@ import { optionalJobs } from '../../../electron/engine/features/system-plan/plan
 import { withOverrideFiles } from '../../../electron/engine/platforms/compose/rebuild/override-files.ts';
 import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
 import type { ContextOf, TaskContext } from '../../../electron/engine/rebuild/task.ts';
+import { listPaused } from '../../../electron/engine/platforms/server/rebuild/releases.ts';
 import { runTask } from '../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, sampleFile, storeSnapshot } from '../../support/snapshots.ts';
@@ -122,19 +123,22 @@ it('only stops for an old site that answers, and does not call one down that it 
     host: '127.0.0.1',
     port: String(typeof address === 'object' && address?.port),
   };
-  const check = async (place: object = {}, host = old.host) => {
+  const check = async (place: object = {}, host = old.host, workloads: typeof shop.workloads = []) => {
     const system = { system: 'shop', places: { server: { ssh: old.destination, ...place } } };
     const hosts = { old: { ...old, host }, now: { ...old, host: 'new' } };
     const lines: string[] = [];
     const print = (line: string): void => void lines.push(line);
     const { problem } = await runTask(
       'old-site',
-      contextOf({ ...shop, host: null, workloads: [] }, { system, hosts, print }),
+      contextOf({ ...shop, host: null, workloads }, { system, hosts, print }),
     );
-    expect(problem !== undefined).toBe(server.listening);
+    expect(problem !== undefined).toBe(server.listening && workloads.length === 0);
     return problem ?? lines.join(' ');
   };
   expect(await check({ via: 'gate' })).toContain('still answers');
+  const port = { address: '127.0.0.1', is_default_address: true, port: 81, protocol: 'tcp', inner_port: 81 } as const;
+  const hidden = shop.workloads.map((workload) => ({ ...workload, ports: [port] }));
+  expect(await check({}, old.host, hidden)).toContain('unknown, because its server is up');
   await once(server.close(), 'close');
   expect(await check()).toContain('does not answer');
   // The resolver rejects an empty label without a query.
@@ -292,4 +296,35 @@ describe('the hand-over', () => {
     execFileSync('sh', ['-c', `${dockerStandIn}; ${paused[0]?.release}`]);
     expect(readFileSync(join(folder, 'seen'), 'utf8')).toBe(merged('rotated'));
   });
+});
+
+it("holds a server's at jobs until their release, but not anacron with the package's own table", async () => {
+  const runtime: typeof shop.runtime = {
+    kind: 'server',
+    release: 'debian 13 amd64',
+    version: '257',
+    units: [],
+    firewalls: [],
+    cron_files: [],
+    accounts: [],
+    groups: [],
+    packages: ['at', 'anacron'].map((name) => ({ name, version: '1' })),
+    programs: [],
+    jobs: [],
+    network_mounts: [],
+  };
+  const inputs: string[] = [];
+  const context = contextOf(
+    { ...shop, runtime },
+    {
+      settings: { server: 'all', on: 'server' },
+      async run(input) {
+        if (input !== undefined && 'bytes' in input) inputs.push(Buffer.from(input.bytes).toString());
+        return { ok: true, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: '' };
+      },
+    },
+  );
+  await runTask('systemd-pause', context);
+  expect(inputs).toEqual(['atd.service\0']);
+  expect(listPaused(context).map(({ name }) => name)).toContain('at-jobs');
 });

@@ -103,14 +103,13 @@ export function runningService(files: ProjectFiles, declared: Service, container
   const isId = /^(?:sha256:)?[0-9a-f]{64}$/u.test(Config.Image);
   const ports = Object.entries(HostConfig.PortBindings).flatMap(([inner, bindings]) => {
     const [target = '', protocol = ''] = inner.split('/');
-    return bindings.flatMap(({ HostIp, HostPort }) =>
-      expandPort({
-        address: boundAddress(container, inner, { HostIp, HostPort }),
-        published: HostPort,
-        target,
-        protocol,
-      }),
-    );
+    return bindings.flatMap((binding) => {
+      const address = boundAddress(container, inner, binding);
+      const expanded = expandPort({ address, published: binding.HostPort, target, protocol });
+      return address === binding.HostIp
+        ? expanded
+        : expanded.map((port) => ({ ...port, is_default_address: true as const }));
+    });
   });
   const mounts = (Mounts ?? []).flatMap(({ Type, Name, Source, Destination, RW }): ServiceMount[] => {
     const common = { target: normalise(Destination), is_read_only: !RW };
