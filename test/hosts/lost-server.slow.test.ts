@@ -30,6 +30,10 @@ runuser -u postgres -- psql -c "CREATE USER clerk PASSWORD '${PASSWORD}'" -c 'CR
 runuser -u postgres -- pg_dump -Fc club >/var/backups/before-upgrade.dump; touch -d '1 hour ago' /var/backups/*.dump
 runuser -u postgres -- psql club -c "UPDATE members SET name = 'Lund'"
 runuser -u postgres -- psql club -c 'CREATE USER mara; CREATE USER auditor; GRANT SELECT ON members TO mara, auditor'
+runuser -u postgres -- createdb fees; runuser -u postgres -- psql fees -c 'CREATE TABLE paid AS SELECT 10 AS sum'
+runuser -u postgres -- pg_dump -Fc fees >/var/backups/audit.dump; touch -d '1 hour ago' /var/backups/audit.dump
+runuser -u postgres -- psql fees -c 'UPDATE paid SET sum = 25; GRANT SELECT ON paid TO mara'
+runuser -u postgres -- pg_dump fees >/var/backups/fees.sql
 echo '/dev/sdb1 /srv/photos ext4 defaults 0 2' >>/etc/fstab
 BORG_PASSPHRASE=${REPOSITORY.passphrase} borg init --encryption repokey-blake2 ${REPOSITORY.path}; borgmatic create`;
 
@@ -48,6 +52,7 @@ it('names what the backup lacks, and lets a user log in to her data', { timeout:
   expect(filesWith(laptop.data, PASSWORD)).toEqual([]);
 
   const { address } = await recover();
-  const work = "cat minutes.txt; psql club -Atc 'TABLE members'; . /etc/club.env; psql -Atc 'SELECT name FROM members'";
-  expect(await runProgram(['ssh', '-F', lab.sshConfig, `mara@${address}`, work])).toBe('Minutes\n1|Lund\nLund\n');
+  const work =
+    "cat minutes.txt; psql fees -Atc 'TABLE paid'; psql club -Atc 'TABLE members'; . /etc/club.env; psql -Atc 'SELECT name FROM members'";
+  expect(await runProgram(['ssh', '-F', lab.sshConfig, `mara@${address}`, work])).toBe('Minutes\n25\n1|Lund\nLund\n');
 });

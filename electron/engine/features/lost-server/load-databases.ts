@@ -8,6 +8,7 @@ import { seriesPattern } from '../../backups/names/series.ts';
 import type { KnownAccount } from '../../databases/server-engine.ts';
 import { guessAccounts } from './guess-accounts.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import type { ServerCopy } from '../../snapshots/sources/source-request.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
@@ -104,7 +105,11 @@ async function createAccounts(
   return texts.map((text) => gap('keys', 'warn', `The backup lacks ${text}`));
 }
 
-export async function loadDatabases(copy: CopyInWork, server: EmptyServer, root: RestoredRoot): Promise<SnapshotGap[]> {
+export async function loadDatabases(
+  copy: CopyInWork,
+  server: EmptyServer,
+  root: RestoredRoot,
+): Promise<Pick<ServerCopy, 'gaps' | 'loaded'>> {
   const { host } = copy;
   const { engine, functions } = server;
   const lost = (text: string): SnapshotGap => gap('backups', 'fail', text, `dumps:${engine.id}`);
@@ -128,7 +133,8 @@ export async function loadDatabases(copy: CopyInWork, server: EmptyServer, root:
       );
     dumped.push(...found);
   }
-  for (const { fuller, ...database } of selectDumps(dumped)) {
+  const selected = selectDumps(dumped);
+  for (const { fuller, ...database } of selected) {
     const subject = `The latest dump of the ${engine.family} database ${database.name}, /${database.part},`;
     if (fuller !== undefined)
       gaps.push(gap('backups', 'warn', `${subject} has fewer tables than /${fuller}. Check that it is complete.`));
@@ -138,9 +144,10 @@ export async function loadDatabases(copy: CopyInWork, server: EmptyServer, root:
     });
   }
   const databases = (await host.ask(call('list_databases', functions))).stdout.match(/.+/gu) ?? [];
-  if (databases.length > 0) return [...gaps, ...(await createAccounts(host, server, databases))];
-  return [
-    ...gaps,
-    lost(`The backup has neither the data directory of ${engine.family} nor a usable dump, so it comes back empty.`),
-  ];
+  if (databases.length > 0) gaps.push(...(await createAccounts(host, server, databases)));
+  else
+    gaps.push(
+      lost(`The backup has neither the data directory of ${engine.family} nor a usable dump, so it comes back empty.`),
+    );
+  return { gaps, loaded: selected.map(({ name, part }) => ({ engine: engine.id, name, part })) };
 }

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { listAbsentMounts } from '../../backups/parts/absent-mounts.ts';
 import { call } from './call.ts';
-import type { ServerCopy } from '../../snapshots/sources/source-request.ts';
+import type { LoadedDatabase, ServerCopy } from '../../snapshots/sources/source-request.ts';
 import { type RootRequest, type RestoredRoot, restoreRoot } from './restore-root.ts';
 import { CopyHost } from './copy-host.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
@@ -61,7 +61,12 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
   const emptyServers = await initialiseDatabases(host);
   await host.run(BOOT_BACKUP);
   const gaps = await findAbsentMounts(host, root);
-  for (const server of emptyServers) gaps.push(...(await loadDatabases({ folder, host, request }, server, root)));
+  const loaded: LoadedDatabase[] = [];
+  for (const server of emptyServers) {
+    const result = await loadDatabases({ folder, host, request }, server, root);
+    gaps.push(...result.gaps);
+    loaded.push(...result.loaded);
+  }
   await host.run(call('start_again'));
   gaps.push(...(await startContainers(host, root, daemon['data-root'], containers)));
   const failed = [...new Set(await host.run(call('list_failed')))].filter((name) => !isOwnUnit(name));
@@ -71,6 +76,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
     shell: { address: lostAddressOf(network.name), start: () => host.startShell() },
     madeAt: Date.parse(copy.made_at),
     idleUnits: [...failed, ...enabled.filter((name) => name.endsWith('.timer'))],
+    loaded,
     gaps,
   };
 }

@@ -70,7 +70,7 @@ export function offerBackups(
       const { backup } = tested.proof;
       const found =
         item.kind === 'database'
-          ? [...inDumps(item, production, tested), ...inHolders(item, production, tested)]
+          ? [...preferLoaded(item, inDumps(item, production, tested)), ...inHolders(item, production, tested)]
           : inFiles(item, tested);
       found.push(...inVelero(item, production.deployment, tested));
       return found.map(({ isMatch, isShared, ...one }) => {
@@ -219,6 +219,12 @@ function rankOfDump(part: string, { folders }: TestedBackup): number {
       return tree.files.some(({ name }) => name === wanted);
     });
   return has('global/pg_control') && !has('backup_label') ? -2 : 0;
+}
+
+/** A lost server is compared with the dump that its copy has loaded, so no other dump of that backup is proposed. */
+function preferLoaded({ loaded_from: loaded }: DataItem, dumps: Found[]): Found[] {
+  if (!dumps.some(({ part, isMatch }) => isMatch && part === loaded)) return dumps;
+  return dumps.map((dump) => (dump.part === loaded ? dump : { ...dump, isMatch: false }));
 }
 
 function inDumps(item: DataItem, production: Production, tested: TestedBackup): Found[] {

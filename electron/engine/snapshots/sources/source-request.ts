@@ -1,10 +1,18 @@
 /** Turns the `snapshot` settings of a system file into a login. */
 import { EngineError } from '../../../contract/errors.ts';
+import type { DatabaseId } from '../../../contract/databases.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
 import type { Deployment, SnapshotFile, SnapshotGap } from '../../../contract/snapshot.ts';
 
 export type OtherSystem = Deployment & { files: readonly Pick<SnapshotFile, 'path' | 'kind'>[] };
+
+/** `part` is the dump's path in the backup. */
+export interface LoadedDatabase {
+  engine: DatabaseId;
+  name: string;
+  part: string;
+}
 
 /** A backup of a server's root that runs in a sandbox. */
 export interface ServerCopy {
@@ -12,6 +20,7 @@ export interface ServerCopy {
   madeAt: number;
   /** Production started these units, but the copy does not run them. */
   idleUnits: readonly string[];
+  loaded: readonly LoadedDatabase[];
   /** What the backup is known to lack. */
   gaps: readonly SnapshotGap[];
 }

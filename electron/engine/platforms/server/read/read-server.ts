@@ -73,6 +73,13 @@ function directoryOf({ server, data }: DatabaseReading): DataItem[] {
   ];
 }
 
+function withDumps({ server, data }: DatabaseReading, loaded: ServerCopy['loaded']): DataItem[] {
+  return data.map((item) => {
+    const dump = loaded.find(({ engine, name }) => engine === engineOfServer(server).id && name === item.name);
+    return dump === undefined ? item : { ...item, loaded_from: dump.part };
+  });
+}
+
 function toWorkload(service: Service): Workload {
   const { name, role, user, isActive, endpoints } = service;
   return {
@@ -95,7 +102,7 @@ const distinct = (files: readonly ConfigFile[]): ConfigFile[] => [
 
 /** The small folders are still undecided; see `withBackedUp`. */
 export async function readWholeServer(host: ProductionHost, request: ServerRequest): Promise<Reading> {
-  const { settings, copy = { idleUnits: [], gaps: [] } } = request;
+  const { settings, copy = { idleUnits: [], loaded: [], gaps: [] } } = request;
   const { exclude = {} } = settings;
   const [release, listed] = await Promise.all([host.ask('release'), listUnits(host)]);
   if (release.status !== 0 || listed === null)
@@ -168,7 +175,11 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
       workloads: [...services.map(toWorkload), ...ofJobs.deployment.workloads.map((job) => ({ ...job, image: null }))],
       images: imagesOfLayers(disks.layers, facts?.platform ?? ''),
       certificates: tls.certificates,
-      data: [...databases.flatMap(({ data }) => data), ...databases.flatMap(directoryOf), ...folders],
+      data: [
+        ...databases.flatMap((database) => withDumps(database, copy.loaded)),
+        ...databases.flatMap(directoryOf),
+        ...folders,
+      ],
       database_servers: servers,
       gaps: sortGaps(gaps.filter(({ exclusion = '' }) => !Object.hasOwn(exclude, exclusion))),
       links: {
