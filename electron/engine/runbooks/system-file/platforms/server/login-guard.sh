@@ -12,7 +12,7 @@ copy_own_login() {
   [ -s "$login/keys" ] || policy_files authorizedkeysfile >"$login/keys"
   policy_files trustedusercakeys >"$login/authorities"
   list_principals >"$login/principals"
-  printf '%s\n' "$policy" >"$login/own-policy"
+  (umask 077 && printf '%s\n' "$policy" >"$login/own-policy")
 }
 
 # An AuthorizedKeysCommand may stop listing the operator's key once it reads production's files.
@@ -58,7 +58,7 @@ print_fallback() {
 
 # sshd reads the files in alphabetical order. Arguments: FILE FUNCTION
 write_for_operator() {
-  printf '%s\n' "Match User $account" "$($2)" 'Match all' >"$login/$1"
+  (umask 077 && printf '%s\n' "Match User $account" "$($2)" 'Match all' >"$login/$1")
 }
 
 keep_login() {

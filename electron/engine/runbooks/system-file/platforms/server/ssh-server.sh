@@ -39,7 +39,7 @@ read_policy() {
   [ ! -s $login/connection ] || read -r client _ server _ <$login/connection
   home=$(getent passwd "$account" | cut -d: -f6)
   mkdir -p /run/sshd
-  sed "\\|^Include $login/|d" /etc/ssh/sshd_config >$login/sshd_config
+  (umask 077 && sed "\\|^Include $login/|d" /etc/ssh/sshd_config >$login/sshd_config)
   policy=$(sshd -T -f $login/sshd_config -C "user=$account,host=$client,addr=$client,laddr=$server,lport=$port")
 }
 
