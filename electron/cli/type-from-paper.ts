@@ -92,7 +92,7 @@ export async function correctEntries(
       ? 'Type y to correct the entry'
       : `To correct an entry, type its number (1 to ${entries.length})`;
   const answer = (await requireAnswer(new Questions(io).line(`${which}, or press Enter to cancel: `))).trim();
-  if (answer === '' || /^n/iu.test(answer)) return null;
+  if (answer === '' || /^no?$/iu.test(answer)) return null;
   const chosen = entries.length === 1 ? entries[0] : entries[Number(answer) - 1];
   if (chosen === undefined) return correctEntries(io, format, entries);
   const text = await correctText(io, format, chosen.text);

@@ -62,6 +62,7 @@ it(
     await second.at('Save this output', '');
     await second.at('Enter to go back', '');
     await second.at('Select an action', 'r');
+    await second.at('Is Shop working again?', 'yse');
     await second.at('Is Shop working again?', 'yes');
     await second.at('How did you verify this?', 'I placed an order');
     await second.at('ALTER ROLE "reporting" LOGIN');

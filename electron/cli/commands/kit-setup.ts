@@ -107,12 +107,12 @@ async function confirmSigner(
       : 'Compare them with “Kit fingerprint” on a share sheet, or get the words from the signer, not from the USB drive.',
   );
   const answer = await questions
-    .line('Do the words match? If so, this key will be trusted from now on (yes/no): ')
+    .oneOf('Do the words match? If so, this key will be trusted from now on (yes/no): ', ['yes', 'no', ''])
     .catch((thrown: unknown) => {
       if (thrown instanceof QuestionCancelled) return 'no';
       throw thrown;
     });
-  if (!/^y(?:es)?$/iu.test(answer.trim()))
+  if (answer !== 'yes')
     throw new EngineError('refused', 'The key is not trusted. Nothing was imported.', {
       hint: 'Ask the signer for the fingerprint words or for a new USB drive.',
     });

@@ -21,6 +21,7 @@ import { impliedRepeats, optionalRepeats, proposedRepeats } from '../../contract
 import { normaliseValue } from '../../engine/recovery/run/manager/change-in-run.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { appendParam } from '../option-values.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 
 interface Options {
   answers?: string;
@@ -201,8 +202,8 @@ async function chooseRunbookVersion(
     );
     return 'old';
   }
-  const said = await new Questions(session.io).line('Use the new version for steps that have not run? [y/N] ');
-  return /^y(?:es)?$/iu.test(said.trim()) ? 'new' : 'old';
+  const questions = new Questions(session.io);
+  return (await askYesOrNo({ questions }, 'Use the new version for steps that have not run?')) ? 'new' : 'old';
 }
 
 function describeEdit(id: string, edited: NonNullable<RunView['edited']>): string[] {

@@ -18,6 +18,7 @@ import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import { currentAuthor, importDraft } from '../../engine/features/editing/runbooks.ts';
 import { planImport } from '../../engine/features/system-plan/plan-import.ts';
 import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')
@@ -78,8 +79,7 @@ export function runbookReviewCommand(): CliCommand {
           const reviewed = markReviewed(text, step.id);
           questions.print(`\n${reviewed.section}`);
           await questions.discardTypedLines();
-          if (!/^\s*y(?:es)?\s*$/iu.test(await questions.line(`Accept step ${index + 1} of ${steps.length}? [y/N] `)))
-            continue;
+          if (!(await askYesOrNo({ questions }, `Accept step ${index + 1} of ${steps.length}?`))) continue;
           text = reviewed.text;
           digest = saveRunbook(runbook.path, text, digest);
           left.delete(step.id);

@@ -2,6 +2,7 @@
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { toOneLine } from '../printable.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 
 export class Dialog {
   readonly session: Session;
@@ -31,11 +32,9 @@ export class Dialog {
     return this.#questions.hidden(question, this.#signal);
   }
 
-  async agrees(question: string, proposed = true): Promise<boolean> {
-    for (;;) {
-      const answer = await this.ask(`${question} ${proposed ? '[Y/n]' : '[y/N]'} `);
-      if (/^(?:y|yes|n|no|)$/iu.test(answer)) return answer === '' ? proposed : /^y/iu.test(answer);
-    }
+  agrees(question: string, proposed = true): Promise<boolean> {
+    const at = { questions: this.#questions, signal: this.#signal };
+    return askYesOrNo(at, toOneLine(question), proposed ? 'yes' : 'no');
   }
 
   /**

@@ -121,10 +121,7 @@ function describeReview({ system, snapshot }: SystemOutlook): string[] {
 
 /** Enter is no answer here. It would either confirm something unread, or discard all earlier answers. */
 async function askExplicitly(questions: Questions, question: string): Promise<boolean> {
-  for (;;) {
-    const said = (await questions.line(`${question} (yes/no) `)).trim();
-    if (/^(?:y|yes|n|no)$/iu.test(said)) return /^y/iu.test(said);
-  }
+  return (await questions.oneOf(`${question} (yes/no) `, ['yes', 'no'])) === 'yes';
 }
 
 /** One answer starts all systems, and confirms their fences and reviews. */

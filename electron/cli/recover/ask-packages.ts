@@ -10,6 +10,7 @@ import {
 import { isRebuild } from '../../contract/step.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import type { StartDraft } from './start-draft.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 
 /**
  * Returns true if the operator has agreed, so that the check is outdated.
@@ -22,8 +23,7 @@ export async function askPackages(draft: StartDraft, check: IncidentCheck, decli
   );
   if (offer === null || isOpen !== true || declined.has(offer.title)) return false;
   draft.questions.say(`The recovery can install the missing packages. ${PACKAGE_SOURCE}`);
-  const answer = await draft.questions.line(`${offer.title}? [y/N] `);
-  if (!/^y(?:es)?$/iu.test(answer.trim())) {
+  if (!(await askYesOrNo({ questions: draft.questions }, `${offer.title}?`))) {
     declined.add(offer.title);
     return false;
   }

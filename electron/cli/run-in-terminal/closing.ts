@@ -13,15 +13,6 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from './questions.ts';
 import { askPassphrase, askYesOrNo } from './terminal-prompt.ts';
 
-const ANSWERS: Readonly<Record<string, HealthCheckAnswer>> = {
-  y: 'yes',
-  yes: 'yes',
-  p: 'partly',
-  partly: 'partly',
-  n: 'no',
-  no: 'no',
-};
-
 /** After a cutover, the return to normal comes first, so nothing more is asked. */
 export async function offerToClose(session: Session, folder: DataFolder, id: string, by: string): Promise<void> {
   if (folder.incidents.runs(id).some(({ rebuild }) => rebuild?.handover != null)) printHowToClose(session, id, by);
@@ -50,10 +41,10 @@ export async function askToClose(session: Session, folder: DataFolder, id: strin
   return false;
 }
 
-async function askWhetherWorking(questions: Questions, systems: string[]): Promise<HealthCheckAnswer | undefined> {
+function askWhetherWorking(questions: Questions, systems: string[]): Promise<HealthCheckAnswer | ''> {
   const subject = `${systems.length === 1 ? 'Is' : 'Are'} ${joinWithAnd(systems.map(systemName))}`;
-  const said = await questions.line(`\n${subject} working again? (yes/partly/no; Enter to leave the incident open): `);
-  return ANSWERS[said.trim().toLowerCase()];
+  const prompt = `\n${subject} working again? (yes/partly/no; Enter to leave the incident open): `;
+  return questions.oneOf(prompt, ['yes', 'partly', 'no', '']);
 }
 
 async function ask(questions: Questions, folder: DataFolder, id: string, by: string): Promise<boolean> {
@@ -66,7 +57,7 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
     const ofSite = await askWhetherWorking(questions, systems);
     for (const system of systems) {
       const said = ofSite === 'partly' && systems.length > 1 ? await askWhetherWorking(questions, [system]) : ofSite;
-      if (said === undefined) return false;
+      if (said === '') return false;
       answers.works[system] = said;
     }
   }

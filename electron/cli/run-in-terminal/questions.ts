@@ -53,6 +53,19 @@ export class Questions {
   }
 
   /**
+   * Asks until the answer is one of `words` or its first letter, in any case, so that a typo decides nothing.
+   * @param words An empty word allows Enter.
+   */
+  async oneOf<Word extends string>(prompt: string, words: readonly Word[], signal?: AbortSignal): Promise<Word> {
+    for (;;) {
+      const typed = (await this.line(prompt, signal)).trim().toLowerCase();
+      const answer = words.find((word) => word === typed || word[0] === typed);
+      if (answer !== undefined) return answer;
+      this.say(`Type ${words.filter((word) => word !== '').join(' or ')}.`);
+    }
+  }
+
+  /**
    * Discards type-ahead, so an Enter pressed while a program was running does not answer a prompt that the user has not
    * seen.
    */

@@ -75,8 +75,9 @@ export async function askYesOrNo(
   question: string,
   byDefault: 'yes' | 'no' = 'no',
 ): Promise<boolean> {
-  const answer = await questions.line(`${question} ${byDefault === 'yes' ? '[Y/n]' : '[y/N]'} `, signal);
-  return /^y/iu.test(answer.trim() || byDefault);
+  const prompt = `${question} ${byDefault === 'yes' ? '[Y/n]' : '[y/N]'} `;
+  const answer = await questions.oneOf(prompt, ['yes', 'no', ''], signal);
+  return (answer || byDefault) === 'yes';
 }
 
 /**
