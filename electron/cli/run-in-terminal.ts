@@ -87,12 +87,12 @@ export async function reportRun(
 async function offerToCloseIncident(
   session: Session,
   folder: DataFolder,
-  { mode, state, incident, operator, runbook }: RunView,
+  { mode, state, incident, operator, runbook, coverage }: RunView,
 ): Promise<void> {
   if (mode !== 'live' || incident === undefined || operator === null) return;
   const { total, closed } = folder.incidents.show(incident.id);
   if (closed !== null) return;
-  if (state === 'aborted')
+  if (state === 'aborted' || (state === 'succeeded' && coverage?.lacks_server === true))
     printCommand(session, 'The incident remains open. To start another attempt, run:', ['recover', runbook.id]);
   if (state === 'succeeded' && total.recovered === total.of)
     await offerToClose(session, folder, incident.id, operator.name);

@@ -15,6 +15,8 @@ import {
   recoveryTimeOf,
   describeLinkCondition,
   forecastOf,
+  hasUnrestored,
+  NOT_RESTORED,
 } from '../contract/recovery-time.ts';
 import { describeTransfer } from '../contract/transfer-forecast.ts';
 import { statementLines } from '../contract/run/confirm-statement.ts';
@@ -95,6 +97,7 @@ const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
   partial: MARK.overridden,
   simulated: MARK.skipped,
   'not-run': MARK.not_executed,
+  'not-restored': MARK.failed,
   'not-needed': MARK.skipped,
 };
 
@@ -161,8 +164,9 @@ export function printResult(terminal: Terminal, run: RunView): void {
     `Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}${condition}`,
   );
   if (transfer !== undefined) terminal.line(`Transfer:      ${describeTransfer(transfer)}`);
+  const loss = rpo.has_no_data ? 'no data' : span(rpo.achieved_s);
   terminal.line(
-    `Data loss:     ${rpo.has_no_data ? 'no data' : span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`,
+    `Data loss:     ${hasUnrestored(run.coverage) ? NOT_RESTORED : loss}; ${compared(rpo, SPELLED_OUT.RPO)}`,
   );
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateBackup(rpo.has_future_copy).warning));
   terminal.line(

@@ -2,6 +2,8 @@
 import type { SiteHandover } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import { joinWithAnd, systemName } from './wording.ts';
+import { hasFailedHealthCheck } from './run/outcome.ts';
+import type { ValueView } from './run/unplanned.ts';
 
 export const CUTOVER_STEP = 'cutover';
 
@@ -13,6 +15,19 @@ export function isAtCutover({ mode, rebuild, steps }: RunView): boolean {
   return (
     waiting_for === 'confirmation' && asks?.kind === 'manual' && asks.checklist.length === 0 && asks.evidence === null
   );
+}
+
+function isSiteDown(view: RunView): boolean {
+  const isUnfit = view.steps.some(({ state, captures }) => state === 'failed' && captures['jobs_only_warning']);
+  return isUnfit || view.coverage?.lacks_server === true || hasFailedHealthCheck(view);
+}
+
+/**
+ * Returns the parameter with the server's address if nothing works there. Changing it is then the default action.
+ * @param runs All runs that share the server's cutover.
+ */
+export function findTargetToChange(view: RunView, runs: readonly RunView[] = [view]): ValueView | undefined {
+  return runs.every(isSiteDown) ? view.values.find(({ is_server }) => is_server) : undefined;
 }
 
 /** A proxy and its applications name the same records. */
@@ -47,6 +62,7 @@ export const CUTOVER_TEXTS = {
   held: (unfinished: readonly string[]) => `The cutover waits for ${nameAll(unfinished)}.`,
   leftOut: (unfinished: readonly string[]) =>
     `Not ready yet: ${nameAll(unfinished)}. Keep their DNS records, also a shared one, until their own cutover.`,
+  down: 'The new site does not work. Change the target before you switch users to it.',
   statement: (systems: readonly string[]) =>
     `Confirm when users reach the new site. That stops the clock for ${nameAll(systems)}.`,
 };

@@ -19,6 +19,7 @@ const OF_REBUILD = [
   'prerequisite',
   'unmet-need',
   'rebuild-differs',
+  'not-restored',
   'not-started',
   'never-measured',
   'database-newer',

@@ -21,7 +21,7 @@ function listWarnings(system: IncidentSystem, run: RunView | undefined): string[
   return [
     outcome === null && 'The run has not finished.',
     outcome?.result === 'failure' && outcome.summary,
-    system.state === 'partly' && 'It was closed as partly recovered.',
+    system.said === 'partly' && 'It was closed as partly recovered.',
     metRto(system) === false && run.rto.met !== false && 'The RTO was exceeded.',
     metRpo(system) === false && run.rpo.met !== false && 'The RPO was exceeded.',
     ...system.copies.flatMap(({ suspect }) => suspect ?? []),
@@ -79,6 +79,8 @@ export function judgeIncident(summary: IncidentSummary): RunOutcome {
   const { down, failed, unverified } = Object.groupBy(systems, ({ assessment }) => assessment?.result ?? 'unverified');
   if (systems.length === 0) return outcome('failure', 'incomplete', 'The incident has no systems.');
   if (down !== undefined) return outcome('failure', 'incomplete', `${are(down)} not recovered.`);
+  const partial = systems.filter(({ not_restored }) => not_restored !== undefined);
+  if (partial.length > 0) return outcome('failure', 'incomplete', `${are(partial)} not fully restored.`);
   if (failed !== undefined) return outcome('failure', 'failed', `${namesOf(failed)} did not pass.`);
   if (unverified !== undefined)
     return outcome('warning', 'not verified', `${are(unverified)} not verified as fully working.`);

@@ -20,7 +20,7 @@ import { Finding } from './findings.ts';
 const Seconds = z.number().nullable();
 
 const Assessment = z.object({
-  /** `failed` is a rehearsal whose steps succeeded, but which lacks data or left its sandbox behind. */
+  /** `failed` is a run that reached its end, but which lacks data or left its sandbox behind. */
   result: z.enum(['recovered', 'unverified', 'failed', 'down']),
   /** The downtime covers a complete and verified recovery. Otherwise it can miss the RTO, but not meet it. */
   is_timed: z.boolean(),
@@ -59,6 +59,8 @@ const IncidentSystem = z.object({
   is_unstarted: z.literal(true).optional(),
   /** It has no data of its own, so it does not count for the data loss. */
   has_no_data: z.literal(true).optional(),
+  /** The data and services that its recovery has left out. */
+  not_restored: z.array(z.string()).optional(),
   /** Absent in reports from earlier versions. */
   assessment: Assessment.optional(),
 });

@@ -70,6 +70,7 @@ export const IncidentMember = z.object({
   target_s: Seconds,
   achieved_s: Seconds, // from the incident start until service was restored
   met: z.boolean().nullable(),
+  not_restored: z.array(z.string()).optional(), // the data and services that its run has left out
   recovered_at: z.string().nullable(),
   forecast_at: z.string().nullable(), // estimated restore time; null if already restored or unknown
   begins_at: z.string().nullable(), // earliest possible start, if not started yet

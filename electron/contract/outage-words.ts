@@ -30,6 +30,7 @@ import {
   toSentence,
 } from './wording.ts';
 import { describeOpenFindings } from './run/outcome.ts';
+import { describeUnrestored, NOT_RESTORED } from './recovery-time.ts';
 
 export interface OutageFigure {
   label: string;
@@ -124,7 +125,9 @@ function listFindings({ attempts }: IncidentSummary, system: string): string[] {
 function describeDoubts(outage: IncidentSummary, systems = outage.systems): string[] {
   const overrides = listOverrides(systems).length;
   const affected = systems.map(({ system }) => system).filter((system) => listFindings(outage, system).length > 0);
+  const partial = systems.flatMap(({ system, not_restored }) => (not_restored === undefined ? [] : system));
   return [
+    partial.length > 0 && `Data of ${nameSystems(partial)} was not restored.`,
     overrides > 0 && `${pluralize(overrides, 'failed step was', 'failed steps were')} overridden.`,
     affected.length > 0 && `${nameSystems(affected)} had open findings.`,
   ].filter((sentence) => sentence !== false);
@@ -214,6 +217,7 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
       ? `no ${word} set`
       : `${met === null ? 'not evaluated against' : met ? 'within' : 'exceeds'} the ${formatDuration(target)} ${word}`;
   const { down_s, rto_s, lost_s, rpo_s, state } = one;
+  const unmeasured = one.not_restored === undefined ? 'Unknown' : NOT_RESTORED;
   return [
     {
       label: downtimeLabel(since, one.back_at),
@@ -225,7 +229,7 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
       ? NO_DATA
       : {
           label: 'Data loss',
-          value: lost_s === null ? 'Unknown' : formatDataLoss(lost_s, rpo_s),
+          value: lost_s === null ? unmeasured : formatDataLoss(lost_s, rpo_s),
           met: metRpo(one),
           judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
         },
@@ -267,6 +271,7 @@ function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
   const losses = withData.flatMap(({ lost_s }) => lost_s ?? []);
   const loss = losses.length === 0 ? 'Unknown' : formatDataLoss(Math.max(...losses));
   const isPartial = losses.length > 0 && losses.length < withData.length;
+  const measured = isPartial ? `At least ${loss}` : loss;
   return [
     {
       label: downtimeLabel(since, last?.back_at ?? null),
@@ -277,7 +282,7 @@ function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
       ? NO_DATA
       : {
           label: 'Largest data loss',
-          value: isPartial ? `At least ${loss}` : loss,
+          value: systems.some(({ not_restored }) => not_restored !== undefined) ? NOT_RESTORED : measured,
           ...judgeAll(withData.map(metRpo), SPELLED_OUT.RPO),
         },
   ];
@@ -511,9 +516,10 @@ function describeLosses(outage: IncidentSummary): string[] {
 }
 
 function describeLoss(
-  { lost_s, newest_at, is_by_copy, has_late_copy, has_no_data, state }: IncidentSystem,
+  { lost_s, newest_at, is_by_copy, has_late_copy, has_no_data, not_restored, state }: IncidentSystem,
   since: string,
 ): string {
+  if (not_restored !== undefined) return describeUnrestored(not_restored);
   if (has_no_data) return 'There was no data to restore.';
   if (lost_s === null || newest_at === null) {
     if (has_late_copy) return 'The data loss is unknown.';

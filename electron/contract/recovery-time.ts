@@ -30,6 +30,10 @@ export const RunCoverage = z.object({
   is_content_verified: z.boolean(),
   /** The title of the step at which the system failed. */
   failed_step: z.string().nullable(),
+  /** The data and services that the run has left out. Such a run meets neither its RTO nor its RPO. */
+  not_restored: z.array(z.string()).exactOptional(),
+  /** The target got none of the data and services of a whole server, so the system is still down. */
+  lacks_server: z.literal(true).exactOptional(),
   /** The digest of the steps, targets, backups and health check that were used. */
   procedure: z.string().exactOptional(),
   /** It is not part of that digest, so that the rehearsals of earlier releases still count. */
@@ -73,6 +77,19 @@ export function hasProcedure(
 export function hasFailedComparison(coverage: RunCoverage | undefined): boolean {
   return coverage?.scope !== 'live' && coverage?.comparison?.has_failed === true;
 }
+
+export const NOT_RESTORED = 'Not restored';
+
+const MAX_NAMED = 6;
+
+export function nameUnrestored(names: readonly string[]): string {
+  const rest = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
+  return `${names.slice(0, MAX_NAMED).join(', ')}${rest}`;
+}
+
+export const describeUnrestored = (names: readonly string[]): string => `${NOT_RESTORED}: ${nameUnrestored(names)}.`;
+
+export const hasUnrestored = (coverage: RunCoverage | undefined): boolean => coverage?.not_restored !== undefined;
 
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
@@ -132,7 +149,7 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
   if (expectedSeconds(time) > time.rto_s) return false;
   const isUploadUnknown = time.transfer?.speed != null && time.transfer.is_lower_bound && time.sent === undefined;
   if (isUploadUnknown && time.scope !== 'live') return null;
-  return isComplete(time) && time.comparison?.has_failed !== true ? true : null;
+  return isComplete(time) && time.comparison?.has_failed !== true && !hasUnrestored(time) ? true : null;
 }
 
 export function describeCoverage(coverage: RunCoverage): string {

@@ -92,7 +92,7 @@ export type ReportStep = z.infer<typeof ReportStep>;
 export const ReportLine = z.object({
   number: z.int(),
   title: z.string(),
-  state: z.enum(['done', 'partly done', 'simulated', 'failed', 'not run', 'not needed', 'open']),
+  state: z.enum(['done', 'partly done', 'simulated', 'failed', 'not run', 'not restored', 'not needed', 'open']),
   target_s: Seconds,
   measured_s: Seconds,
   steps: z.array(StepPath),

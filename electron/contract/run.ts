@@ -250,6 +250,7 @@ export const StepView = RunStepDocument.extend({
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
   verb: RebuildVerb.optional(), // set for a step of kind `rebuild`
   differs: z.enum(['not-ready', 'at-risk']).optional(), // the worst open difference that the step `compare` found
+  shortfall: z.enum(['not-restored', 'partial']).optional(), // its data is left out, or it only installs the jobs
   is_conditional: z.boolean().optional(), // a pending step of a rebuild that is usually left out or already answered
   tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
   /** The prompt for the operator, by step kind. */

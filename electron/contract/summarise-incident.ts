@@ -11,6 +11,8 @@ import {
 import type { IncidentView } from './incident-view.ts';
 import type { RunView, StepView } from './run.ts';
 import { type CreatedRole, isRoleFixed } from './run/created-roles.ts';
+import { hasBroughtBack, isFinalRunStatus } from './run/final-status.ts';
+import { hasUnrestored } from './recovery-time.ts';
 
 type FollowUp = Pick<IncidentFacts, 'action_items' | 'rotation' | 'normal'>;
 const NO_FOLLOW_UP: FollowUp = { action_items: [], rotation: { secrets: [], incomplete: [] } };
@@ -101,18 +103,17 @@ function summariseSystem(
   closing: Closing | null,
 ): IncidentSystem {
   const counted = runs.filter(
-    (run, index) => run.state !== 'aborted' || run.restored_at !== null || index === runs.length - 1,
+    (run, index) => !isFinalRunStatus(run.state) || hasBroughtBack(run) || index === runs.length - 1,
   );
   const last = counted.at(-1);
-  const isDone =
-    last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
+  const isDone = last !== undefined && counted.every(hasBroughtBack);
   // Nobody confirms the result of a rehearsal, so its end counts if no step stops the clock.
   const byStep = isDone ? (last.restored_at ?? (last.mode === 'live' ? null : last.finished_at)) : null;
   const holding = listHoldingData(runs, counted);
   const target = runs.findLast((run) => run.restored.length > 0 || (run === last && isDone))?.site;
   const { state, said, back_at } = evaluateRecoveryState(system, closing, byStep, isDone);
   const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
-  return {
+  const measured: IncidentSystem = {
     system,
     state,
     said,
@@ -127,13 +128,23 @@ function summariseSystem(
       byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
     rto_s: last?.rto.target_s ?? null,
     rpo_s: last?.rpo.target_s ?? null,
-    ...worstLoss(holding),
+    ...worstLoss(holding, since),
     copies: holding.flatMap(({ copies, restored }) =>
       copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
     ),
     // A rebuild updates the system file, so only the first attempt knows the old site.
     ...(target === undefined ? {} : { site: { old: runs[0]?.site?.old ?? target.old, new: target.new } }),
   };
+  const deciding = holding.filter((run) => counted.includes(run));
+  return withUnrestored(measured, deciding);
+}
+
+/** The loss of the restored parts says nothing about the rest. Only the operator can call such a system working. */
+function withUnrestored(system: IncidentSystem, runs: readonly RunView[]): IncidentSystem {
+  const names = new Set(runs.flatMap(({ coverage }) => coverage?.not_restored ?? []));
+  if (names.size === 0) return system;
+  const state = system.state === 'back' && system.said === null ? 'partly' : system.state;
+  return { ...system, state, lost_s: null, not_restored: [...names] };
 }
 
 /** Returns the runs whose data is on the server. That includes an aborted run, until its backups are restored again. */
@@ -172,16 +183,22 @@ function evaluateRecoveryState(
  */
 function worstLoss(
   runs: readonly RunView[],
+  since: string,
 ): Pick<IncidentSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy' | 'has_future_copy' | 'has_no_data'> {
   const hasLateCopy = runs.some(({ rpo }) => rpo.has_late_copy === true);
+  // An aborted attempt reports no figure for a part of the data, but a later one may have restored the rest.
+  const lossOf = ({ rpo, coverage }: RunView): number | null =>
+    hasUnrestored(coverage) && rpo.newest_at !== null
+      ? Math.max(0, Date.parse(since) - Date.parse(rpo.newest_at)) / 1000
+      : rpo.achieved_s;
   const worst = runs
     .filter(({ rpo }) => !hasLateCopy || rpo.met === false)
-    .toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+    .toSorted((a, b) => (lossOf(b) ?? -1) - (lossOf(a) ?? -1))[0];
   return {
     ...(runs.length > 0 && runs.every(({ rpo }) => rpo.has_no_data) ? { has_no_data: true } : {}),
     ...(hasLateCopy ? { has_late_copy: true } : {}),
     ...(runs.some(({ rpo }) => rpo.has_future_copy) ? { has_future_copy: true } : {}),
-    lost_s: worst?.rpo.achieved_s ?? null,
+    lost_s: worst === undefined ? null : lossOf(worst),
     newest_at: worst?.rpo.newest_at ?? null,
     is_by_copy:
       worst?.restored.some(

@@ -1,4 +1,4 @@
-import { hasFailedComparison } from '../../contract/recovery-time.ts';
+import { hasFailedComparison, hasUnrestored } from '../../contract/recovery-time.ts';
 import type { RunSummary } from '../../contract/run/summary.ts';
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
@@ -46,6 +46,7 @@ export function runsCommand(): CliCommand {
 
 /** An exercise can fail although its state is "succeeded". */
 function formatResult(run: Pick<RunSummary, 'coverage' | 'tabletop' | 'finished_at'>): string {
+  if (hasUnrestored(run.coverage)) return '  incomplete: data not restored';
   if (hasFailedComparison(run.coverage)) return '  failed: differs from production';
   if (run.tabletop === undefined || run.finished_at === null) return '';
   return `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`;

@@ -59,8 +59,10 @@ function printResults(
 
 function exitStatusOf({ members }: IncidentView, driven: readonly DrivenRun[]): ExitStatus {
   const hasFailed = members.some(
-    ({ state, needs_operator: need }) =>
-      state === 'ended' || (need?.kind === 'failed-start' && need.code !== 'waiting'),
+    ({ state, not_restored, needs_operator: need }) =>
+      state === 'ended' ||
+      (state === 'recovered' && not_restored !== undefined) ||
+      (need?.kind === 'failed-start' && need.code !== 'waiting'),
   );
   if (hasFailed || driven.some(({ outcome }) => outcome.exit === EXIT.bad)) return EXIT.bad;
   const isWaiting = members.some(({ state }) => state !== 'recovered');
@@ -88,6 +90,7 @@ function printHowToContinue(
         '--incident',
         incident.id,
       ]);
+  if (incident.members.every(({ run }) => run?.state === 'succeeded')) return;
   const wanted = pending
     .map(({ system, needs }) => [system, mergeAnswers(needs.flatMap(({ answers }) => answers ?? []))] as const)
     .filter(([, answers]) => Object.keys(answers).length > 0);

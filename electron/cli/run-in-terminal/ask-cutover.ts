@@ -6,7 +6,13 @@ import type { Cutover } from '../../contract/incident-view.ts';
 import { askOperator } from './operator.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { describeError } from '../../contract/errors.ts';
-import { CUTOVER_TEXTS, CUTOVER_STEP, mergeHandovers, describeEffects } from '../../contract/cutover.ts';
+import {
+  CUTOVER_TEXTS,
+  CUTOVER_STEP,
+  mergeHandovers,
+  describeEffects,
+  findTargetToChange,
+} from '../../contract/cutover.ts';
 import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
 import { toOneLine } from '../printable.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
@@ -122,6 +128,7 @@ export function describeCutover(
   const systems = views.map(({ system }) => system);
   const incident = views[0]?.incident?.id;
   const handover = mergeHandovers(views);
+  const target = views[0] && findTargetToChange(views[0], views);
   const findings = findingsFor(
     'cutover',
     views.flatMap((view) => view.findings ?? []),
@@ -136,6 +143,9 @@ export function describeCutover(
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
     ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
     ...describeEffects(handover),
+    ...(target === undefined
+      ? []
+      : [terminal.paint('red', CUTOVER_TEXTS.down), `To do so, type ? and change the parameter ${target.name}.`]),
     CUTOVER_TEXTS.statement(systems),
   ];
 }

@@ -1,5 +1,5 @@
 /** Defines which step and run states are final. All other code must use these functions. */
-import type { StepStatus } from '../run.ts';
+import type { RunView, StepStatus } from '../run.ts';
 import type { RunStatus } from '../vocabulary.ts';
 
 const STEP: Readonly<Record<StepStatus, boolean>> = {
@@ -27,6 +27,15 @@ export function isSettled({ state, abandonedByGoto }: { state: StepStatus; aband
 /** Returns true if the step is settled or the run has bypassed it. */
 export function isStepOver(step: { state: StepStatus; abandonedByGoto: boolean; bypassed: boolean }): boolean {
   return isSettled(step) || step.bypassed;
+}
+
+/** Returns true if the run has brought its service back, or has reached its end without a step that says so. */
+export function hasBroughtBack({
+  state,
+  restored_at,
+  coverage,
+}: Pick<RunView, 'state' | 'restored_at' | 'coverage'>): boolean {
+  return coverage?.lacks_server !== true && (state === 'succeeded' || restored_at !== null);
 }
 
 export function isFinalRunStatus(status: RunStatus): boolean {

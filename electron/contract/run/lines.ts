@@ -6,6 +6,7 @@ import type { RunView, StepView } from '../run.ts';
 import type { Runbook, Step } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
 import { isFinalStepStatus } from './final-status.ts';
+import { NOT_RESTORED } from '../recovery-time.ts';
 
 interface Line<S> {
   id: string; // id of the runbook section
@@ -29,6 +30,7 @@ export const LINE_STATUS_LABELS = {
   different: 'Differences',
   simulated: 'Simulated',
   'not-run': 'Not run',
+  'not-restored': NOT_RESTORED,
   'not-needed': 'Not needed',
 } as const;
 export type LineStatus = keyof typeof LINE_STATUS_LABELS;
@@ -138,6 +140,8 @@ function statusOf(steps: readonly StepView[]): LineStatus {
 function endOf(steps: readonly StepView[]): LineStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
   const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
+  const shortfall = steps.findLast((step) => step.shortfall !== undefined)?.shortfall;
+  if (shortfall === 'not-restored' || (shortfall === 'partial' && work.some(isDone))) return shortfall;
   if (steps.every(isDone)) return steps.some(({ differs }) => differs !== undefined) ? 'different' : 'done';
   if (work.some(isDone) || steps.some(({ state, by_hand }) => state === 'overridden' || by_hand === true))
     return 'partial';

@@ -10,6 +10,8 @@ import {
   type RunCoverage,
   describeLinkCondition,
   secondsOverRto,
+  describeUnrestored,
+  hasUnrestored,
 } from '../recovery-time.ts';
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 import { findingsFor } from '../findings.ts';
@@ -62,7 +64,13 @@ export function countedSteps({ steps }: Pick<RunView, 'steps'>): StepView[] {
 }
 
 /** The RTO clock also stops at a simulated step, and at the end of a run whose health check was skipped. */
-export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' | 'state' | 'rto'>): boolean {
+export function isServiceRecovered({
+  steps,
+  state,
+  rto,
+  coverage,
+}: Pick<RunView, 'steps' | 'state' | 'rto' | 'coverage'>): boolean {
+  if (coverage?.lacks_server === true) return false;
   const restoring = steps.filter(({ restores_service, off_path }) => restores_service === true && off_path !== true);
   if (restoring.length > 0) return restoring.some((step) => step.state === 'succeeded' && !step.simulated);
   const hasGaps = steps.some(
@@ -71,16 +79,17 @@ export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' 
   return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
 }
 
-/** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
-export function hasFailedCheck({ coverage, steps }: RunView): boolean {
+export function hasFailedHealthCheck({ steps }: RunView): boolean {
   const checks = steps.filter(({ verb }) => verb === 'health-check');
-  const isBypassed = checks.some(
-    ({ state, attempts }) => state === 'overridden' || (state === 'skipped' && attempts > 0),
-  );
-  return isBypassed || coverage?.comparison?.has_failed === true;
+  return checks.some(({ state, attempts }) => state === 'overridden' || (state === 'skipped' && attempts > 0));
 }
 
-export const isRecoveryVerified = (view: RunView): boolean => isServiceRecovered(view) && !hasFailedCheck(view);
+/** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
+export const hasFailedCheck = (view: RunView): boolean =>
+  hasFailedHealthCheck(view) || view.coverage?.comparison?.has_failed === true;
+
+export const isRecoveryVerified = (view: RunView): boolean =>
+  isServiceRecovered(view) && !hasFailedCheck(view) && !hasUnrestored(view.coverage);
 
 export const DATA_NOT_VERIFIED =
   'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
@@ -110,7 +119,11 @@ function objectiveWarnings(view: RunView): string[] {
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
       ? describeLateBackup(rpo.has_future_copy).warning
-      : rpo.target_s !== null && rpo.achieved_s === null && !rpo.has_no_data && 'The data loss was not measured.',
+      : rpo.target_s !== null &&
+        rpo.achieved_s === null &&
+        !rpo.has_no_data &&
+        !hasUnrestored(view.coverage) &&
+        'The data loss was not measured.',
   ].filter((warning) => warning !== false);
 }
 
@@ -177,6 +190,10 @@ export function judgeRun(view: RunView): RunOutcome | null {
   }
   if (view.left_behind !== undefined)
     return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
+  if (view.coverage?.not_restored !== undefined) {
+    const summary = describeUnrestored(view.coverage.not_restored);
+    return { result: 'failure', title: `${noun} incomplete`, summary, warnings };
+  }
   if (hasFailedComparison(view.coverage))
     return {
       result: 'failure',

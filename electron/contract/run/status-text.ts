@@ -4,6 +4,7 @@ import { roundedDuration, timeInOutage } from '../outage-words.ts';
 import type { RunView } from '../run.ts';
 import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { systemName, toSentence } from '../wording.ts';
+import { hasUnrestored } from '../recovery-time.ts';
 
 /**
  * Returns the measured data loss once the data is restored, or before that an estimate from the selected restore
@@ -14,7 +15,9 @@ export function findDataLoss({
   copies,
   outage_at,
   restored,
+  coverage,
 }: RunView): { seconds: number; isExpected: boolean } | null {
+  if (hasUnrestored(coverage)) return null;
   const open = copies.filter(({ name }) => !restored.some(({ copy }) => copy === name));
   const expected = open.map((copy) => secondsLostWith(copy, Date.parse(outage_at ?? '')));
   if (expected.length === 0) return rpo.achieved_s === null ? null : { seconds: rpo.achieved_s, isExpected: false };

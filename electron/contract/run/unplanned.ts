@@ -103,6 +103,8 @@ export const ValueView = z.object({
   is_copy: z.boolean(),
   /** The parameter is part of a target's address. */
   is_target: z.boolean().optional(),
+  /** It is the address of the server that a rebuild installs. */
+  is_server: z.literal(true).optional(),
   used_by: z.array(StepPath),
   dependents: z.array(Dependent).optional(),
   /** Why the parameter cannot be changed now. */

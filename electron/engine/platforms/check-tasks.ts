@@ -130,6 +130,7 @@ export const checkTarget: Runner<'check-target'> = async (context) => {
     },
     wasEmpty: existsSync(note),
     listNeighbourContent: () => context.records?.listNeighbourContent() ?? [],
+    hasTenants: context.records?.hasTenants(),
     isQuick: false,
     isLive: context.isLive,
   });

@@ -22,7 +22,7 @@ export async function inspectHost(
   request: CheckRequest,
   files: SnapshotFiles,
 ): Promise<TargetReport> {
-  const { store, snapshot, settings, system, wasEmpty } = request;
+  const { store, snapshot, settings, system, wasEmpty, hasTenants } = request;
   const provisions = request.isLive ? listProvisions(snapshot, settings, request.args.addresses) : [];
   const tests = [...platform.inspection(snapshot), ...testProvisions(provisions)];
   const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
@@ -32,7 +32,7 @@ export async function inspectHost(
     const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     return { ...key, findings: [login], content: null, target_address: null, addresses: {} };
   }
-  const inspected = { snapshot, settings, system, store, facts, isLive: request.isLive };
+  const inspected = { snapshot, settings, system, store, facts, hasTenants, isLive: request.isLive };
   const report = platform.judge(inspected);
   const disks = measureDisks(inspected, report);
   const withFiles = report.hasOwnFiles === true ? [] : facts.all('filled');

@@ -36,6 +36,8 @@ export interface CheckRequest extends Pick<
   isPreflight?: boolean;
   /** The packages, or the ids of the cluster-wide objects, that earlier systems of the plan will bring. */
   provided?: readonly string[] | undefined;
+  /** The incident also recovers systems that ran on this server system. */
+  hasTenants?: boolean | undefined;
 }
 
 export interface ProbeRequest extends Pick<
@@ -75,7 +77,7 @@ export interface PlatformRebuild {
   move(context: ContextOf<'move-site'>): Promise<SiteMove | string>;
 }
 
-export interface Inspected {
+export interface Inspected extends Pick<CheckRequest, 'hasTenants'> {
   snapshot: Snapshot;
   settings: SnapshotSettings;
   store: SnapshotStore;

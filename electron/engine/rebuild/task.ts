@@ -116,6 +116,8 @@ export interface RebuildRecords {
   /** Returns the periods in which the system's snapshots are suspect. */
   listSuspicions(system: string): readonly Suspicion[];
   isAttack(): boolean;
+  /** Returns true if the incident also recovers systems that ran on this server system. */
+  hasTenants(): boolean;
   /** Returns the entries of `PlatformReport.present` that other systems of the incident have put on the target. */
   listNeighbourContent(): string[];
   /** Includes what earlier runs of the incident kept on the same target. */

@@ -8,6 +8,7 @@ import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
 import { systemName } from '../../../electron/contract/wording.ts';
 import type { Fix, SystemVerdict } from '../../../electron/contract/prerequisites.ts';
+import { NOT_RESTORED } from '../../../electron/contract/recovery-time.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -115,6 +116,8 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
 };
 
 export const FAILED_COMPARISON_LABEL: StatusLabel = { word: 'Failed', shape: 'failed', tone: 'red' };
+
+export const NOT_RESTORED_LABEL: StatusLabel = { word: NOT_RESTORED, shape: 'failed', tone: 'red' };
 export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {

@@ -12,6 +12,7 @@ import {
   describeLinkCondition,
   expectedSeconds,
   recoveryTimeOf,
+  hasUnrestored,
 } from '../../../contract/recovery-time.ts';
 
 type History = NonNullable<Runbook['front']['history']>[number];
@@ -92,7 +93,9 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     rpo_target_s: run.rpo.target_s,
   };
   const isDifferent = hasFailedComparison(run.coverage);
+  const isIncomplete = hasUnrestored(run.coverage);
   const notes = [
+    ...(isIncomplete ? ['Data was not restored'] : []),
     ...(isDifferent ? ['The rebuild differed from production'] : []),
     ...(expected === run.rto.achieved_s ? [] : [`Recovery time${describeLinkCondition(time)}`]),
     ...(isEmulated ? ['Emulated, not counted'] : []),
@@ -104,7 +107,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     mode: run.mode,
     at,
     ...figures,
-    status: run.left_behind === undefined && !isDifferent ? against(figures) : 'missed',
+    status: run.left_behind === undefined && !isDifferent && !isIncomplete ? against(figures) : 'missed',
     said: null,
     note: notes.length === 0 ? null : notes.join('. '),
   };

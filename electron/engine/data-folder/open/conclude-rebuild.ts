@@ -131,6 +131,13 @@ export function createRebuildRecords(
       const { incident } = folder.runs.stateOf(run).created;
       return incident !== undefined && folder.incidents.show(incident.id).is_attack === true;
     },
+    hasTenants() {
+      const { incident, system } = folder.runs.stateOf(run).created;
+      if (incident === undefined) return false;
+      const { plans } = findIncident(folder.journal, incident.id);
+      // A further attempt for the server alone brings back no container.
+      return plans.get(runbook)?.earlier_runs === 0 && [...plans.values()].some(({ server }) => server === system);
+    },
     listNeighbourContent() {
       const { created, changedValues } = folder.runs.stateOf(run);
       // A changed parameter may have moved the run to another target than its plan's.

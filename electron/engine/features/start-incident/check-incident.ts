@@ -109,7 +109,8 @@ async function checkSystem(
         ...listProvidedEarlier(folder.dataDir, all, planned),
         ...listServerPackages(folder.dataDir, all, planned),
       ];
-      const rebuild = await checkRebuildTarget(folder, id, params, provided);
+      const hasTenants = all.some(({ server }) => server === system);
+      const rebuild = await checkRebuildTarget(folder, id, params, { provided, hasTenants });
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
       return { ...empty, targets: [asTargetTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
     }

@@ -3,6 +3,7 @@ import type { IncidentView } from '../../../contract/incident-view.ts';
 import { timeInOutage } from '../../../contract/outage-words.ts';
 import { iso } from '../../../contract/wording.ts';
 import { findLeftDown } from '../../recovery/incident/left-down.ts';
+import { describeUnrestored } from '../../../contract/recovery-time.ts';
 
 export interface Downtime {
   /** Unix time in milliseconds. */
@@ -34,6 +35,8 @@ export function findDowntime(system: string, incidents: readonly IncidentView[],
 
 function describeProgress(member: IncidentView['members'][number] | undefined): string {
   const step = member?.run?.current;
+  if (member?.run?.state === 'succeeded' && member.not_restored !== undefined)
+    return describeUnrestored(member.not_restored);
   if (step == null)
     return member?.state === 'ended' ? 'The last recovery attempt was aborted.' : 'Recovery has not started.';
   const doing =

@@ -32,14 +32,18 @@ import { fillCommand, nullIfInconclusive } from './place-access.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { hasTask, parseTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
+import type { CheckRequest } from '../../rebuild/platform.ts';
 
 type Values = Readonly<Record<string, string>>;
+
+/** What the other systems of the incident mean for the check. */
+type Neighbours = Pick<CheckRequest, 'provided' | 'hasTenants'>;
 
 interface Planned {
   runbook: Runbook;
   values: Values;
   slots: readonly CopySlot[];
-  provided: string[];
+  neighbours: Neighbours;
 }
 
 const PATIENCE_MS = 60_000;
@@ -47,13 +51,12 @@ const PATIENCE_MS = 60_000;
 /**
  * The run repeats this check, and then also verifies the digest of every layer.
  * @param id A runbook that rebuilds its system.
- * @param provided The packages or cluster-wide objects that other systems will have brought by then.
  */
 export async function checkRebuildTarget(
   folder: DataFolder,
   id: string,
   params: Values,
-  provided: string[] = [],
+  neighbours: Neighbours = {},
 ): Promise<RebuildCheck> {
   const runbook = withExposedParams(folder.library.find(id).runbook);
   const values = valuesFor(folder, runbook, paramsOfScope(params, '')).known;
@@ -63,7 +66,7 @@ export async function checkRebuildTarget(
     runbook,
     (secrets) =>
       folder.proofs.withContext({ at: '' }, { secrets }, (context) =>
-        check(folder, { runbook, values, slots, provided }, context).catch(asCheck),
+        check(folder, { runbook, values, slots, neighbours }, context).catch(asCheck),
       ),
     values,
   );
@@ -71,7 +74,7 @@ export async function checkRebuildTarget(
 
 async function check(
   folder: DataFolder,
-  { runbook, values, slots, provided }: Planned,
+  { runbook, values, slots, neighbours }: Planned,
   context: BackupContext,
 ): Promise<RebuildCheck> {
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
@@ -108,7 +111,7 @@ async function check(
     wasEmpty: false,
     isQuick: true,
     isPreflight: true,
-    provided,
+    ...neighbours,
     args: parseTaskArgs('check-target', Object.fromEntries(filled)),
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
     run: async (stdin = { bytes: new Uint8Array() }) =>

@@ -8,6 +8,7 @@ import { requireOpenIncident } from './incidents.ts';
 import type { IncidentRecord } from './read-incidents.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { isFinalStepStatus } from '../../../contract/run/final-status.ts';
+import { lacksServer } from '../run/state/unrestored.ts';
 
 export interface AdmissionRequest {
   incident: string;
@@ -26,8 +27,8 @@ export interface AdmittedRun {
 }
 
 /** Returns true if the run has recovered its system. */
-export function hasRecoveredSystem({ restoredAt, finished }: RunState): boolean {
-  return restoredAt !== null || finished?.state === 'succeeded';
+export function hasRecoveredSystem(run: RunState): boolean {
+  return (run.restoredAt !== null || run.finished?.state === 'succeeded') && !lacksServer(run);
 }
 
 /** A server system is ready for the other systems of its host from then on. */

@@ -2,6 +2,7 @@
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../contract/incident-view.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { type IncidentRecord, isJointRehearsal, type MemberRecord, type PlanRecord } from './read-incidents.ts';
+import { hasBroughtBack } from '../../../contract/run/final-status.ts';
 
 /** Returns null unless all planned systems have the same restore point. */
 export function commonRestorePoint({ plans }: IncidentRecord): string | null {
@@ -63,7 +64,7 @@ function needOfPlan(
   const own = runs.filter((run) => run.runbook.id === runbook);
   if (own.length <= earlier_runs)
     return failure === null ? undefined : { kind: 'failed-start', run: null, step: null, ...failure };
-  if (own.some(({ state, restored_at }) => state === 'succeeded' || restored_at !== null)) return undefined;
-  const text = 'The run was aborted before the system was recovered.';
+  if (own.some(hasBroughtBack)) return undefined;
+  const text = `The run ${own[0]?.state === 'aborted' ? 'was aborted' : 'ended'} before the system was recovered.`;
   return { kind: 'ended-run', run: own[0]?.id ?? null, step: null, text };
 }

@@ -4,7 +4,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../../../contract/incident-view.ts';
 import { findCriticalPath, scheduleNodes, type NodeTimes, type PathNode } from './critical-path.ts';
 import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
-import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
+import { isFinalRunStatus, isFinalStepStatus, hasBroughtBack } from '../../../contract/run/final-status.ts';
 import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { iso } from '../../../contract/wording.ts';
 import { viewConduct, viewMemberConduct } from './view-conduct.ts';
@@ -23,12 +23,10 @@ interface MemberProgress {
  * Returns when the run restored service, in wall-clock milliseconds. Falls back to the end of the run if no step marks
  * that point.
  */
-export function findRestoredAt({
-  restored_at,
-  state,
-  finished_at,
-}: Pick<RunView, 'restored_at' | 'state' | 'finished_at'>): number | null {
-  const at = restored_at ?? (state === 'succeeded' ? finished_at : null);
+export function findRestoredAt(
+  run: Pick<RunView, 'restored_at' | 'state' | 'finished_at' | 'coverage'>,
+): number | null {
+  const at = hasBroughtBack(run) ? (run.restored_at ?? run.finished_at) : null;
   return at === null ? null : Date.parse(at);
 }
 
@@ -112,6 +110,15 @@ function stateOf({ run, back }: MemberProgress, lacking: readonly string[]): Mem
   return lacking.length > 0 ? 'blocked' : 'ready';
 }
 
+function judgeMember(
+  { member: { target_s }, run }: MemberProgress,
+  achieved_s: number | null,
+): Pick<IncidentMember, 'met' | 'not_restored'> {
+  const met = target_s === null || achieved_s === null ? null : achieved_s <= target_s && !isLateWithUpload(run);
+  const not_restored = run?.coverage?.not_restored;
+  return not_restored === undefined ? { met } : { met: met === true ? null : met, not_restored };
+}
+
 function viewMember(
   one: MemberProgress,
   all: readonly MemberProgress[],
@@ -134,7 +141,7 @@ function viewMember(
     state,
     target_s,
     achieved_s,
-    met: target_s === null || achieved_s === null ? null : achieved_s <= target_s && !isLateWithUpload(run),
+    ...judgeMember(one, achieved_s),
     recovered_at: back === null ? null : iso(back),
     forecast_at: to === null ? null : iso(to),
     begins_at: state === 'blocked' || state === 'ready' ? iso(placed?.from ?? null) : null,
@@ -184,7 +191,16 @@ function totalOf(
     achieved_s: isBack ? Math.max(...achieved.map((one) => one ?? 0)) : null,
     forecast_s: forecast === null ? null : Math.max(0, Math.round((forecast - outage) / 1000)),
     forecast_at: iso(forecast),
-    met: judged.length === 0 ? null : missed ? false : isBack ? true : isClosed ? false : null,
+    met:
+      judged.length === 0
+        ? null
+        : missed
+          ? false
+          : isBack && judged.every(({ met }) => met)
+            ? true
+            : isClosed
+              ? false
+              : null,
     recovered: achieved.filter((one) => one !== null).length,
     of: members.length,
   };

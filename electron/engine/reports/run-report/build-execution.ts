@@ -161,6 +161,7 @@ const LINE_STATES: Readonly<Record<LineStatus, ReportLine['state']>> = {
   partial: 'partly done',
   simulated: 'simulated',
   'not-run': 'not run',
+  'not-restored': 'not restored',
   'not-needed': 'not needed',
 };
 

@@ -13,6 +13,8 @@ import {
   recoveryTimeOf,
   describeLinkCondition,
   secondsOverRto,
+  describeUnrestored,
+  hasUnrestored,
 } from '../../../contract/recovery-time.ts';
 import { hasFailedCheck, describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
@@ -56,7 +58,7 @@ function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], '
 }
 
 function isMet({ state, left_behind, coverage }: RunView, rto: boolean | null, rpo: boolean | null): boolean | null {
-  if (hasFailedComparison(coverage)) return false;
+  if (hasFailedComparison(coverage) || hasUnrestored(coverage)) return false;
   if (state === 'aborted' || (state === 'succeeded' && left_behind !== undefined)) return false;
   if (state !== 'succeeded' || (rto === null && rpo === null)) return null;
   return rto !== false && rpo !== false;
@@ -105,6 +107,7 @@ function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
   const rest = `${differing(view)}${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notVerified)}`;
   if (view.left_behind !== undefined)
     return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
+  if (view.coverage?.not_restored !== undefined) return `${describeUnrestored(view.coverage.not_restored)}${rest}`;
   if (hasFailedComparison(view.coverage)) return `The rehearsal failed.${rest}`;
   const done = isLive ? 'Recovered' : 'Rehearsed';
   const time = recoveryTimeOf(view);

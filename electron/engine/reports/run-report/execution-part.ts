@@ -32,6 +32,7 @@ const LINE_STATE: Readonly<Record<ReportLine['state'], StatusMark>> = {
   simulated: VERDICT.simulated,
   failed: statusMark('bad', 'failed'),
   'not run': statusMark('care', 'not run', '–'),
+  'not restored': statusMark('bad', 'not restored'),
   'not needed': statusMark('quiet', '– not needed'),
   open: VERDICT.open,
 };

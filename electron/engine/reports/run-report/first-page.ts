@@ -24,6 +24,8 @@ import {
   recoveryTimeOf,
   describeLinkCondition,
   isWithinRto,
+  hasUnrestored,
+  NOT_RESTORED,
 } from '../../../contract/recovery-time.ts';
 import { comparisonCells, comparisonColumns } from './comparison-part.ts';
 import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
@@ -102,7 +104,11 @@ function resultBoxes({ results, execution }: Report): Element {
   const target = (seconds: number | null): string => (seconds === null ? 'not set' : formatDuration(seconds));
   return h('div', { class: 'results' }, [
     box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judgedRto(results)),
-    box(`Data loss (RPO ${target(results.rpo.target_s)})`, measured(results.rpo), judged(results.rpo)),
+    box(
+      `Data loss (RPO ${target(results.rpo.target_s)})`,
+      measured(results.rpo),
+      hasUnrestored(results.coverage) ? statusMark('bad', NOT_RESTORED) : judged(results.rpo),
+    ),
     box(
       'Result checks',
       asserted.length === 0 ? '–' : `${held} of ${asserted.length} passed`,
@@ -123,6 +129,8 @@ function resultBoxes({ results, execution }: Report): Element {
 function judgedRto(results: Report['results']): StatusMark {
   if (hasFailedComparison(results.coverage) && results.rto.met !== false)
     return statusMark('quiet', '– not assessed: the rehearsal failed');
+  if (hasUnrestored(results.coverage) && results.rto.met !== false)
+    return statusMark('quiet', '– not assessed: data was not restored');
   const time = recoveryTimeOf(results);
   const link = describeLinkCondition(time);
   const isWithin = time === null || link === '' ? null : isWithinRto(time);

@@ -8,7 +8,14 @@ import {
   type StatusMark,
   pairs,
 } from '../../base/document/block.ts';
-import { formatRecoveryTime, isWithinRto, recoveryTimeOf, forecastOf } from '../../../contract/recovery-time.ts';
+import {
+  formatRecoveryTime,
+  isWithinRto,
+  recoveryTimeOf,
+  forecastOf,
+  hasUnrestored,
+  NOT_RESTORED,
+} from '../../../contract/recovery-time.ts';
 import { describeTransfer } from '../../../contract/transfer-forecast.ts';
 
 export function targetMark(met: boolean | null): StatusMark {
@@ -28,10 +35,11 @@ export function assessRto(results: Report['results']): Report['results']['rto'] 
 export function results({ results: r, said }: Report): ReportBlock[] {
   const time = recoveryTimeOf(r);
   const transfer = forecastOf(time);
+  const unmeasured = hasUnrestored(r.coverage) ? NOT_RESTORED : 'not measured';
   const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
     label,
     target_s === null ? 'not set' : formatSpan(target_s),
-    achieved_s === null ? 'not measured' : formatSpan(achieved_s),
+    achieved_s === null ? unmeasured : formatSpan(achieved_s),
     targetMark(met),
   ];
   return [

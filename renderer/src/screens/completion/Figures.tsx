@@ -7,13 +7,19 @@ import {
   metRpo,
   metRto,
 } from '../../../../electron/contract/incident-summary.ts';
-import { describeCoverage, describeBasis, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
+import {
+  describeCoverage,
+  describeBasis,
+  recoveryTimeOf,
+  NOT_RESTORED,
+  nameUnrestored,
+} from '../../../../electron/contract/recovery-time.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatDataLoss, capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import type { StatusLabel } from '../../components/texts.ts';
+import { type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
 import { END, FIGURES, HEALTH_LABELS, noObjectiveLabel, objectiveLabel } from './texts.ts';
@@ -68,6 +74,8 @@ interface ObjectiveProps extends Pick<FigureProps, 'title' | 'note'> {
   rows: readonly Measured[];
   /** Replaces the longest time. */
   value?: string | undefined;
+  /** Replaces the result of the objective. */
+  status?: StatusLabel;
 }
 
 function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
@@ -81,7 +89,12 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   const format = (row: Measured | undefined): string | undefined =>
     row?.seconds == null ? undefined : formatSeconds(row.seconds, row.target);
   return (
-    <Figure {...figure} className="times" status={status} value={value ?? format(longest) ?? FIGURES.notMeasured}>
+    <Figure
+      {...figure}
+      className="times"
+      status={figure.status ?? status}
+      value={value ?? format(longest) ?? FIGURES.notMeasured}
+    >
       {rows.map((row) => (
         <li key={row.result.system} title={FIGURES.objective(name)}>
           <SystemLink result={row.result} />
@@ -161,6 +174,7 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
   const period = FIGURES.period(formatDayTime(summary.since, now), isDown ? null : time(last));
   // The time of a rehearsal means little without what it covered.
   const basis = describeRehearsals(runs);
+  const unrestored = systems.flatMap(({ not_restored }) => not_restored ?? []);
   return (
     <div className="figures-trio">
       <Objective
@@ -180,6 +194,11 @@ export function Figures({ summary, runs }: { summary: IncidentSummary; runs: rea
         title={FIGURES.dataLoss}
         note={FIGURES.restoredTo(time(oldest))}
         value={systems.some(hasData) ? undefined : FIGURES.noData}
+        {...(unrestored.length > 0 && {
+          status: NOT_RESTORED_LABEL,
+          value: NOT_RESTORED,
+          note: nameUnrestored(unrestored),
+        })}
         rows={systems.filter(hasData).map((result) => ({
           result,
           seconds: result.lost_s,

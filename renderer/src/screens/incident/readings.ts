@@ -8,6 +8,7 @@ import { type ObjectiveReading, readRpo, recoveryTime } from '../run/objectives.
 import { CLOCKS as RUN_CLOCKS } from '../run/texts.ts';
 import { hasFailed } from './members.ts';
 import { CLOCKS, ROWS } from './texts.ts';
+import { hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 
 const secondsDown = ({ outage_at }: IncidentView, now: number): number =>
   Math.max(0, (now - Date.parse(outage_at)) / 1000);
@@ -61,6 +62,8 @@ export function readIncidentRto(incident: IncidentView, now: number): IncidentRe
 
 /** Shows the worst data loss so far: one that exceeds its RPO, or else the longest. */
 export function readIncidentRpo(incident: IncidentView, views: readonly RunView[], now: number): IncidentReading {
+  const incomplete = views.find(({ coverage }) => hasUnrestored(coverage));
+  if (incomplete !== undefined) return { target: incomplete.rpo.target_s, reading: readRpo(incomplete) };
   const all = views.map((view) => ({ system: view.system, target: view.rpo.target_s, reading: readRpo(view) }));
   const isMissed = ({ reading }: IncidentReading): number => Number(reading.met === false || reading.alert !== false);
   const [worst] = all.toSorted(

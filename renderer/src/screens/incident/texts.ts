@@ -1,10 +1,10 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { hasFailedComparison } from '../../../../electron/contract/recovery-time.ts';
+import { hasFailedComparison, hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 import { hasFailedCheck, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
-import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
@@ -87,6 +87,7 @@ const NEED_LABELS: Readonly<Record<OperatorNeed['kind'], string>> = {
 };
 
 export function describeNeed({ needs_operator: need, state }: IncidentMember, view: RunView | undefined): string {
+  if (state === 'ended' && view?.state === 'succeeded') return NOT_RESTORED_LABEL.word;
   if (need === undefined) return state === 'ended' ? NEED_LABELS['ended-run'] : 'Ready to start';
   if (need.cutover !== undefined) return 'Cutover';
   const step = view?.steps.find(({ id }) => id === need.step);
@@ -104,6 +105,7 @@ export const ROWS = {
 
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
+  if (hasUnrestored(view?.coverage)) return NOT_RESTORED_LABEL;
   if (hasFailedComparison(view?.coverage)) return FAILED_COMPARISON_LABEL;
   if (view === undefined || !isServiceRecovered(view) || hasFailedCheck(view))
     return { word: 'Not verified', shape: 'unknown', tone: 'amber' };

@@ -5,13 +5,12 @@ import { hasData, metRpo, metRto } from '../../../../electron/contract/incident-
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { RUN_LABELS } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../record/texts.ts';
 import { ListCard } from './ListCard.tsx';
 import { Figure } from './RunsTable.tsx';
-import { OUTAGE_LABELS, OUTAGES } from './texts.ts';
+import { OUTAGE_LABELS, OUTAGES, runLabel } from './texts.ts';
 
 type Measured = { achieved_s: number | null; target_s: number | null; met: boolean | null };
 
@@ -60,7 +59,7 @@ function Row({ outage, attempts, onExport }: RowProps) {
           {attempts.map((attempt, index) => (
             <li key={attempt.id}>
               <ScreenLink className="attempt" to={{ screen: 'run', run: attempt.id }}>
-                {OUTAGES.attempt(index + 1, attempt.title, RUN_LABELS[attempt.state].word)}
+                {OUTAGES.attempt(index + 1, attempt.title, runLabel(attempt).word)}
               </ScreenLink>
             </li>
           ))}

@@ -3,10 +3,10 @@ import type { ReactNode } from 'react';
 import type { ExportedPack } from '../../../../electron/contract/audit-pack.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatBytes, pluralize } from '../../../../electron/contract/wording.ts';
-import { hasFailedComparison } from '../../../../electron/contract/recovery-time.ts';
+import { hasFailedComparison, hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { OUTCOME_WORDS, type ExerciseOutcome } from '../../../../electron/contract/tabletop/result.ts';
-import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
 export const REPORTS = {
@@ -106,6 +106,7 @@ export const OUTCOME_LABELS: Readonly<Record<ExerciseOutcome, StatusLabel>> = {
 
 /** A finished exercise shows its result, because "succeeded" would suggest that it passed. */
 export function runLabel({ state, finished_at, tabletop, coverage }: RunSummary): StatusLabel {
+  if (state === 'succeeded' && hasUnrestored(coverage)) return NOT_RESTORED_LABEL;
   if (state === 'succeeded' && hasFailedComparison(coverage)) return FAILED_COMPARISON_LABEL;
   return tabletop === undefined || finished_at === null ? RUN_LABELS[state] : OUTCOME_LABELS[tabletop.outcome];
 }

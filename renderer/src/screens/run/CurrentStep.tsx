@@ -118,7 +118,7 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
           {step.simulated ? STEP.noUndoWhenLive : STEP.noUndo}
         </span>
       )}
-      <StepQuestion key={`ask ${step.id} ${step.attempts}`} run={run} view={view} step={step} />
+      <StepQuestion key={`ask ${step.id} ${step.attempts}`} run={run} view={view} step={step} onDialog={onDialog} />
       {!areCommandsLast && <StepCommands step={step} />}
       {says && (step.kind !== 'check' || step.output !== null) && (
         <LiveOutput key={`output ${step.id} ${step.attempts}`} view={view} step={step} onDialog={onDialog} />

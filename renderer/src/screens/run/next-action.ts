@@ -6,6 +6,8 @@ import { suspectValues } from '../../../../electron/contract/run/sort-values.ts'
 import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
+import { findTargetToChange } from '../../../../electron/contract/cutover.ts';
+import { HANDOVER } from './rebuild/texts.ts';
 
 /** The effect of the primary button: it sends a command, opens a dialog or navigates. */
 export type NextAction =
@@ -125,6 +127,8 @@ function failureAction(view: RunView, step: StepView, id: string): NextAction {
   if (isDeferredStepDue(step)) return laterAction(step, id);
   if (view.survivors.some((survivor) => survivor.step === step.id))
     return { kind: 'dialog', id, label: NEXT_ACTION.checkRunningProcesses, dialog: 'outcome' };
+  const target = step.verb === 'check-target' ? findTargetToChange(view) : undefined;
+  if (target !== undefined) return { kind: 'change', id, label: HANDOVER.changeTarget, name: target.name };
   const [value] = suspectValues(view, step);
   if (value !== undefined)
     return { kind: 'change', id, label: value.is_copy ? STEP_PARAMS.otherCopy : TOOLS.change, name: value.name };

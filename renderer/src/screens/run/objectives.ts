@@ -11,6 +11,9 @@ import {
   recoveryTimeOf,
   describeBasis,
   expectedSeconds,
+  hasUnrestored,
+  NOT_RESTORED,
+  nameUnrestored,
 } from '../../../../electron/contract/recovery-time.ts';
 
 export interface ObjectiveReading {
@@ -50,7 +53,7 @@ export function readRto(view: RunView, { elapsed_s, left_s, until }: RunClocks, 
   const outlook =
     stuck !== undefined
       ? CLOCKS.stuck(stuck.number)
-      : expected === null
+      : expected === null || hasUnrestored(view.coverage)
         ? ''
         : CLOCKS.outlook(formatDayTime(expected, now), view.slack_s);
   if (left_s === null || until === null) {
@@ -69,6 +72,15 @@ export function readRto(view: RunView, { elapsed_s, left_s, until }: RunClocks, 
 
 export function readRpo(view: RunView): ObjectiveReading {
   const { target_s: target, achieved_s: lost, met } = view.rpo;
+  const unrestored = view.coverage?.not_restored;
+  if (unrestored !== undefined)
+    return {
+      ...NO_FIGURE,
+      label: CLOCKS.dataLoss,
+      value: NOT_RESTORED,
+      note: nameUnrestored(unrestored),
+      alert: 'red',
+    };
   const isOver = view.finished_at !== null;
   const loss = findDataLoss(view);
   if (loss?.isExpected === true && !isOver)

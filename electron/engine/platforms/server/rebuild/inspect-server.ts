@@ -20,6 +20,8 @@ import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
 export const MAX_PEOPLE = 2;
+/** The size of a step's captures is limited. */
+const MAX_SERVICES = 50;
 
 export const inspectServer = (snapshot: Snapshot): string[] => [
   ...inspectUnits(snapshot),
@@ -55,16 +57,35 @@ export const selectExtent: RebuildTask = async (context) => {
   const facts = new HostFacts(answer.stdout);
   if (!facts.isComplete)
     return { problem: `The target could not be inspected. ${answer.error}`, captures: { jobs_only: 'true' } };
-  return { captures: { jobs_only: String(findObstacle({ ...context, snapshot, facts }) !== null) } };
+  const obstacle = findObstacle({ ...context, snapshot, facts });
+  const captures = {
+    jobs_only: String(obstacle !== null),
+    jobs_only_warning: obstacle === null ? '' : `${obstacle.text} ${describeLoss(snapshot)}`,
+    missing_services: obstacle === null ? '' : listServices(snapshot).slice(0, MAX_SERVICES).join(' '),
+  };
+  return { captures };
 };
 
-function judgeForJobs({ snapshot }: Inspected, { text, fix }: { text: string; fix: string }): PlatformReport {
+const listServices = (snapshot: Snapshot): string[] =>
+  unitsOf(snapshot).flatMap(({ name, is_running }) => (is_running ? name : []));
+
+function describeLoss(snapshot: Snapshot): string {
   const missing = ['packages, accounts, firewall and settings', ...snapshot.data.map(({ name }) => name)];
-  const services = unitsOf(snapshot).flatMap(({ name, is_running }) => (is_running ? name : []));
+  const services = listServices(snapshot);
   const ofServices = services.length === 0 ? '' : ` These services will not run: ${listSome(services)}.`;
-  const loss = `Only the jobs of ${snapshot.system} are installed, without its ${listSome(missing)}.${ofServices}`;
+  return `Only the jobs of ${snapshot.system} are installed, without its ${listSome(missing)}.${ofServices}`;
+}
+
+/** The target is of use if it gets the server's containers, or if the server has nothing but jobs. */
+function judgeForJobs(
+  { snapshot, system, hasTenants }: Inspected,
+  { text, fix }: { text: string; fix: string },
+): PlatformReport {
+  const hasBackups = Object.keys(system?.backups ?? {}).length > 0;
+  const hasOnlyJobs = serverOf(snapshot).jobs.length > 0 && !hasBackups && listServices(snapshot).length === 0;
+  const toFinding = hasTenants === true || hasOnlyJobs ? warning : failed;
   return {
-    findings: [{ ...warning('software', `${text} ${loss}`, fix), is_jobs_only: true }],
+    findings: [{ ...toFinding('software', `${text} ${describeLoss(snapshot)}`, fix), is_jobs_only: true }],
     present: [],
     hasOwnFiles: true,
     remote: [],

@@ -37,6 +37,9 @@ import { Finding, mergeFindings } from '../../../../contract/findings.ts';
 import { createFinding } from '../../../findings/create-finding.ts';
 import { findingsOfComparison } from '../../../findings/of-comparison.ts';
 import { findProbeSecrets } from '../steps/step-probe.ts';
+import { describeUnrestored } from '../../../../contract/recovery-time.ts';
+import { findJobsOnlyCheck } from '../state/unrestored.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -89,7 +92,17 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   };
 }
 
-function listFindings({ runState, journal }: RunViewSource, { system, copies, rebuild }: RunView): Finding[] {
+function findUnrestored(runState: RunState, names: readonly string[] | undefined): Finding[] {
+  if (names === undefined || runState.aborted !== null) return [];
+  const text = describeUnrestored(names);
+  const evidence = findValue(findJobsOnlyCheck(runState)?.captures ?? {}, 'jobs_only_warning');
+  const draft = { code: 'not-restored', level: 'not-ready', subject: 'Missing data', text } as const;
+  return [
+    createFinding(runState.created.system, { ...draft, ...(evidence && { evidence }) }, `${runState.id} ${text}`),
+  ];
+}
+
+function listFindings({ runState, journal }: RunViewSource, { system, copies, rebuild, coverage }: RunView): Finding[] {
   const compared = rebuild?.comparison === undefined ? [] : findingsOfComparison(system, rebuild.comparison);
   const ofBackups = copies.flatMap(({ name, suspect: text, findings = [] }) =>
     text === undefined
@@ -104,7 +117,7 @@ function listFindings({ runState, journal }: RunViewSource, { system, copies, re
   );
   // The comparison has the later acceptances.
   const others = [...ofBackups, ...recorded].filter(({ id }) => !compared.some((one) => one.id === id));
-  return mergeFindings([...compared, ...others]);
+  return mergeFindings([...findUnrestored(runState, coverage?.not_restored), ...compared, ...others]);
 }
 
 function viewSite(runState: RunState): Pick<RunView, 'site'> {

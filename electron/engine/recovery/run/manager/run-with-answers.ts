@@ -19,7 +19,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 import { siblingPath } from '../state/state.ts';
-import { hasFailedComparison } from '../../../../contract/recovery-time.ts';
+import { hasFailedComparison, describeUnrestored } from '../../../../contract/recovery-time.ts';
 
 export interface AnsweringOptions {
   people: People;
@@ -97,6 +97,8 @@ function howItEnded(live: LiveRun): RunOutcome {
     return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
   if (left !== undefined)
     return { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
+  if (coverage?.not_restored !== undefined)
+    return { state, exit: EXIT.bad, why: describeUnrestored(coverage.not_restored) };
   if (hasFailedComparison(coverage))
     return { state, exit: EXIT.bad, why: 'The run finished, but the rebuild differs from production' };
   return { state, exit: EXIT.good, why: 'The run succeeded' };

@@ -6,7 +6,7 @@ import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../state/plan.ts';
 import { type RunState, stepAndCallers, type StepState } from '../state/state.ts';
 import { templatesForCall } from './passed-values.ts';
-import { inputsOf } from './step-inputs.ts';
+import { inputsOf } from '../state/step-inputs.ts';
 
 export interface StaleStep {
   step: StepState;

@@ -4,14 +4,7 @@
  * starts the effects and repeats until nothing is left.
  */
 import type { ExecutionPurpose, RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
-import {
-  type RunState,
-  type StepState,
-  approvalRequirement,
-  approvers,
-  requireStep,
-  valuesInScope,
-} from '../state/state.ts';
+import { type RunState, type StepState, approvalRequirement, approvers, requireStep } from '../state/state.ts';
 import { attestationOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { WHY_NOT_NEEDED } from '../../../../contract/rebuild.ts';
@@ -33,6 +26,7 @@ import type { ConditionResult } from './template-variables.ts';
 import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
 import { injectAfterStep, injectBeforeStep } from '../../tabletop/step-injects.ts';
 import { findBlockingRestore } from './joint-restores.ts';
+import { isWithheld } from '../state/unrestored.ts';
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
@@ -270,13 +264,6 @@ function describeFalseCondition({ plan }: RunState, when: string): string {
   return (isRebuild(plan) ? WHY_NOT_NEEDED.get(when) : undefined) ?? `Not needed: condition ${when} is false`;
 }
 
-/** The data and services of a whole server need its accounts and software. */
-function lacksMergedServer(runState: RunState, { plan: { block, scope } }: StepState): boolean {
-  const { does, verb = '' } = block.at ?? {};
-  const needsServer = does === 'restore' || ['start-database', 'verify-data', 'start', 'health-check'].includes(verb);
-  return needsServer && valuesInScope(runState, scope)['jobs_only'] === 'true';
-}
-
 function whySkipped(
   runState: RunState,
   step: StepState,
@@ -286,7 +273,7 @@ function whySkipped(
   if (block.teardown === true && runState.mode === 'live' && block.modes?.live !== 'run')
     return { rule: 'teardown', reason: 'Cleanup step for rehearsals only' };
   if (rule.do === 'skip') return { rule: 'mode', reason: `Not part of a ${runState.mode} run` };
-  if (lacksMergedServer(runState, step)) return { rule: 'when', reason: 'This target only gets the jobs' };
+  if (isWithheld(runState, step)) return { rule: 'when', reason: 'This target only gets the jobs' };
   if (isUnneededFallback(runState, step))
     return {
       rule: 'alternate',

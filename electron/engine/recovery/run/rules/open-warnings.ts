@@ -10,13 +10,15 @@ import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { findJobsOnlyCheck } from '../state/unrestored.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
   if (runState.mode !== 'live') return listLostAttributes(runState);
   const values = valuesInScope(runState, '');
   const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
   const certificate = findValue(values, HEALTH_CERTIFICATE) ?? findValue(values, 'certificate_warning');
-  const warnings = [mismatch ?? '', readValue(values, 'snapshot_age_warning'), certificate ?? ''];
+  const obstacle = readValue(findJobsOnlyCheck(runState)?.captures ?? {}, 'jobs_only_warning');
+  const warnings = [mismatch ?? '', readValue(values, 'snapshot_age_warning'), certificate ?? '', obstacle];
   return [
     ...warnings.filter((text) => text !== ''),
     ...listStaleCopies(runState).map(describeStaleCopy),

@@ -7,10 +7,11 @@ import { findCopyValues } from '../../point-selection/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { findStaleSteps, whyBusy } from './dependent-steps.ts';
-import { inputsOf, wordsIn } from './step-inputs.ts';
+import { inputsOf, wordsIn } from '../state/step-inputs.ts';
 import { templatesForCall } from './passed-values.ts';
 import { findFrozenRunbook } from './template-variables.ts';
 import { hostsFollowed, HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
+import { siteParamsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 
 export interface RunValue {
   scope: string;
@@ -95,6 +96,7 @@ export const labelOf = ({ name, param }: Pick<RunValue, 'name' | 'param'>): stri
 
 export function viewRunValues(runState: RunState): ValueView[] {
   if (runState.finished !== null || runState.mode === 'tabletop') return [];
+  const server = siteParamsOf(runbookOf(runState.plan, '')).host?.login;
   return listRunValues(runState).map((value) => {
     const { scope, name, path, param, isCopy, users } = value;
     const stale = findStaleSteps(runState, value);
@@ -107,6 +109,7 @@ export function viewRunValues(runState: RunState): ValueView[] {
       choices: param.type === 'enum' ? [...param.values] : param.type === 'bool' ? ['true', 'false'] : null,
       is_copy: isCopy,
       is_target: opened !== undefined && 'place' in opened && opened.field !== 'user',
+      ...(path === server && { is_server: true }),
       used_by: [...users],
       dependents: stale
         .filter(({ step }) => isSettled(step) || step.state === 'running')

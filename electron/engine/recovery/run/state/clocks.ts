@@ -13,6 +13,7 @@ import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { expectedSeconds } from '../../../../contract/recovery-time.ts';
 import { measureCoverage } from './coverage.ts';
+import { lacksServer, listOpenRestores, listUnrestored } from './unrestored.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -69,11 +70,12 @@ export function measureRto(run: RunState): RunDocument['rto'] {
       : expectedSeconds({ ...measureCoverage(run), seconds: achieved_s, rto_s: target_s });
   if (expected > target_s) return { target_s, achieved_s, met: false };
   const hasFailed = run.mode === 'rehearsal' && comparisonOf(run)?.has_failed === true;
-  return { target_s, achieved_s, met: hasFailed ? null : true };
+  return { target_s, achieved_s, met: hasFailed || listUnrestored(run).length > 0 ? null : true };
 }
 
 /** A run in which no step actually succeeded has no recovery time, however quickly it ended. */
 function realRecovery(run: RunState): number | null {
+  if (lacksServer(run)) return null;
   if (run.mode !== 'tabletop' && !run.order.some(({ state, simulated }) => state === 'succeeded' && !simulated))
     return null;
   const end = run.restoredAt?.wall ?? (run.finished?.state === 'succeeded' ? run.finished.at.wall : null);
@@ -95,8 +97,8 @@ function exerciseRecovery(run: RunState, { restored, lastOver, ended }: Exercise
 
 /**
  * Measures from the latest recovered row to the incident start. With several restored parts, the largest loss counts.
- * A backup taken after the incident started may have lost more, so the figure is then only reported if it exceeds the
- * RPO.
+ * More may be lost if data was not restored, or if a backup was taken after the incident started. The figure is then
+ * only reported if it exceeds the RPO.
  */
 export function measureRpo(run: RunState): RunDocument['rpo'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rpo;
@@ -106,15 +108,17 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
   )[0];
   const atLeast = measured === undefined ? null : wholeSeconds(measured.achievedMs);
   const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, outageStart(run)));
-  const achieved_s = hasLateCopy && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
+  const isIncomplete = listUnrestored(run).length > 0;
+  const achieved_s = (hasLateCopy || isIncomplete) && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
+  const isWithin = target_s === null || achieved_s === null ? null : achieved_s <= target_s;
   return {
     target_s,
     achieved_s,
-    met: target_s === null || achieved_s === null ? null : achieved_s <= target_s,
+    met: isWithin === true && listOpenRestores(run).length > 0 ? null : isWithin,
     newest_at: measured?.newestAt ?? null,
     ...(hasLateCopy ? { has_late_copy: true } : {}),
     ...(hasFutureBackup(run) ? { has_future_copy: true } : {}),
-    ...(measured === undefined && hasNoData(run) ? { has_no_data: true } : {}),
+    ...(measured === undefined && !isIncomplete && hasNoData(run) ? { has_no_data: true } : {}),
   };
 }
 

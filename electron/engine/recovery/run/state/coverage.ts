@@ -6,6 +6,7 @@ import { runbookOf } from './plan.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import { lacksServer, listUnrestored } from './unrestored.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -76,6 +77,7 @@ export function measureCoverage(run: RunState): RunCoverage {
   const isRemote = Object.values(run.plan.snapshot.root.runbook.front.scratch ?? {}).some(
     (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
   );
+  const unrestored = listUnrestored(run);
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     untested_steps: untested,
@@ -85,6 +87,8 @@ export function measureCoverage(run: RunState): RunCoverage {
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
     failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
+    ...(unrestored.length > 0 && { not_restored: unrestored }),
+    ...(lacksServer(run) && { lacks_server: true }),
     ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
     ...transfersOf(run),

@@ -287,8 +287,13 @@ function applyRun(
   }
 }
 
+/** Earlier releases credited the target check with the restore point if no restore ran. */
+const isTargetCheck = ({ steps }: RunState, path: string): boolean =>
+  steps.get(path)?.plan.block.at?.verb === 'check-target';
+
 function noteRestored(run: RunState, restored: RunEventOf<'backup.restored'>['data']): void {
   const { step, kept } = restored;
+  if (isTargetCheck(run, step)) return;
   run.restoredCopies.set(step, restored);
   // A later change of a parameter can point the step at another target.
   if (kept !== null)
@@ -312,6 +317,7 @@ function scratchGone(run: RunState, { name, checked, detail }: RunEventOf<'scrat
 
 /** A runbook has only one `rpo_from`, but it can restore several backups. */
 function measured(run: RunState, { step, newest_of, ...data }: RunEventOf<'rpo.measured'>['data']): void {
+  if (isTargetCheck(run, step)) return;
   const key = newest_of === undefined ? requireStep(run, step).plan.scope : step;
   run.rpos.set(key, { newestAt: data.newest_at, achievedMs: data.achieved_ms });
 }

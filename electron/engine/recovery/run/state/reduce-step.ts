@@ -19,6 +19,7 @@ import {
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { describeManualCompletion, downServicesOf, stepLabel } from './describe-step.ts';
 import { mayRetryByItself, revisionForRetry } from './retry-terms.ts';
+import { isWithheld } from './unrestored.ts';
 
 export type StepEvent = Extract<RunEvent, { type: `step.${string}` | 'comms.sent' }>;
 
@@ -105,7 +106,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return doneManually(run, step, event.data, at);
     case 'step.skipped':
       step.isSkippedByPerson = event.data.rule === 'person';
-      step.offPath = ['when', 'alternate', 'teardown'].includes(event.data.rule);
+      step.offPath = ['when', 'alternate', 'teardown'].includes(event.data.rule) && !isWithheld(run, step);
       return finish(run, step, 'skipped', event.data.reason, at);
     case 'step.deferred':
       return finish(run, step, 'deferred', event.data.reason, at);
@@ -491,6 +492,8 @@ function retried(run: RunState, step: StepState, at: ClockReading): void {
  * itself.
  */
 function repeats(run: RunState, step: StepState, reason: string, at: ClockReading): void {
+  // Its condition is evaluated again.
+  if (step.state === 'skipped') step.offPath = false;
   rest(run, step, 'pending', at);
   Object.assign(step, {
     released: !hasAttendedLines(run),

@@ -29,6 +29,7 @@ import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
+import { findJobsOnlyCheck, lacksServer, listOmittedRestores } from './unrestored.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -51,10 +52,17 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const { front } = run.plan.snapshot.root.runbook;
   const rto = measureRto(run);
   const ofRebuild = viewRebuild(run, sources);
+  const omitted = new Set(listOmittedRestores(run).map(({ step }) => step));
+  const isJobsOnly = findJobsOnlyCheck(run) !== undefined;
+  const isDown = lacksServer(run);
+  const expected = isDown || run.restoredAt !== null ? null : forecast.restored;
   return {
     ...head(run, sources, now, forecast),
     steps: run.order.map((step) => {
       const view = viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] });
+      if (omitted.has(step)) return { ...view, shortfall: 'not-restored' };
+      if (isJobsOnly && (view.verb === 'load-images' || view.verb === 'install'))
+        return { ...view, shortfall: 'partial' };
       const differs = view.verb === 'compare' ? effectOf(ofRebuild.rebuild?.comparison?.rows ?? []) : null;
       return differs === null ? view : { ...view, differs };
     }),
@@ -103,13 +111,13 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     lookout: listWarnings(run, now),
     ...(run.created.wrong_clock === undefined ? {} : { wrong_clock: run.created.wrong_clock }),
     begun_at: iso(run.createdAt.wall),
-    restored_at: run.restoredAt === null ? null : iso(run.restoredAt.wall),
-    forecast_restored: forecast.restored === null || run.restoredAt !== null ? null : iso(forecast.restored),
+    restored_at: run.restoredAt === null || isDown ? null : iso(run.restoredAt.wall),
+    forecast_restored: iso(expected),
     work_left_s: forecast.workLeft === null || run.restoredAt !== null ? null : wholeSeconds(forecast.workLeft),
     slack_s:
-      rto.target_s === null || forecast.restored === null || run.created.outage_at === null || run.restoredAt !== null
+      rto.target_s === null || expected === null || run.created.outage_at === null
         ? null
-        : wholeSeconds(Date.parse(run.created.outage_at) + rto.target_s * 1000 - forecast.restored),
+        : wholeSeconds(Date.parse(run.created.outage_at) + rto.target_s * 1000 - expected),
     messages: messageSchedule(run, (audience) => audience.when === undefined || sources.wanted?.(audience) !== false),
     audiences: viewAudiences(run, {
       now,

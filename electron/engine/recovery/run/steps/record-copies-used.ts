@@ -15,14 +15,14 @@ export async function recordCopiesUsed(context: RunContext): Promise<void> {
   const { runState } = context;
   for (const { slot, name, source, made_at, size, newest_at, has_wal_archive } of listEffectiveCopies(runState)) {
     const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
-    const steps = runState.order.filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run');
-    const last = steps.findLast(({ offPath }) => !offPath);
-    if (
-      last?.state !== 'succeeded' ||
-      stageRequestOf(last.plan.block) !== undefined ||
-      runState.restoredCopies.has(last.plan.path)
-    )
-      continue;
+    const steps = runState.order
+      .filter(({ plan, offPath }) => users.includes(plan.path) && plan.block.kind === 'run' && !offPath)
+      .filter(({ plan: { block } }) => block.at?.verb !== 'check-target' && block.modes?.live !== 'skip');
+    const last = steps.at(-1);
+    // Any of the commands may be the one that restores.
+    const haveAllRun = steps.every(({ state }) => state === 'succeeded');
+    const recordsItself = steps.some(({ plan }) => stageRequestOf(plan.block) !== undefined);
+    if (last === undefined || !haveAllRun || recordsItself || runState.restoredCopies.has(last.plan.path)) continue;
     const step = last.plan.path;
     const isUnchanged =
       statSync(source, { throwIfNoEntry: false })?.isFile() === true &&

@@ -23,6 +23,8 @@ type CaptureName =
   | `${'tool' | 'probe'}_image`
   | `operator_${'instructions' | 'snapshots'}`
   | 'jobs_only'
+  | 'jobs_only_warning'
+  | 'missing_services'
   | 'image_server'
   | 'renamed_registries'
   | 'pulls_with_login';

@@ -16,6 +16,7 @@ const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
   different: { shape: 'needs', tone: 'amber' },
   simulated: { shape: 'sim', tone: 'violet' },
   'not-run': { shape: 'skipped', tone: 'grey' },
+  'not-restored': { shape: 'failed', tone: 'red' },
   'not-needed': { shape: 'skipped', tone: 'grey' },
 };
 

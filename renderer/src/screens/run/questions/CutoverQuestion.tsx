@@ -1,6 +1,6 @@
 /** One confirmation switches all systems of a server or cluster. */
 import { createContext, useContext } from 'react';
-import { CUTOVER_STEP, CUTOVER_TEXTS } from '../../../../../electron/contract/cutover.ts';
+import { CUTOVER_STEP, CUTOVER_TEXTS, findTargetToChange } from '../../../../../electron/contract/cutover.ts';
 import type { Cutover } from '../../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -11,13 +11,21 @@ import { HANDOVER } from '../rebuild/texts.ts';
 import { useStepForm } from '../step-form.ts';
 import type { RunSession } from '../use-run.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 
 /** Null on the screen of a single run. The incident's view, and so `cutover`, can arrive later than the run's. */
 export const CutoverContext = createContext<{ cutover: Cutover | undefined; runs: RunView[] } | null>(null);
 
 const CONFIRM = { do: 'confirm', step: CUTOVER_STEP } as const;
 
-export function CutoverQuestion({ run, view }: { run: RunSession; view: RunView }) {
+export interface CutoverProps {
+  run: RunSession;
+  view: RunView;
+  /** Absent in a tabletop exercise, which has no cutover. */
+  onDialog?: ((dialog: RunDialog) => void) | undefined;
+}
+
+export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
   const { client } = useEngine();
   const shared = useContext(CutoverContext);
   const { is_due: isDue = shared === null, unfinished = [] } = shared?.cutover ?? {};
@@ -26,11 +34,23 @@ export function CutoverQuestion({ run, view }: { run: RunSession; view: RunView 
     if (view.resumable === true && !(await run.resume())) return;
     await Promise.all(runs.map(({ id }) => client.call('run.command', { run: id, command: CONFIRM })));
   });
-  useStepForm(HANDOVER.confirm, isDue ? null : HANDOVER.notDue, () => void confirm.run());
+  const target = isDue ? findTargetToChange(view, runs) : undefined;
+  useStepForm(target === undefined ? HANDOVER.confirm : HANDOVER.changeTarget, isDue ? null : HANDOVER.notDue, () => {
+    if (target === undefined) void confirm.run();
+    else onDialog?.({ kind: 'change', name: target.name });
+  });
   return (
     <section className="ask cutover">
       <h2 className="s16">{isDue ? CUTOVER_TEXTS.statement(runs.map(({ system }) => system)) : HANDOVER.notDue}</h2>
       <ErrorMessage error={confirm.error} />
+      {target !== undefined && (
+        <Notice tone="red">
+          <div className="row">
+            <span className="grow">{CUTOVER_TEXTS.down}</span>
+            <Button onPress={confirm.run}>{HANDOVER.confirmAnyway}</Button>
+          </div>
+        </Notice>
+      )}
       {unfinished.length > 0 && (
         <Notice tone="amber">
           <div className="row">

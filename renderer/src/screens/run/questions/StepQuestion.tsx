@@ -1,7 +1,6 @@
 /** Renders the prompt that matches what the step is waiting for. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import type { RunSession } from '../use-run.ts';
 import { ManualQuestion } from './ManualQuestion.tsx';
 import { SecretQuestion } from './SecretQuestion.tsx';
 import { ApprovalsGiven } from './ApprovalsGiven.tsx';
@@ -15,15 +14,15 @@ import { useNotificationDraft } from '../comms/notification-draft.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { HostKeyQuestion } from './HostKeyQuestion.tsx';
 import { isAtCutover } from '../../../../../electron/contract/cutover.ts';
-import { CutoverQuestion } from './CutoverQuestion.tsx';
+import { type CutoverProps, CutoverQuestion } from './CutoverQuestion.tsx';
 
-export function StepQuestion({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
+export function StepQuestion({ run, view, step, onDialog }: CutoverProps & { step: StepView }) {
   const { asks } = step;
   switch (step.waiting_for) {
     case 'decision':
       return asks?.kind === 'decide' ? <DecideQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'confirmation':
-      if (isAtCutover(view)) return <CutoverQuestion run={run} view={view} />;
+      if (isAtCutover(view)) return <CutoverQuestion run={run} view={view} onDialog={onDialog} />;
       return asks?.kind === 'manual' ? <ManualQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'attestation':
       return asks?.kind === 'attest' ? <AttestQuestion run={run} step={step.id} asks={asks} /> : null;

@@ -13,6 +13,8 @@ export const HANDOVER = {
   itemsAtCutover: 'Action items',
   effects: 'When you confirm',
   confirm: 'Confirm cutover',
+  confirmAnyway: 'Confirm cutover anyway',
+  changeTarget: 'Change target…',
   notDue: 'The cutover follows when the other systems are ready.',
   early: (count: number) => `Switch ${pluralize(count, 'finished system', 'finished systems')} early`,
   preview: 'New site',

@@ -1,7 +1,7 @@
 /** Finds the parameters and captures that a step reads. Pure. */
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
-import { type PlannedStep, runbookOf, type RunPlan } from '../state/plan.ts';
+import { type PlannedStep, runbookOf, type RunPlan } from './plan.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 
 export const wordsIn = (condition = ''): string[] => condition.replace(/"[^"]*"|'[^']*'/gu, '').match(/\w+/gu) ?? [];
