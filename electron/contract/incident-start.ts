@@ -7,6 +7,7 @@ import { RebuildCheck, Site } from './rebuild.ts';
 import { Person } from './record.ts';
 import { RunPreparation, StartOutlook } from './run-methods.ts';
 import { TransferForecast } from './transfer-forecast.ts';
+import { ServerSpec } from './new-server.ts';
 
 const Values = z.record(z.string(), z.string());
 const Reason = z.string().max(2000);
@@ -109,8 +110,7 @@ export const SystemOutlook = z.object({
       taken_at: z.string(),
       changes: RebuildCheck.shape.changes,
       needs_review: z.boolean(),
-      /** What a new server needs at least. `processor` is empty if it is unknown. */
-      requires: z.object({ processor: z.string(), bytes: z.number() }).optional(),
+      requires: ServerSpec.optional(),
       /** Its run asks for the review, beside the reason for the suspicion. */
       is_suspect: z.literal(true).optional(),
     })

@@ -20,6 +20,7 @@ import { openFolder } from '../support/till.ts';
 import { Finding } from '../../electron/contract/findings.ts';
 import { judgeServer } from '../../electron/engine/platforms/server/rebuild/inspect-server.ts';
 import { HostFacts } from '../../electron/engine/rebuild/host-facts.ts';
+import { KIT_PATHS } from '../../electron/engine/runbooks/kit/kit-layout.ts';
 
 useCheapScryptStandIn();
 
@@ -64,20 +65,20 @@ it('takes /home as a data folder, but not /etc', async () => {
   expect((await set('/etc')).stderr).toContain('cannot be a data folder');
 });
 
-it('marks only a target that does not fit as one for the jobs', () => {
-  const isJobsOnly = (release: string): boolean => {
-    const facts = new HostFacts(`uid 0\nsystemd 240\nrelease ${release}\n`);
-    const store = new SnapshotStore(first.data);
-    const { findings } = judgeServer({
-      snapshot,
-      settings: { server: 'all', on: 'server' },
-      store,
-      facts,
-      isLive: true,
-    });
-    return findings.some(({ is_jobs_only }) => is_jobs_only);
-  };
-  expect(['debian 12 amd64', 'debian 13 amd64'].map(isJobsOnly)).toEqual([false, true]);
+it.each([
+  ['debian 12 amd64', false, undefined],
+  ['debian 13 amd64', true, 'warn'],
+  ['debian 13 amd64', false, 'fail'],
+])('judges a target with %s (containers come back: %s)', (release, hasTenants, outcome) => {
+  const facts = new HostFacts(`uid 0\nsystemd 240\nrelease ${release}\n`);
+  const store = new SnapshotStore(first.data);
+  const settings = { server: 'all', on: 'server' } as const;
+  const { findings } = judgeServer({ snapshot, settings, store, facts, hasTenants, isLive: true });
+  expect(findings.find(({ is_jobs_only }) => is_jobs_only)?.outcome).toBe(outcome);
+});
+
+it.each([KIT_PATHS.readme, KIT_PATHS.plan])('names the server to order in %s', (path) => {
+  expect(readFileSync(join(kit, path), 'utf8')).toMatch(/replaces \S+ needs Debian 12 on amd64, at least 1.1 kB/u);
 });
 
 it('installs no key that reads every file without consent', async () => {

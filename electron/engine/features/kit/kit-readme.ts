@@ -10,6 +10,7 @@ interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'sys
   kit: string;
   packedAt: string;
   withProgram: boolean;
+  replacements: readonly string[];
 }
 
 /** Call this after the recovery plan has been added. A README of the user's own is kept. */
@@ -22,6 +23,7 @@ export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
       ...(facts.systems.length === 0 ? ['  (none)'] : facts.systems.map(({ system }) => `  ${system}`)),
     ],
     describeKey(facts),
+    ...(facts.replacements.length === 0 ? [] : [['SERVERS TO ORDER', ...facts.replacements]]),
     ['WITH BLACKSTART', ...describeSetup(facts)],
     ['WITHOUT BLACKSTART', ...describeManualUse(facts, draft.written.has(KIT_PATHS.plan))],
     ...describeBackups(facts),

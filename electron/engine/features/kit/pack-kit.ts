@@ -60,6 +60,9 @@ import { signRecoveryPlan } from '../recovery-plan/build-plan.ts';
 import { locatePackedBackups } from '../test-and-restore/locate-backups.ts';
 import { formatBackupList } from '../printed-steps/script/site-scripts.ts';
 import { addScripts } from './pack-scripts.ts';
+import { describeReplacements } from '../../rebuild/server-spec.ts';
+import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
+import { loadHome } from '../status/collect-home.ts';
 
 export interface PackRequest {
   to: string;
@@ -81,6 +84,7 @@ interface Gathered extends Pick<PackedKit, 'runbooks' | 'has_images' | 'gaps'> {
   contents: Omit<KitContents, 'files' | 'backups'>;
   sources: Omit<PackedSources, 'gaps'>;
   programs: string[];
+  replacements: string[];
 }
 
 /**
@@ -180,8 +184,11 @@ async function gather(
   ];
   const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];
   const scripts = addScripts(folder, draft, { runbooks, steps, key: opener.key });
-  const timings = await collectTimings(folder);
+  const reader = readDataFolder(folder.options);
+  const { systems: rows } = await loadHome(reader, folder.options.clock.now()).finally(() => reader.close());
+  const timings = collectTimings(folder, rows);
   return {
+    replacements: describeReplacements(folder.dataDir, runbooks, rows),
     groups,
     backups: { ...backups, copies },
     contents: { format: 1, recipient, opened_by: opener.key, systems, scripts, timings, missing, ...carried },
@@ -226,7 +233,7 @@ async function writeKit(
 ): Promise<PackedKit> {
   const { journal, dataDir, options } = folder;
   const { clock, env } = options;
-  const { groups, contents, sources, programs, backups, ...result } = gathered;
+  const { groups, contents, sources, programs, backups, replacements, ...result } = gathered;
   const { copies } = backups;
   const number = Math.max(nextKitNumber(journal, kit), highestKitNumber(journal, 'kit.signed') + 1);
   const canSign = journal.device.locked === null;
@@ -251,7 +258,7 @@ async function writeKit(
     if (canSign)
       draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: { ...described, ...copied } })).html);
     if (contents.scripts.length > 0) draft.written.set(KIT_PATHS.backupList, formatBackupList(copies.entries));
-    addReadme(draft, { ...contents, ...copied, kit, withProgram, packedAt: described.signed_at });
+    addReadme(draft, { ...contents, ...copied, kit, withProgram, replacements, packedAt: described.signed_at });
     draft.written.set(
       KIT_PATHS.contents,
       `${JSON.stringify({ ...contents, ...copied, files: draft.paths }, null, 1)}\n`,

@@ -1,15 +1,12 @@
 /** Collects what this laptop has measured, so that another one can estimate a recovery without a rehearsal of its own. */
 import { hasFailedComparison, hasProcedure, isComplete, hasUnrestored } from '../../../contract/recovery-time.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
-import { loadHome } from '../status/collect-home.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import type { SystemRow } from '../../../contract/home.ts';
 
-export async function collectTimings(folder: DataFolder): Promise<KitContents['timings']> {
-  const reader = readDataFolder(folder.options);
-  const { systems } = await loadHome(reader, folder.options.clock.now()).finally(() => reader.close());
+export function collectTimings(folder: DataFolder, systems: readonly SystemRow[]): KitContents['timings'] {
   const rebuilds = ownRunbooksIn(folder.library.list()).filter(isRebuild);
   const recoveries = systems.flatMap(({ system, recovery_time: measured }) => {
     if (measured === null || !isComplete(measured) || hasFailedComparison(measured) || hasUnrestored(measured))

@@ -68,6 +68,12 @@ function describeBackups(facts: PlanFacts): string {
   return `${sentences.join(' ')} Section ${sectionNumber('backups')} has the details.`;
 }
 
+function describeServers({ replacements }: PlanFacts): string {
+  return replacements.length < MAX_NAMED
+    ? replacements.join(' ')
+    : `Section ${sectionNumber('scope')} says which servers to order.`;
+}
+
 function describeAccess({ systems }: PlanFacts): string {
   const needs = systems.map(({ source }) =>
     source === 'kubernetes'
@@ -108,7 +114,7 @@ function listFirstActions(facts: PlanFacts): Element[] {
     item('Get the recovery kit.', describeKit(facts.kit)),
     item('Collect the key shares.', describeShares(facts)),
     item('Locate the backups.', describeBackups(facts)),
-    item('Get a replacement for each lost host.', describeAccess(facts)),
+    item('Get a replacement for each lost host.', `${describeServers(facts)} ${describeAccess(facts)}`.trim()),
     item('If you have Blackstart, let it run the recovery.', ...describeBlackstart(facts)),
     item('Otherwise, run the kit’s script.', `Section ${sectionNumber('scripts')} has the commands.`),
   ];

@@ -40,6 +40,7 @@ function renderScope(facts: PlanFacts): Element[] {
       `This plan covers only the systems below. ${rows.length > 1 ? order : ''}You provide the replacement hosts, the network and DNS.`,
     ),
     renderTable(['System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
+    ...facts.replacements.map((text) => h('p', text)),
   ];
 }
 

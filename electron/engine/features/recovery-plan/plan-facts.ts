@@ -8,9 +8,10 @@ import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../status/collect-home.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { readOrganisation } from './organisation.ts';
-import { type PlanContent, readPlanContent } from './plan-content.ts';
+import { listPlannedRunbooks, type PlanContent, readPlanContent } from './plan-content.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
 import type { Finding } from '../../../contract/findings.ts';
+import { describeReplacements } from '../../rebuild/server-spec.ts';
 
 export interface PlanFacts extends PlanContent {
   kit: PlanKit | null;
@@ -19,6 +20,8 @@ export interface PlanFacts extends PlanContent {
   hostname: string;
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
+  /** One sentence for each server to order. */
+  replacements: readonly string[];
   findings: readonly Finding[];
   keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
@@ -41,6 +44,7 @@ export async function readPlanFacts(
     organisation: readOrganisation(folder),
     hostname: hostname(),
     rows: new Map(systems.map((row) => [row.system, row])),
+    replacements: describeReplacements(folder.dataDir, listPlannedRunbooks(folder), systems),
     findings,
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,

@@ -15,6 +15,7 @@ const EMPTY: PlanFacts = {
   organisation: null,
   hostname: 'laptop',
   rows: new Map(),
+  replacements: [],
   findings: [],
   keyProblems: [],
   keyWarnings: [],

@@ -4,26 +4,22 @@ import { isStore, needsOf } from '../../../../contract/links.ts';
 import type { Snapshot, WholeServer } from '../../../../contract/snapshot.ts';
 import type { RecoveryNeed } from '../../../../contract/storage-view.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
-import { formatBytes, toSentence } from '../../../../contract/wording.ts';
-import { describeRelease } from '../../../runbooks/system-file/platforms/server/model.ts';
+import { toSentence } from '../../../../contract/wording.ts';
 import { exclusionOf, listNames, nameStore } from '../../../snapshots/links/describe-need.ts';
 import { listRequirements } from '../requirements.ts';
 import type { JudgedSystem } from '../system-row.ts';
+import { serverSpecOf } from '../../../rebuild/server-spec.ts';
+import { describeServer } from '../../../../contract/new-server.ts';
 
 /** The other rows already have these requirements, and a bare server has free ports. */
 const COVERED = ['Processor', 'Software', 'Network storage', 'Free ports'];
 
-function describeNewServer(
-  { release }: WholeServer,
-  { storage }: Snapshot,
-  { disk_space: disk }: JudgedSystem,
-): string {
+function describeNewServer(snapshot: Snapshot, { disk_space: disk }: JudgedSystem): string {
+  const { storage } = snapshot;
   // The container systems come back on the same server.
   const ofOthers = storage?.parts.reduce((sum, part) => sum + (part.class === 'other-system' ? part.bytes : 0), 0) ?? 0;
-  const space =
-    disk &&
-    `, ${disk.is_lower_bound ? 'at least' : 'about'} ${formatBytes(disk.target_bytes + ofOthers)} of free disk space,`;
-  return `${describeRelease(release)}${space ?? ''} and an SSH login. The rebuild needs no internet.`;
+  const spec = serverSpecOf(snapshot, disk === undefined ? 0 : disk.target_bytes + ofOthers);
+  return `${describeServer([spec])}. The rebuild needs no internet.`;
 }
 
 function listBackups({ backups = {} }: SystemFile): RecoveryNeed[] {
@@ -61,7 +57,7 @@ export function listServerNeeds(
     system.loadComparisons().rebuild,
   );
   return [
-    { label: 'A new server', value: describeNewServer(server, snapshot, system) },
+    { label: 'A new server', value: describeNewServer(snapshot, system) },
     ...others.filter(({ label }) => !COVERED.includes(label)),
     ...listBackups(definition),
     ...mounts,

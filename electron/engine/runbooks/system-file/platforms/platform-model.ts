@@ -12,6 +12,7 @@ import type {
 import type { SnapshotSettings, SourceKind } from '../../../../contract/system.ts';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
 import type { SoftwareKind } from '../../../../contract/software.ts';
+import type { ServerSpec } from '../../../../contract/new-server.ts';
 
 export type Runtime = Deployment['runtime'];
 export type RuntimeOf<Kind extends SourceKind> = Extract<Runtime, { kind: Kind }>;
@@ -19,6 +20,8 @@ export type SettingsOf<Kind extends SourceKind> = Extract<SnapshotSettings, Reco
 
 /** What shared code may know about a snapshot's `runtime`. A platform leaves out what it does not have. */
 export interface RuntimeFacts {
+  /** What a new server must have before the rebuild. */
+  serverSoftware?: Pick<ServerSpec, 'release' | 'container_engine'>;
   /** The stored files that define the workloads. A snapshot that lacks one is corrupt. */
   definitionFiles?: readonly string[];
   /** The paths on the host that must be in place whenever a workload starts. */

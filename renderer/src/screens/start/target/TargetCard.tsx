@@ -22,6 +22,7 @@ import { PreflightCells, PreflightProblems } from './Preflight.tsx';
 import { PREFLIGHT, SERVER } from './texts.ts';
 import { PackageOffer } from './PackageOffer.tsx';
 import { ServerLogins } from './ServerLogins.tsx';
+import { describeReplacement } from '../../../../../electron/contract/new-server.ts';
 import './target.css';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
@@ -269,10 +270,9 @@ function ServerNeeds({ plan: { outlook, systems, check } }: { plan: PreparedPlan
     <div className="stack tight">
       {servers.map(({ site, systems: names }) => (
         <p key={site} className="s13 t2">
-          {SERVER.needs(servers.length > 1 ? site : null, needsOf(names))}
+          {describeReplacement(servers.length > 1 ? site : null, needsOf(names))}
         </p>
       ))}
-      <p className="s13 t2">{SERVER.software}</p>
       <CopyPublicKey />
     </div>
   );

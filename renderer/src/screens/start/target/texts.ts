@@ -1,24 +1,10 @@
 /** UI strings for the targets of a recovery and their pre-flight check. */
 import { NO_CLASS, type Site } from '../../../../../electron/contract/rebuild.ts';
-import { capitalize, formatBytes, joinWithAnd } from '../../../../../electron/contract/wording.ts';
+import { capitalize } from '../../../../../electron/contract/wording.ts';
 
 const sites = (kind: Site, count: number): string => (count === 1 ? kind : `${kind}s`);
 
-/** @param site The old host, if several are replaced. */
-function describeNeeds(site: string | null, systems: readonly { processor: string; bytes: number }[]): string {
-  const processor = systems.find((one) => one.processor !== '')?.processor;
-  const bytes = systems.reduce((sum, one) => sum + one.bytes, 0);
-  const needs = [
-    ...(processor === undefined ? [] : [`Linux on ${processor}`]),
-    ...(bytes === 0 ? [] : [`at least ${formatBytes(bytes)} of free disk space`]),
-    'an SSH login with a password or a key',
-  ];
-  return `${site === null ? 'The new server' : `The server that replaces ${site}`} needs ${joinWithAnd(needs)}.`;
-}
-
 export const SERVER = {
-  needs: describeNeeds,
-  software: 'Containers need Docker or Podman with Compose, unless you recover the whole server onto the same release.',
   legend: (kind: Site) => capitalize(kind),
   options: (kind: Site, count: number) =>
     [

@@ -3,6 +3,8 @@ import type { ComposeProject } from '../../../../../contract/snapshot.ts';
 import { HOST_MODEL } from '../host-model.ts';
 import type { PlatformModel, SettingsOf } from '../platform-model.ts';
 
+const ENGINES = { docker: 'Docker with the Compose plugin', podman: 'Podman with podman-compose' };
+
 export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject> = {
   ...HOST_MODEL,
   sandbox: 'containers',
@@ -12,9 +14,7 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   hasAliases: true,
   requiresImages: true,
   requirementsOf: ({ engine, engine_version: version, volumes }) => ({
-    Software: [
-      `${engine === 'docker' ? 'Docker with the Compose plugin' : 'Podman with podman-compose'}${version === '' ? '' : ` (production: ${version})`}`,
-    ],
+    Software: [`${ENGINES[engine]}${version === '' ? '' : ` (production: ${version})`}`],
     'Network storage': volumes.flatMap(({ name, remote }) =>
       remote === undefined ? [] : `volume ${name} (${remote})`,
     ),
@@ -22,6 +22,7 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   nameOf: ({ compose, container }) => container ?? compose,
   mayBeRootless: ({ engine }) => engine === 'podman',
   factsOf: ({ engine, project, folder, files, env_files, networks, namespace_ids }) => ({
+    serverSoftware: { container_engine: ENGINES[engine] },
     namespaceIds: namespace_ids,
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],

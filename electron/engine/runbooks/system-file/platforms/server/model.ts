@@ -22,7 +22,8 @@ export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
     Software: [`${describeRelease(release)}, with an SSH login`],
     'Network storage': mounts.map(describeMount),
   }),
-  factsOf: ({ accounts, groups, jobs, packages, programs, units }) => ({
+  factsOf: ({ accounts, groups, jobs, packages, programs, release, units }) => ({
+    serverSoftware: { release: describeRelease(release) },
     accounts,
     groups,
     jobs,
