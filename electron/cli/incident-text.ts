@@ -76,7 +76,7 @@ function memberLine(
         ? ''
         : `, ETA ${formatUtcTime(forecast_at)}`;
   const step = run?.current == null ? '' : `, step ${run.current.number} ${run.current.title} (${run.current.state})`;
-  return `${terminal.paint(colour, `${sign} ${word}`)} ${system}: ${runbook}${when}${target}${lacking.length === 0 ? '' : `, waiting for ${lacking.join(', ')}`}${run === null ? '' : `, run ${run.id}`}${step}`;
+  return `${terminal.paint(colour, `${sign} ${word}`)} ${system}: ${runbook}${when}${target}${lacking.length === 0 || state === 'recovered' ? '' : `, waiting for ${lacking.join(', ')}`}${run === null ? '' : `, run ${run.id}`}${step}`;
 }
 
 function totalLine({ forecast_s, recovered, of }: IncidentView['total']): string {

@@ -63,6 +63,9 @@ export const CUTOVER_TEXTS = {
   leftOut: (unfinished: readonly string[]) =>
     `Not ready yet: ${nameAll(unfinished)}. Keep their DNS records, also a shared one, until their own cutover.`,
   down: 'The new site does not work. Change the target before you switch users to it.',
-  statement: (systems: readonly string[]) =>
-    `Confirm when users reach the new site. That stops the clock for ${nameAll(systems)}.`,
+  statement(runs: readonly RunView[]): string {
+    const systems = runs.flatMap(({ system, coverage }) => (coverage?.lacks_server === true ? [] : system));
+    const effect = systems.length === 0 ? '' : ` That stops the clock for ${nameAll(systems)}.`;
+    return `Confirm when users reach the new site.${effect}`;
+  },
 };

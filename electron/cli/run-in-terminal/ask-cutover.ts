@@ -146,6 +146,6 @@ export function describeCutover(
     ...(target === undefined
       ? []
       : [terminal.paint('red', CUTOVER_TEXTS.down), `To do so, type ? and change the parameter ${target.name}.`]),
-    CUTOVER_TEXTS.statement(systems),
+    CUTOVER_TEXTS.statement(views),
   ];
 }

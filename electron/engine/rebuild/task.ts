@@ -126,7 +126,7 @@ export interface RebuildRecords {
   listKnownFindings(): Promise<Finding[]>;
   raiseRotation(examination: Examination): void;
   raiseActionItems(titles: readonly string[]): void;
-  /** Puts the new site on the list "Return to normal", unless this run has already done so. */
+  /** Puts the new site on the list "Return to normal", unless it is there as this run has left it. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
   listOtherSystems(): string[];
   isCutOver(): boolean;

@@ -33,11 +33,12 @@ import { type Finding, isOpen } from '../../../contract/findings.ts';
 import { iso } from '../../../contract/wording.ts';
 import { createFinding } from '../../findings/create-finding.ts';
 import { listCarriedFindings, selectKnownFindings, toCarried } from '../../recovery/incident/carried-findings.ts';
-import { valuesInScope } from '../../recovery/run/state/state.ts';
+import { valuesInScope, type RunState } from '../../recovery/run/state/state.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { raiseRotation } from './raise-rotation.ts';
+import { lacksServer } from '../../recovery/run/state/unrestored.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -108,6 +109,9 @@ async function listKnownFindings(folder: RebuildFolder, run: string): Promise<Fi
       isOccupied,
       isOfLatest,
     });
+    const earlier = readNewSites(journal).find((site) => site.system === system);
+    // Nothing of this rebuild comes from a target that never got the server.
+    if (earlier?.moved === null && lacksServer(runs.stateOf(earlier.rebuild))) return known;
     return [...listCarriedFindings(journal, system, dataAt), ...known];
   } catch (thrown) {
     const text = `What this rebuild leaves out could not be determined. ${describeError(thrown)}`;
@@ -119,6 +123,10 @@ function listOtherSystems({ incidents }: RebuildFolder, { system, incident }: Ru
   const members = incident === undefined ? [] : incidents.show(incident.id).members;
   return members.map((member) => member.system).filter((name) => name !== system);
 }
+
+/** Another target or restore point has other findings and other paused jobs. */
+const isRepeatingHandover = ({ order }: RunState): boolean =>
+  order.some(({ plan, state, repeated }) => plan.block.at?.verb === 'hand-over' && state === 'running' && repeated);
 
 /** All operations can be repeated. */
 export function createRebuildRecords(
@@ -168,8 +176,9 @@ export function createRebuildRecords(
     openReturnToNormal({ dns, paused }) {
       const view = folder.runs.view(run);
       const { incident, system, rebuild } = view;
-      if (incident === undefined || readNewSites(folder.journal).some((site) => site.rebuild === run)) return;
       const address = rebuild?.server ?? 'this laptop';
+      const isListed = readNewSites(folder.journal).some((site) => site.rebuild === run && site.address === address);
+      if (incident === undefined || (isListed && !isRepeatingHandover(folder.runs.stateOf(run)))) return;
       const {
         backups = {},
         places = {},

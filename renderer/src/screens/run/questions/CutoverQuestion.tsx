@@ -41,7 +41,7 @@ export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
   });
   return (
     <section className="ask cutover">
-      <h2 className="s16">{isDue ? CUTOVER_TEXTS.statement(runs.map(({ system }) => system)) : HANDOVER.notDue}</h2>
+      <h2 className="s16">{isDue ? CUTOVER_TEXTS.statement(runs) : HANDOVER.notDue}</h2>
       <ErrorMessage error={confirm.error} />
       {target !== undefined && (
         <Notice tone="red">
