@@ -11,7 +11,6 @@ import { RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { firewallFor, startSmallServer } from '../support/hosts/projects/small-server.ts';
 import { runProgram } from '../support/hosts/shell.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
-import { RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 
 useCheapScryptStandIn();
 
@@ -103,21 +102,35 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     await fresh.destroy();
   });
 
-  it('gives a target that is in use only the jobs if its check is overridden, and fails', async () => {
+  it('gives a target that is in use only the jobs if its check is overridden, until the target is changed', async () => {
     const used = await lab.startHost({ systemd: 'bare' });
     await used.run('for name in one two three; do useradd $name; done');
     const showOwn = 'cksum /var/lib/dpkg/status /etc/ssh/sshd_config /etc/hostname; ls /srv';
     const before = await used.run(showOwn);
     const override = 'failures: { check-target: [{ do: override, by: Kim, reason: It is all we have }] }';
-    const answers = laptop.write('override.yaml', `${RECOVERY_ANSWERS}\n${override}`);
+    const answers = laptop.write('override.yaml', `confirmations: { review: {}, fence: {} }\n${override}`);
     const run = await laptop.rebuildOn(used, ...ANYWAY, '--answers', answers);
-    expect(troubleOf(run)).toMatch(/check-target: overridden[^]*update-system-file: skipped/u);
-    expect(run).toMatchObject({ state: 'succeeded', rto: { achieved_s: null }, rpo: { newest_at: null, met: null } });
-    expect(run.coverage?.not_restored?.join()).toMatch(/stock.*nginx/u);
+    expect(troubleOf(run)).toMatch(/check-target: overridden[^]*cutover: waiting/u);
+    expect(run).toMatchObject({ coverage: { lacks_server: true }, rpo: { newest_at: null, met: null } });
+    expect(run.coverage?.not_restored?.join()).toMatch(/^db,home,share,nginx/u);
     expect(await used.run(showOwn)).toBe(before);
     expect(await used.run('sh /var/lib/blackstart-jobs/tidy.sh --verify')).toContain('is installed');
     const different = run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different');
     expect(different?.map(({ item }) => item).join()).toMatch(/nginx/u);
     await used.destroy();
+
+    const fresh = await lab.startHost({ systemd: 'bare' });
+    const change = ['--param', `server_login=root@${fresh.address}`, '--operator', 'Kim'];
+    const resumed = await laptop.run(
+      'resume',
+      run.id,
+      ...change,
+      '--answers',
+      laptop.write('all.yaml', RECOVERY_ANSWERS),
+    );
+    expect(resumed.status, resumed.stderr).toBe(0);
+    expect(resumed.stdout).toContain(`Test a reboot of root@${fresh.address}`);
+    expect(resumed.stdout).not.toContain('Not restored');
+    await fresh.destroy();
   });
 });
