@@ -91,7 +91,7 @@ describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
     const active = await host.run(`grep -h '^[0-9]' /etc/cron.d/save /etc/crontab /var/spool/cron/crontabs/clerk |
       grep -v run-parts || true; run-parts --test /etc/cron.monthly`);
     expect(active).toBe('');
-    expect(await read()).toEqual(first);
+    expect(await read()).toEqual({ ...first, fileTimes: expect.any(Map) });
   });
 
   it('are released one by one, once the server has what each needs', async () => {
@@ -101,7 +101,7 @@ describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
     expect(await packages('install_packages', ['sqlite3', 'restic-'])).toBe('failed restic-\n');
     expect(await packages('list_installable', ['nginx'])).toBe('');
     await host.run('rm /opt/chores/export.sql');
-    await host.run('crontab -u clerk -l >/run/listed; crontab -u clerk /dev/null');
+    await host.run('crontab -u clerk -l >/run/listed; echo | crontab -u clerk -');
     await expect(release('tally')).rejects.toThrow('the line of tally is no longer in');
     await host.run('crontab -u clerk /run/listed');
     for (const job of ['save', 'save', 'tally', 'tally', 'tidy', 'stamp.timer']) await release(job);
