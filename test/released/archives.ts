@@ -16,7 +16,7 @@ export const readRecorded = (release: string, name: string): unknown =>
 export function packHome(home: string, archive: string, excluded: readonly string[] = []): void {
   const exclusions = ['*.sqlite-shm', 'lock', ...excluded].map((pattern) => `--exclude=${pattern}`);
   // The default format drops milliseconds, and a kit would then take a key file for changed.
-  execFileSync('tar', ['--format=posix', '-I', 'xz -8', '-cf', `${archive}.tar.xz`, ...exclusions, '-C', home, '.']);
+  execFileSync('tar', ['--format=posix', '-I', 'xz -9', '-cf', `${archive}.tar.xz`, ...exclusions, '-C', home, '.']);
 }
 
 /** Replaces `home` with the content of a release's archive. */

@@ -15,6 +15,7 @@ import {
   deployBoard,
   installJob,
   installLedger,
+  installPantry,
   jobSettingsOf,
   NOTICE,
   routeRecordedAddresses,
@@ -42,16 +43,16 @@ let lab: HostLab;
 const good = (...argv: string[]): Promise<string> => systemsLaptop(lab.env).good(...argv);
 const read = (name: string): string => readFileSync(inSystems(name), 'utf8');
 
-async function startHost(name: 'board' | 'ledger' | 'spare', options: HostOptions): Promise<Host> {
+async function startHost(name: 'board' | 'ledger' | 'pantry' | 'spare', options: HostOptions): Promise<Host> {
   const host = await startRecordedHost(lab, name, options);
   onTestFinished(() => host.destroy());
   return host;
 }
 
 /** Returns the state of each step. The recorded backup and snapshot are old by now, so starting needs a reason. */
-async function rebuildOn({ url }: Host, answers: string): Promise<Record<string, string>> {
+async function rebuildOn({ url }: Host, answers: string, system = 'board'): Promise<Record<string, string>> {
   const start = ['--incident-start', 'now', '--operator', 'kim-lee', '--proceed-not-ready', 'No newer backup exists'];
-  const printed = await good('recover', 'board', '--to', url, ...start, '--answers', answers, '--json');
+  const printed = await good('recover', system, '--to', url, ...start, '--answers', answers, '--json');
   return Object.fromEntries(Run.parse(JSON.parse(printed)).run.steps.map(({ id, state }) => [id, state]));
 }
 
@@ -132,6 +133,24 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
       expect(snapshot).toHaveProperty('files', expect.arrayContaining([settings]));
     },
   );
+
+  it.runIf('pantry' in snapshots)('its server system is refreshed through the script that it installed', async () => {
+    const host = await startHost('pantry', { systemd: 'bare' });
+    await installPantry(host, NEW_VERSION);
+    const { snapshot } = await refresh(host, 'pantry');
+    const settings = expect.objectContaining({ sha256: hash('sha256', jobSettingsOf(NEW_VERSION)) });
+    expect(snapshot).toHaveProperty('files', expect.arrayContaining([settings]));
+  });
+
+  it.runIf('pantry' in snapshots)('its server system is rebuilt on a bare host', async () => {
+    const bare = await startHost('spare', { systemd: 'bare' });
+    await rebuildOn(bare, 'answers/confirmed.yaml', 'pantry');
+    expect(await bare.run('curl --fail --silent http://127.0.0.1:8080/')).toBe(`${NOTICE}\n`);
+    expect(await bare.run('id -u cook; dpkg-query -W recipes; cat /usr/share/made-up/recipes /etc/pantry.env')).toBe(
+      `1600\nrecipes\t1\nrecipes 1\nSESSION_SECRET=${sessionSecretOf(1)}\n`,
+    );
+    expect(await bare.run('cat /etc/cron.d/save-notices')).toMatch(/^#blackstart-paused:/mu);
+  });
 
   it.runIf(isLongRun || !isOldest)('its confirmations rebuild the Compose system on an empty host', async () => {
     const empty = await startHost('spare', DOCKER);

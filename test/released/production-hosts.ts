@@ -1,4 +1,4 @@
-/** The servers of the recorded systems `board`, `host-jobs` and `ledger`. BusyBox keeps their snapshots small. */
+/** The servers of the recorded systems `board`, `host-jobs`, `ledger` and `pantry`. BusyBox keeps the snapshots small. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildOnce } from '../support/hosts/cache.ts';
@@ -6,11 +6,12 @@ import type { HostLab } from '../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../support/hosts/host.ts';
 import { IMAGES } from '../support/hosts/image-recipes.ts';
 import { buildLayers, packImage } from '../support/hosts/images.ts';
+import { buildPackages } from '../support/hosts/made-up-packages.ts';
 import { retried, runProgram } from '../support/hosts/shell.ts';
 import type { HostAccess } from './systems-home.ts';
 
 /** Signed files and the journal name these addresses. No lab picks their subnet for itself. */
-const ADDRESSES = { board: '10.213.0.11', ledger: '10.213.0.12', spare: '10.213.0.21' };
+const ADDRESSES = { board: '10.213.0.11', ledger: '10.213.0.12', pantry: '10.213.0.13', spare: '10.213.0.21' };
 const SUBNET = '10.213.0.0/24';
 
 export const NOTICE = 'Lentil soup on Thursday';
@@ -129,6 +130,45 @@ SESSION_SECRET=${sessionSecretOf(version)}\n`;
       SET ROLE ledger; CREATE TABLE meals AS SELECT generate_series(1, 20) AS id, '${NOTICE}' AS dish;`,
   });
   await host.run('useradd --uid 1500 --user-group ledger; systemctl daemon-reload; systemctl enable --now ledger');
+  await host.run(retried('curl --fail http://127.0.0.1:8080/'));
+}
+
+const PANTRY_UNIT = `[Service]
+User=cook
+EnvironmentFile=/etc/pantry.env
+ExecStart=/usr/local/bin/httpd -f -p 8080 -h /srv/pantry
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+/**
+ * Debian's programs are too large to record. A snapshot leaves out a provider's packages, so this assigns them to one.
+ * Such a snapshot cannot boot a sandbox, but rebuilds on any host that has the same packages.
+ */
+const DISOWN_DEBIAN = `cd /var/lib/dpkg/info
+programs=$(grep -hE '^/(usr|bin|sbin|lib|lib64)/' -- *.list | sort -u)
+sed -Ei '\\,^/(usr|bin|sbin|lib|lib64)/,d' -- *.list
+truncate --size=0 -- *.md5sums
+echo "$programs" >>cloud-base.list
+rm /var/cache/debconf/*`;
+
+/** Installs a whole server's package, account, service, job and data. Each version has its own package and secret. */
+export async function installPantry(host: Host, version: number): Promise<void> {
+  await host.run(buildPackages('/tmp/packages', [{ name: 'cloud-base' }, { name: 'recipes', version: `${version}` }]));
+  await host.run('dpkg --install /tmp/packages/cloud-base.deb');
+  await host.run(DISOWN_DEBIAN);
+  await host.run('dpkg --install /tmp/packages/recipes.deb');
+  await host.write('/usr/local/bin/httpd', readFileSync(await busyboxProgram()), '755');
+  // The files of a package are not encrypted, so the recording can compress them.
+  await host.run(`cd /; echo /usr/local/bin/httpd >>var/lib/dpkg/info/recipes.list
+    md5sum usr/local/bin/httpd >>var/lib/dpkg/info/recipes.md5sums`);
+  await host.write('/etc/pantry.env', `SESSION_SECRET=${sessionSecretOf(version)}\n`, '600');
+  await host.write('/etc/systemd/system/shelf.service', PANTRY_UNIT);
+  await host.write('/srv/pantry/index.html', `${NOTICE}\n`);
+  await host.run('for day in $(seq 9); do seq $day >/srv/pantry/stock-$day.txt; done');
+  await installJob(host, version);
+  await host.run('useradd --uid 1600 --user-group cook; systemctl daemon-reload; systemctl enable --now shelf');
   await host.run(retried('curl --fail http://127.0.0.1:8080/'));
 }
 

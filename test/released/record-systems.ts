@@ -21,6 +21,7 @@ import {
   deployBoard,
   installJob,
   installLedger,
+  installPantry,
   NOTICE,
   routeRecordedAddresses,
   startRecordedHost,
@@ -44,6 +45,7 @@ const CONFIRMATIONS = 'confirmations: { review: {}, fence: {}, cutover: {} }\n';
 const OVERRIDE =
   'failures: { check-old-site: [{ do: override, reason: It is cut off from its users, by: Kim Lee }] }\n';
 const ClusterAccess = z.object({ manifest: z.string(), create_kubeconfig: z.string(), identity: z.string() });
+const Findings = z.object({ findings: z.array(z.object({ id: z.string(), text: z.string() })) });
 
 const kept = process.argv[2] ?? '';
 const lab = await startHostLab();
@@ -127,6 +129,25 @@ async function addLedger(): Promise<void> {
   await addSystem('ledger', host.url, 'http://ledger.example.com:8080/', ...NO_TLS);
   await useReadOnlyKeys(host, 'ledger');
   await good('system', 'refresh', 'ledger', ...BY);
+  await host.destroy();
+}
+
+/** The second backup lacks an old file, and the operator accepts that finding. */
+async function addPantry(): Promise<void> {
+  const host = await startRecordedHost(lab, 'pantry', { systemd: 'bare' });
+  await installPantry(host, 1);
+  await host.run('echo Flour >/srv/pantry/draft.txt; touch --date="3 days ago" /srv/pantry/draft.txt');
+  await host.run('tar -C / -cz srv/pantry', toBackup('pantry', 'files', 'tar.gz'));
+  const options = ['--project', 'pantry', '--backup-for', '/srv/pantry=nas/pantry', ...NO_TLS];
+  await addSystem('pantry', host.url, 'http://pantry.example.com:8080/', ...options);
+  await useReadOnlyKeys(host, 'pantry');
+  await host.run('tar -C / -cz --exclude=draft.txt srv/pantry', toBackup('pantry', 'files', 'tar.gz'));
+  await call('system', 'refresh', 'pantry', ...BY);
+  await call('ready', 'pantry-rebuild');
+  const { stdout } = await call('status', '--json');
+  const draft = Findings.parse(JSON.parse(stdout)).findings.find(({ text }) => text.includes('draft.txt'));
+  if (draft === undefined) throw new Error(`No finding names the missing file:\n${stdout}`);
+  await good('system', 'accept', 'pantry', draft.id, '--reason', 'Only a draft', ...BY);
   await host.destroy();
 }
 
@@ -221,6 +242,7 @@ try {
   await routeRecordedAddresses(lab);
   await good('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM');
   await good('examples', 'hide');
+  await addPantry();
   await addBoard();
   await addLedger();
   await addKiosk();

@@ -59,7 +59,7 @@ beforeAll(async () => {
 afterAll(() => newLaptop.remove());
 
 it('has every release', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23']));
+  expect(RELEASES).toEqual(expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23', '567724a']));
 });
 
 describe.each(RELEASES)('release %s', (release) => {

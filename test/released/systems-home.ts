@@ -13,8 +13,8 @@ export const SYSTEMS_LOCK = 'test-of-released-systems';
 export const inSystems = (...names: string[]): string => join(SYSTEMS_HOME, ...names);
 
 export const JOBS = 'host-jobs';
-/** A Compose project, a systemd service, a Kubernetes namespace and a cron job. An older release may lack some. */
-export const SYSTEMS = ['board', 'ledger', 'kiosk', JOBS] as const;
+/** A Compose project, a systemd service, a namespace, a cron job and a whole server. An older release may lack some. */
+export const SYSTEMS = ['board', 'ledger', 'kiosk', JOBS, 'pantry'] as const;
 
 export const SYSTEM_VIEWS: Readonly<Record<string, readonly string[]>> = {
   status: ['status'],

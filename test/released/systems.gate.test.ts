@@ -58,7 +58,7 @@ async function expectToPass({ call }: SystemsLaptop, runbook: string, ids: reado
 beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
 
 it('has releases with snapshots', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23']));
+  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a']));
 });
 
 describe.each(RELEASES)('the systems of release %s', (release) => {
