@@ -1,7 +1,7 @@
 // @needs hosts, postgres, docker
-/** Rehearses the rebuild of a real Compose project on this machine, after its host is gone. */
+/** Adds a real Compose project in a terminal, and rehearses it after its host is gone. The tests run in order. */
 import { execFileSync, spawn } from 'node:child_process';
-import { chmodSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -9,18 +9,22 @@ import { RunDocument } from '../../electron/contract/run.ts';
 import { namesInFolder } from '../../electron/engine/base/files/file-access.ts';
 import { BLACKSTART } from '../integration/command-line.ts';
 import { processesNaming } from '../support/application/rehearse-application.ts';
-import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
+import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { OPERATOR_ENV, PASSPHRASE, UNLOCK } from '../support/hosts/operator.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
 
-const VAULT = ['--vault-passphrase-env', 'VAULT'];
-const REHEARSE = ['rehearse', 'shop', '--operator', 'Kim', '--json', ...VAULT];
+const STATE = `docker ps -aq --no-trunc; docker images -q | sort; find ${SHOP.folder} /var/lib/docker/volumes/shop_uploads -printf '%p %T@\\n'`;
+const REHEARSE = ['rehearse', 'shop', '--operator', 'Kim', '--json', ...UNLOCK];
 
-describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
+describe('the rehearsal of a rebuild', { timeout: 600_000 }, () => {
   let lab: HostLab;
+  let host: Host;
   let cli: CommandFolder;
   let env: Record<string, string>;
   let before: { backups: string; mails: number };
@@ -49,20 +53,50 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
   beforeAll(async () => {
     lab = await startHostLab();
     const PATH = `${join(lab.folder, 'bin')}:${await pathWithCompose()}`;
-    env = { ...lab.env, PATH, VAULT: 'under the harbour wall', DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nowhere' };
+    env = { ...lab.env, ...OPERATOR_ENV, PATH };
     cli = commandFolder(env);
-    const old = await lab.startHost({ engine: 'docker' });
-    await (await installShop(lab, old)).backUp(join(cli.folder, 'nas'));
-    const from = ['--from', old.url, '--backups', 'nas'];
-    const added = await cli.run('system', 'add', 'shop', ...from, '--yes', '--sign', '--no-rehearse', ...VAULT);
-    if (added.status !== 0) throw new Error(added.stdout + added.stderr);
-    await old.destroy();
-    before = outside();
+    host = await lab.startHost({ engine: 'docker', isKnown: false });
+    await (await installShop(lab, host)).backUp(join(cli.folder, 'nas'));
   }, FIRST_START_MS);
 
   afterAll(async () => {
     await lab.close();
     cli.remove();
+  });
+
+  it('makes a new system Ready with six answers, and changes nothing in production', async () => {
+    const state = await host.run(STATE);
+    expect(errorOf(await cli.run('system', 'add', 'shop', '--from', host.url, '--yes', '--json')).reason).toBe(
+      'host-key',
+    );
+
+    const argv = ['system', 'add', 'shop', '--from', host.url, '--no-nightly', '--data-dir', cli.data];
+    const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 180_000 });
+    // The command would wait forever at any further prompt.
+    const answers = [
+      ['Trust this host key?', 'y'],
+      ['Where are the backups?', 'nas'],
+      ['Press Enter to add Shop', ''],
+      ['the new credential file', PASSPHRASE],
+      ['Confirm new passphrase', PASSPHRASE],
+      ['Sign these files', 'y'],
+    ] as const;
+    for (const [question, answer] of answers) await terminal.at(question, answer);
+    const { shown, status } = await terminal.end();
+    expect([status, /Shop: (?!Note\.)([\w ]+)\./u.exec(shown)?.[1]], shown).toEqual([0, 'Ready']);
+    expect(shown).toContain('system access shop');
+
+    const files = readdirSync(cli.folder).filter((name) => name.startsWith('shop'));
+    expect(files).toEqual(['shop-rebuild.runbook.md', 'shop.runbook.md', 'shop.system.yaml']);
+    const written = files.map((name) => readFileSync(join(cli.folder, name), 'utf8')).join('');
+    expect(written).not.toContain('Storm lantern');
+    for (const secret of [SHOP.appKey, SHOP.databasePassword]) expect(`${shown}${written}`).not.toContain(secret);
+    expect(await host.run(STATE)).toBe(state);
+
+    const refused = await cli.run('system', 'add', 'blog', '--from', `ssh://nobody@${host.address}`, '--yes', '--json');
+    expect(errorOf(refused).reason).toBe('login-refused');
+    await host.destroy();
+    before = outside();
   });
 
   it('still restores the data on a laptop that cannot create the host, and says what it needs', async () => {
@@ -79,12 +113,6 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     });
     expect(Object.values(states), why).not.toContain('failed');
     expect((await cli.run('report', id, '--format', 'json')).stdout).toContain('namespaces on this laptop');
-  });
-
-  it('runs unattended in the nightly run', async () => {
-    const said = await cli.run('prove', '--all', '--json', ...VAULT);
-    expect(said.stdout).toMatch(/The system was rebuilt from snapshot [^"]*, and matched production/u);
-    expect(left()).toEqual([]);
   });
 
   it('serves the restored data, and leaves no trace', async () => {

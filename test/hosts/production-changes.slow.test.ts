@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { loadImage } from '../support/hosts/images.ts';
+import { listLeftovers } from '../support/hosts/kept-site.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { ATTACHMENT, installCertificate, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
@@ -94,8 +95,10 @@ describe('a change in production', { timeout: 600_000 }, () => {
     await old.setLink('up');
     const backups = laptop.backupDigests();
     const mails = lab.mail.messages.length;
-    const night = await laptop.run('prove', '--all');
+    const night = await laptop.run('prove', '--all', '--json');
     expect([night.status, (await laptop.status()).verdict], night.stdout + night.stderr).toEqual([0, 'ready']);
+    expect(night.stdout).toMatch(/The system was rebuilt from snapshot [^"]*, and matched production/u);
+    expect(listLeftovers(laptop.data)).toEqual([]);
     expect([laptop.backupDigests(), lab.mail.messages.length]).toEqual([backups, mails]);
   });
 
