@@ -149,7 +149,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
   });
 
   it("releases its jobs, but keeps a login that production's policy would refuse", async () => {
-    expect(await fresh.run('cat /var/spool/cron/crontabs/mara')).toMatch(/^#blackstart-paused/u);
+    expect(await fresh.run('cat /var/spool/cron/crontabs/mara')).toMatch(/^#blackstart-paused:/mu);
     const { stdout, stderr } = await laptop.run('normal', 'release', '--all', '--yes');
     expect(stdout + stderr).toContain('does not admit cloud');
     expect(await fresh.run('crontab -lu mara')).toMatch(/^0 3.*\n#\n#\n0 4.*\n$/u);
