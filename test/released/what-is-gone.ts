@@ -30,6 +30,7 @@ const PROSE = new Set([
 const GENERATED = [
   /^\.device_key\.locked$/u,
   /^\.facts\.copy_age$/u,
+  /^\.storage\.needs\[\d+\]\.value$/u,
   /^\.plan\.rules\[\d+\]$/u,
   /^\.runbook\.steps\[\d+\]\.(?:block|rehearsed)\.actions\[\d+\]\.by_hand$/u,
   /^\.runbook\.checks\[\d+\]\.block\.remedy$/u,
