@@ -34,7 +34,8 @@ import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './p
 import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 import { removeLeftoverScratchFolders } from '../../backups/contents/postgres/scratch-folder.ts';
-import { probeOf, runBackupProbe, runProbe } from './run-probe.ts';
+import { probeOf } from './probe-of.ts';
+import { runBackupProbe, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { recordKeyUseOfCheck } from '../../backups/key-trial/record-key-use.ts';

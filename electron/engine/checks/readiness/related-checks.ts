@@ -2,7 +2,7 @@
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { probeOf } from './run-probe.ts';
+import { probeOf } from './probe-of.ts';
 
 export function findCoverageProbe(
   { checks }: Runbook,

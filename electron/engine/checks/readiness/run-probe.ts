@@ -1,5 +1,5 @@
 /** Runs a probe and always returns a result. An inconclusive probe returns `unknown` with a reason, never a pass. */
-import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../contract/check.ts';
+import type { CheckKind, Probe, ProbeOf } from '../../../contract/check.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { PROBES } from './probe-table.ts';
@@ -8,23 +8,6 @@ import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { ProbeContext } from './probe.ts';
 import { mapTexts } from '../../backups/core/map-texts.ts';
 import { withBlame } from '../../backups/core/outcome.ts';
-
-/** Extracts the probe from a check by removing metadata such as id, title, severity, expiry and remedy. */
-export function probeOf(block: CheckBlock): Probe {
-  const {
-    id: _id,
-    title: _title,
-    severity: _severity,
-    expires: _expires,
-    remedy: _remedy,
-    suspects: _suspects,
-    needs_alive: _needed,
-    covers: _covers,
-    target: _target,
-    ...probe
-  } = block;
-  return Probe.parse(probe);
-}
 
 /** Redacts the result, including any secrets that were loaded from the keyring or credential store for this probe. */
 export async function runProbe(probe: Probe, given: ProbeContext): Promise<ProbeResult> {

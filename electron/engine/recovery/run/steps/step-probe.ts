@@ -1,7 +1,7 @@
 /** Finds the check that a step runs or the backup that it opens, and the secrets for that. */
 import type { Probe } from '../../../../contract/check.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { probeOf } from '../../../checks/readiness/run-probe.ts';
+import { probeOf } from '../../../checks/readiness/probe-of.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import { secretsOfProbe } from '../../../runbooks/format/probe-secrets.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
