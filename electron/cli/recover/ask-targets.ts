@@ -68,7 +68,8 @@ export async function confirmTargets(draft: StartDraft): Promise<IncidentCheck> 
 
 async function askHostKey({ questions, folder, request }: StartDraft, key: HostKey): Promise<boolean> {
   questions.say(`${describeHostKey(key)} ${hostKeyAdvice(key)}`);
-  if ((await questions.oneOf('Type yes to accept this key: ', ['yes', 'no', ''])) !== 'yes') return false;
+  // As in ssh, only the whole word accepts a key.
+  if ((await questions.line('Type yes to accept this key: ')).trim().toLowerCase() !== 'yes') return false;
   const by = folder.people.findNamed(request.operator ?? '')?.name ?? '';
   acceptHostKey(folder.journal, key, { by, unattended: false });
   return true;
