@@ -3,6 +3,7 @@ import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { VeleroListing } from '../../../contract/velero.ts';
+import type { FileVersion } from '../../databases/core/measured-content.ts';
 import type { DumpNeeds } from './dump-summary.ts';
 
 export interface ServerVersion {
@@ -46,7 +47,7 @@ export interface RestoredContent {
   /** Whether a dump grants any privilege. The temporary server does not apply them. */
   hasGrants?: boolean;
   /** The version of an SQLite file in WAL mode that has no `-wal` file beside it. */
-  versionWithoutLog?: string;
+  versionWithoutLog?: FileVersion;
   /** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
   needs?: DumpNeeds;
   exported?: DatabaseExport;

@@ -63,7 +63,7 @@ export async function measureBackupDatabase(
     if ((restored ?? dump)?.hasGrants === false) for (const table of tables) table.has_grants = false;
     const { id, name } = item;
     const period = withExactEnd(stated, opened);
-    const content = { tables, version_without_log: restored?.versionWithoutLog };
+    const content = { tables, file_without_log: restored?.versionWithoutLog };
     return [
       withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, ...content }),
     ];

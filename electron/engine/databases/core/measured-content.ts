@@ -86,6 +86,10 @@ export const Privileges = z.object({
   tables: z.array(z.object({ name: MeasuredName, allowed: z.array(Action).max(4) })).max(DATABASE_LIMITS.tables),
 });
 
+/** From the header of a database file: how often it and its schema have changed, and which version last wrote it. */
+export const FileVersion = z.object({ changes: Count, schema: Count, library: Count });
+export type FileVersion = z.infer<typeof FileVersion>;
+
 export const DatabaseContent = z.object({
   tables: z.array(MeasuredTable).max(DATABASE_LIMITS.tables),
   /** Missing in a backup, and if there are too many. */
@@ -95,10 +99,10 @@ export const DatabaseContent = z.object({
   locale: MeasuredName.optional(),
   /** With implicit tables, the deletions on the whole server. They stand in for those of a table that has vanished. */
   deleted: Count.optional(),
-  /** In production, a write-ahead log with commits that the database file lacks. */
-  log: z.object({ file_version: MeasuredName, created_at: Time.optional() }).optional(),
+  /** In production, the write-ahead log. The file has had all commits since `complete_at`, which is unset if it lacks some. */
+  open_log: z.object({ file: FileVersion, created_at: Time.optional(), complete_at: Time.optional() }).optional(),
   /** In a backup, the version of a database file that has no write-ahead log beside it. */
-  version_without_log: MeasuredName.optional(),
+  file_without_log: FileVersion.optional(),
 });
 export type DatabaseContent = z.infer<typeof DatabaseContent>;
 

@@ -1,4 +1,15 @@
-/** Tells a plain copy of a database file from one that `.backup` or `VACUUM INTO` wrote, whose counters start over. */
+/** Tells a plain copy of a database file from one that `.backup` wrote. See "Database File Format", section 1.3. */
+import type { FileVersion } from '../core/measured-content.ts';
 
-/** The header has the change counter, the page counts and the schema cookie here. */
-export const fileVersionOf = (header: Buffer): string => header.toString('hex', 24, 44);
+export function fileVersionOf(header: Buffer): FileVersion {
+  return { changes: header.readUInt32BE(24), schema: header.readUInt32BE(40), library: header.readUInt32BE(96) };
+}
+
+/**
+ * A checkpoint can raise the change counter of the original, but leaves the rest. `.backup` keeps neither counter: it sets
+ * both to the number of times that it has written the copy.
+ */
+export function isPlainCopy(copy: FileVersion, original: FileVersion): boolean {
+  if (copy.schema !== original.schema || copy.library !== original.library) return false;
+  return copy.changes === original.changes || copy.changes !== copy.schema;
+}

@@ -44,8 +44,13 @@ export const measureFile: FileMeasuring['measure'] = async (file, digest) => {
       // A log keeps its frames after a checkpoint has copied them.
       const isAhead =
         (writtenMs ?? 0) > before.changedBy || content.tables.some((one) => one.without_log !== undefined);
-      if (pages.withoutLog !== undefined && isAhead)
-        result.log = { file_version: pages.fileVersion, created_at: await file.createdAt?.('-wal') };
+      const completeAt = pages.withoutLog !== undefined && isAhead ? undefined : before.changedBy;
+      if ((await file.stat('-wal')) !== null)
+        result.open_log = {
+          file: pages.fileVersion,
+          created_at: await file.createdAt?.('-wal'),
+          complete_at: completeAt,
+        };
     } catch (thrown) {
       if (!(thrown instanceof RangeError)) throw thrown;
     }

@@ -2,6 +2,7 @@
  * Reads the pages of a live SQLite database without opening it, because a client would take locks and create files.
  * See "Database File Format", sections 1 and 4. Whatever is not valid raises a RangeError.
  */
+import type { FileVersion } from '../core/measured-content.ts';
 import type { DatabaseFile } from '../measuring.ts';
 import { fileVersionOf } from './file-version.ts';
 
@@ -19,7 +20,7 @@ export interface Pages {
   isComplete: boolean;
   usableBytes: number;
   encoding: string;
-  fileVersion: string;
+  fileVersion: FileVersion;
   isExhausted(): boolean;
   read(numbers: readonly number[]): Promise<Buffer[]>;
   /** The database file by itself. Unset if the log has no commits. */

@@ -12,6 +12,7 @@ import { backUp, contentAges, makeFolder } from './dumps.ts';
 const add = (oldest: number, latest: number, table = 'loans'): string =>
   `INSERT INTO ${table} (lent_at) SELECT datetime('now', value || ' hours') FROM generate_series(${-oldest}, ${-latest});`;
 const tag = (rows: number): string => `INSERT INTO tags (n) SELECT value FROM generate_series(1, ${rows});`;
+const RETAG = 'UPDATE tags SET n = 7 WHERE id = 1';
 
 function createLibrary(content: string) {
   const local = { engine: 'sqlite', name: join(makeFolder(), 'library.db') } as const;
@@ -102,7 +103,9 @@ it.each([
   ['rows', tag(400)],
   ['an update', 'UPDATE tags SET n = 0'],
   ['a table', 'CREATE TABLE shelves AS SELECT 1'],
-])('reports a first copy that omits a write-ahead log with %s, although it was written again', async (_, change) => {
+  ['rows, before a checkpoint', tag(400), `${tag(9000)} PRAGMA wal_checkpoint(truncate);`],
+  ['an update, before a checkpoint', 'UPDATE tags SET n = 0', `${tag(9000)} PRAGMA wal_checkpoint; ${tag(1)}`],
+])('reports a first copy that omits a write-ahead log with %s', async (_, change, afterBackup = RETAG) => {
   const library = createLibrary(`${tag(3)} PRAGMA journal_mode = wal;`);
   const closed = await library.backUp();
   const online = join(makeFolder(), 'online.db');
@@ -110,7 +113,7 @@ it.each([
   const complete = await library.backUp(readFileSync(online));
   library.sql(change);
   const plain = await library.backUp();
-  library.sql('UPDATE tags SET n = 7 WHERE id = 1');
+  library.sql(afterBackup);
   const production = await library.measure();
   const differences = (backup: MeasuredDatabases) =>
     compareMeasured(production, backup).filter(({ result }) => result === 'different');
@@ -118,4 +121,11 @@ it.each([
     { found: expect.stringContaining('without its -wal file'), difference: { effect: 'at-risk' } },
   ]);
   expect([closed, complete].flatMap(differences)).toEqual([]);
+});
+
+it('accepts a plain copy of an open database that a checkpoint had completed', async () => {
+  const library = createLibrary(`${tag(3)} PRAGMA journal_mode = wal;`);
+  library.sql(`${tag(400)} PRAGMA wal_checkpoint;`);
+  const plain = await library.backUp();
+  expect(compareMeasured(await library.measure(), plain)).toMatchObject([{ result: 'matches' }]);
 });

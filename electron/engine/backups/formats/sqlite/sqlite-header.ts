@@ -6,6 +6,7 @@ import { existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { withFile } from '../../../base/files/file-access.ts';
 import { faultTruncated, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import type { FileVersion } from '../../../databases/core/measured-content.ts';
 import { fileVersionOf } from '../../../databases/sqlite/file-version.ts';
 
 const MAGIC = 'SQLite format 3\0';
@@ -45,7 +46,7 @@ export function checkSqliteHeader(path: string): FoundFault | null {
 /** In WAL mode, recent changes stay in the `-wal` file while a process has the database open. */
 export const usesWriteAheadLog = (path: string): boolean => firstBytes(path).bytes[18] === 2;
 
-export const readFileVersion = (path: string): string => fileVersionOf(firstBytes(path).bytes);
+export const readFileVersion = (path: string): FileVersion => fileVersionOf(firstBytes(path).bytes);
 
 /** The page count in the header is only valid if the change counter equals the version-valid-for number. */
 function missingPages(header: Buffer, size: number): FoundFault | null {
