@@ -102,6 +102,7 @@ describe.each([12, 13] as const)("the operator's login on Debian %i", { timeout:
     await install(admitting('former'), { locked: ['yes'] });
     await awaitUndo();
     expect(await ask('take_undone')).toBe('undone\n');
+    await expect(logIn('true', { key: 'former' })).rejects.toThrow('Permission denied');
 
     await install(admitting('former'), { locked: ['yes'] });
     expect(await ask('confirm_policy')).toBe('');

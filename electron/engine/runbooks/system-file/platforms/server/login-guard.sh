@@ -15,9 +15,13 @@ copy_own_login() {
   (umask 077 && printf '%s\n' "$policy" >"$login/own-policy")
 }
 
+uses_key() {
+  [ -s "$login/credential" ] && ! uses_certificate
+}
+
 # An AuthorizedKeysCommand may stop listing the operator's key once it reads production's files.
 pin_key() {
-  if [ ! -s "$login/credential" ] || uses_certificate; then return; fi
+  uses_key || return 0
   grep -qsFf "$login/credential" "$login/keys" "$login/pinned" || cat "$login/credential" >>"$login/pinned"
 }
 
@@ -53,7 +57,8 @@ print_lock() {
 print_fallback() {
   own_settings authenticationmethods
   own_settings permitrootlogin
-  own_settings authorizedkeyscommand
+  # After an attack, the command may list the intruder's keys. A pinned key does not need it.
+  if [ ! -s plan/locked ] || ! uses_key; then own_settings authorizedkeyscommand; fi
 }
 
 # sshd reads the files in alphabetical order. Arguments: FILE FUNCTION
