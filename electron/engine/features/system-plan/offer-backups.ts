@@ -89,7 +89,7 @@ export function offerBackups(
         Number(b.is_match) - Number(a.is_match) ||
         compareHosts(a, b) ||
         compareRanks(a, b) ||
-        Number(a.isAnonymous) - Number(b.isAnonymous) ||
+        compareNames(a, b) ||
         compareDistances(a, b) ||
         compareContents(a, b) ||
         Date.parse(b.made_at) - Date.parse(a.made_at),
@@ -104,11 +104,16 @@ function compareContents(a: OfferedBackup, b: OfferedBackup): number {
   return (a.differences?.length ?? 0) - (b.differences?.length ?? 0);
 }
 
-function compareRanks(a: OfferedBackup, b: OfferedBackup): number {
-  const byRank = (b.rank ?? 0) - (a.rank ?? 0);
+/** Returns the preference, or the order by age if the two are more than a day apart. */
+function unlessMuchOlder(preference: number, a: OfferedBackup, b: OfferedBackup): number {
   const byTime = Date.parse(b.made_at) - Date.parse(a.made_at);
-  return byRank !== 0 && Math.abs(byTime) > DAY_MS ? byTime : byRank;
+  return preference !== 0 && Math.abs(byTime) > DAY_MS ? byTime : preference;
 }
+
+const compareRanks = (a: OfferedBackup, b: OfferedBackup): number =>
+  unlessMuchOlder((b.rank ?? 0) - (a.rank ?? 0), a, b);
+const compareNames = (a: OfferedBackup, b: OfferedBackup): number =>
+  unlessMuchOlder(Number(a.isAnonymous) - Number(b.isAnonymous), a, b);
 
 /** Names a backup with its rotation folder, and with as many folders as it takes to tell it from the others. */
 export function titleOfBackup({ proof }: TestedBackup, all: readonly TestedBackup[]): string {

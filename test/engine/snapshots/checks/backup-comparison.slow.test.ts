@@ -25,8 +25,9 @@ import { chosenOffers } from '../../../../electron/engine/features/add-system/pr
 import {
   type BackupContents,
   collectContents,
+  type TestedBackup,
 } from '../../../../electron/engine/features/system-plan/backup-contents.ts';
-import { proposeCovers } from '../../../../electron/engine/features/system-plan/offer-backups.ts';
+import { offerBackups, proposeCovers } from '../../../../electron/engine/features/system-plan/offer-backups.ts';
 import { offerWithImports } from '../../../../electron/engine/features/system-plan/offer-imports.ts';
 import { periodOf } from '../../../../electron/engine/snapshots/checks/comparison/backup-period.ts';
 import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
@@ -246,6 +247,34 @@ it('proposes its own folder for each twin, names what it lacks, and reports a sh
   restore({ east: 'two', west: 'two' });
   expect((await shop.check('backups')).summary).toContain('would be restored into /srv/east and /srv/west');
   expect(shownRows().map(({ difference }) => difference?.data_item)).toContain('folder:/srv/west');
+});
+
+it.each([
+  [2, 'named.dump'],
+  [100, 'unnamed.sql'],
+])('beside an unnamed dump that is %i hours newer than a named one, offers %s first', async (hours, first) => {
+  const { deployment, measured } = await measure({ east: EAST });
+  const [folder = expect.fail()] = deployment.data;
+  const item: DataItem = { ...folder, id: 'database:db/kiln', kind: 'database', name: 'kiln' };
+  const server = { id: 'db', engine: 'postgres', version: null, administrator: 'postgres', port: 5432 } as const;
+  deployment.database_servers = [{ ...server, available_extensions: null, databases: [], accounts: [] }];
+  const tables = [{ name: 'pots', rows: null }];
+  measured.measurement.databases = [
+    { kind: 'database', item: item.id, name: 'kiln', engine: 'postgres', at: 0, tables },
+  ];
+  backUp(EAST);
+  const proof = await prove();
+  const dumpOf = (pattern: string, name: string | null, madeAt: number): TestedBackup => ({
+    proof: { ...proof, backup: { ...proof.backup, pattern }, copy: { ...proof.copy, made_at: iso(madeAt) } },
+    databases: [
+      { part: '', kind: 'postgres', name, isOneOfSeveral: false, tables: ['pots'], matches: [], texts: [], pages: [] },
+    ],
+    folders: [],
+    passphrase: undefined,
+    ownKey: undefined,
+  });
+  const dumps = [dumpOf('named.dump', 'kiln', hoursAgo(hours)), dumpOf('unnamed.sql', null, hoursAgo(0))];
+  expect(offerBackups(item, { deployment, measured }, dumps)[0]).toMatchObject({ backup: first, is_match: true });
 });
 
 it('matches an empty folder by its path, and never offers it the root of a shared backup', async () => {
