@@ -91,6 +91,10 @@ export const describeUnrestored = (names: readonly string[]): string => `${NOT_R
 
 export const hasUnrestored = (coverage: RunCoverage | undefined): boolean => coverage?.not_restored !== undefined;
 
+/** A run can reach its end, and still fail. */
+export const hasFailedResult = (coverage: RunCoverage | undefined): boolean =>
+  hasUnrestored(coverage) || hasFailedComparison(coverage);
+
 export const hasUsedLink = ({ scope, is_remote }: RunCoverage): boolean => scope === 'live' || is_remote === true;
 
 /** On this laptop, the upload is only known to overlap with the longest of the restores. */

@@ -8,7 +8,12 @@ import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
 import { systemName } from '../../../electron/contract/wording.ts';
 import type { Fix, SystemVerdict } from '../../../electron/contract/prerequisites.ts';
-import { NOT_RESTORED } from '../../../electron/contract/recovery-time.ts';
+import {
+  hasFailedComparison,
+  hasUnrestored,
+  NOT_RESTORED,
+  type RunCoverage,
+} from '../../../electron/contract/recovery-time.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -115,9 +120,14 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
   interrupted: { word: 'Interrupted', shape: 'unknown', tone: 'amber' },
 };
 
-export const FAILED_COMPARISON_LABEL: StatusLabel = { word: 'Failed', shape: 'failed', tone: 'red' };
-
 export const NOT_RESTORED_LABEL: StatusLabel = { word: NOT_RESTORED, shape: 'failed', tone: 'red' };
+
+/** Returns null unless a run that has reached its end has failed. */
+export function failedResultLabel(coverage: RunCoverage | undefined): StatusLabel | null {
+  if (hasUnrestored(coverage)) return NOT_RESTORED_LABEL;
+  return hasFailedComparison(coverage) ? { word: 'Failed', shape: 'failed', tone: 'red' } : null;
+}
+
 export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {

@@ -9,6 +9,7 @@ import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
 import {
   hasFailedComparison,
+  hasFailedResult,
   describeLinkCondition,
   expectedSeconds,
   recoveryTimeOf,
@@ -92,11 +93,9 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     rpo_s: isEmulated ? null : run.rpo.achieved_s,
     rpo_target_s: run.rpo.target_s,
   };
-  const isDifferent = hasFailedComparison(run.coverage);
-  const isIncomplete = hasUnrestored(run.coverage);
   const notes = [
-    ...(isIncomplete ? ['Data was not restored'] : []),
-    ...(isDifferent ? ['The rebuild differed from production'] : []),
+    ...(hasUnrestored(run.coverage) ? ['Data was not restored'] : []),
+    ...(hasFailedComparison(run.coverage) ? ['The rebuild differed from production'] : []),
     ...(expected === run.rto.achieved_s ? [] : [`Recovery time${describeLinkCondition(time)}`]),
     ...(isEmulated ? ['Emulated, not counted'] : []),
     ...(run.left_behind === undefined ? [] : [`Not cleaned up: ${run.left_behind.join('; ')}`]),
@@ -107,7 +106,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     mode: run.mode,
     at,
     ...figures,
-    status: run.left_behind === undefined && !isDifferent && !isIncomplete ? against(figures) : 'missed',
+    status: run.left_behind === undefined && !hasFailedResult(run.coverage) ? against(figures) : 'missed',
     said: null,
     note: notes.length === 0 ? null : notes.join('. '),
   };

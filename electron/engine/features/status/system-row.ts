@@ -41,7 +41,7 @@ import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
 import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import type { SystemComparisons } from '../../../contract/production-comparison.ts';
-import { hasFailedComparison, isComplete, hasUnrestored } from '../../../contract/recovery-time.ts';
+import { hasFailedResult, isComplete } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
@@ -314,7 +314,7 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
   const ids = runbooks.map(({ front }) => front.id);
   const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
   if (run !== undefined) {
-    const hasFailed = run.left_behind !== undefined || hasFailedComparison(run.coverage) || hasUnrestored(run.coverage);
+    const hasFailed = run.left_behind !== undefined || hasFailedResult(run.coverage);
     const passed = run.coverage == null || isComplete(run.coverage) ? 'met' : 'unmeasured';
     return {
       run: run.id,

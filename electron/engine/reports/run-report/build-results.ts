@@ -14,7 +14,7 @@ import {
   describeLinkCondition,
   secondsOverRto,
   describeUnrestored,
-  hasUnrestored,
+  hasFailedResult,
 } from '../../../contract/recovery-time.ts';
 import { hasFailedCheck, describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
@@ -58,7 +58,7 @@ function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], '
 }
 
 function isMet({ state, left_behind, coverage }: RunView, rto: boolean | null, rpo: boolean | null): boolean | null {
-  if (hasFailedComparison(coverage) || hasUnrestored(coverage)) return false;
+  if (hasFailedResult(coverage)) return false;
   if (state === 'aborted' || (state === 'succeeded' && left_behind !== undefined)) return false;
   if (state !== 'succeeded' || (rto === null && rpo === null)) return null;
   return rto !== false && rpo !== false;

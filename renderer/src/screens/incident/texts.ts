@@ -1,10 +1,9 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { hasFailedComparison, hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 import { hasFailedCheck, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
-import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
+import { failedResultLabel, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
@@ -105,8 +104,8 @@ export const ROWS = {
 
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
-  if (hasUnrestored(view?.coverage)) return NOT_RESTORED_LABEL;
-  if (hasFailedComparison(view?.coverage)) return FAILED_COMPARISON_LABEL;
+  const failed = failedResultLabel(view?.coverage);
+  if (failed !== null) return failed;
   if (view === undefined || !isServiceRecovered(view) || hasFailedCheck(view))
     return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
   const outcome = judgeRun(view);

@@ -3,10 +3,9 @@ import type { ReactNode } from 'react';
 import type { ExportedPack } from '../../../../electron/contract/audit-pack.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatBytes, pluralize } from '../../../../electron/contract/wording.ts';
-import { hasFailedComparison, hasUnrestored } from '../../../../electron/contract/recovery-time.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { OUTCOME_WORDS, type ExerciseOutcome } from '../../../../electron/contract/tabletop/result.ts';
-import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel, NOT_RESTORED_LABEL } from '../../components/texts.ts';
+import { failedResultLabel, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
 export const REPORTS = {
@@ -106,8 +105,8 @@ export const OUTCOME_LABELS: Readonly<Record<ExerciseOutcome, StatusLabel>> = {
 
 /** A finished exercise shows its result, because "succeeded" would suggest that it passed. */
 export function runLabel({ state, finished_at, tabletop, coverage }: RunSummary): StatusLabel {
-  if (state === 'succeeded' && hasUnrestored(coverage)) return NOT_RESTORED_LABEL;
-  if (state === 'succeeded' && hasFailedComparison(coverage)) return FAILED_COMPARISON_LABEL;
+  const failed = state === 'succeeded' ? failedResultLabel(coverage) : null;
+  if (failed !== null) return failed;
   return tabletop === undefined || finished_at === null ? RUN_LABELS[state] : OUTCOME_LABELS[tabletop.outcome];
 }
 
