@@ -30,9 +30,9 @@ async function askTarget(draft: StartDraft, { site, kind, systems }: SiteOutlook
   const { questions, folder } = draft;
   const form = kind === 'cluster' ? 'kubernetes://CONTEXT' : 'USER@HOST';
   const runbooks = ownRunbooksIn(folder.library.list()).filter(({ front }) => systems.includes(front.system));
+  questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
+  for (const text of describeReplacements(folder.dataDir, runbooks, [])) questions.say(text);
   for (;;) {
-    questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
-    for (const text of describeReplacements(folder.dataDir, runbooks, [])) questions.say(text);
     const address = (await questions.line(`New ${kind} (${form}; Enter to restore in place): `)).trim();
     draft.setTarget(site, address);
     const { problem } =
