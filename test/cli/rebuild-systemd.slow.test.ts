@@ -2,7 +2,7 @@
 /** Rehearses and rebuilds services of real systemd hosts. */
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseDocument, stringify } from 'yaml';
@@ -17,6 +17,7 @@ import { keepAndLogIn, listLeftovers } from '../support/hosts/kept-site.ts';
 import { BILLING, installBilling, takeBillingUid } from '../support/hosts/projects/billing.ts';
 import { installNotes, NOTES, NOTES_HOST } from '../support/hosts/projects/notes.ts';
 import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/project.ts';
+import { runProgram } from '../support/hosts/shell.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
@@ -28,6 +29,7 @@ useCheapScryptStandIn();
 const VAULT = { BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' };
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
 const DRIFTED = ['--proceed-not-ready', 'Production changed after the snapshot'];
+const DROP_ATTACHMENTS = 'gunzip <"$0" | tar --delete --wildcards "*attachments*" | gzip >"$1" && touch -r "$0" "$1"';
 const ANSWERS = { confirmations: { fence: {}, cutover: {} } };
 
 describe('a systemd service', { timeout: FIRST_START_MS }, () => {
@@ -82,6 +84,21 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     return run;
   }
 
+  /** A site that differs from production is served too. If Blackstart is killed, nothing stays on the sandbox server. */
+  async function visitIncompleteSite(server: Host, archive: string): Promise<void> {
+    const listHosts = (): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');
+    const complete = at('complete.tar.gz');
+    renameSync(archive, complete);
+    await runProgram(['sh', '-c', DROP_ATTACHMENTS, complete, archive]);
+    const { child, stdout } = await keepAndLogIn(cli.data, { ...lab.env, ...VAULT }, UNLOCK);
+    expect(stdout).toContain('differs from production');
+    expect(await listHosts()).not.toBe('');
+    child.kill('SIGKILL');
+    await expect.poll(listHosts, { interval: 500 }).toBe('');
+    await expect.poll(() => listLeftovers(cli.data)).toEqual([]);
+    renameSync(complete, archive);
+  }
+
   async function useReadOnlyKey(system: string): Promise<void> {
     const access = z
       .object({ script: z.string(), script_path: z.string(), authorized_keys: z.string(), identity: z.string() })
@@ -114,7 +131,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
   it('is added, rehearsed, and rebuilt on a host where its uid is taken', async () => {
     old = await lab.startHost({ systemd: true });
     const billing = await installBilling(lab, old);
-    await billing.backUp(at('nas'));
+    const { files } = await billing.backUp(at('nas'));
     const input = 'CREATE DATABASE unused; CREATE DATABASE payroll;\n\\c payroll\nCREATE TABLE wages AS SELECT 1;';
     await old.run('cd /; runuser -u postgres -- psql -q', { input });
     expect((await add('billing', '--no-rehearse')).shown).toContain('Not protected: database payroll');
@@ -128,13 +145,14 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
     expect((await cli.run('status')).stdout).toMatch(/Billing +Ready/u);
 
-    const fresh = await lab.startHost({ systemd: true });
+    const fresh = await lab.startHost({ systemd: true, packages: ['curl', 'uidmap'] });
     await takeBillingUid(fresh);
     await fresh.run(ALLOW_SANDBOX);
     const chooseSandbox = () => cli.run('system', 'sandbox', 'billing', fresh.url, ...UNLOCK);
     const chosen = await chooseSandbox();
     expect(readFileSync(at('billing.system.yaml'), 'utf8')).toContain('rebuild_only: true');
     expect(chosen.stdout, chosen.stderr).toContain('Billing will be rehearsed on');
+    await visitIncompleteSite(fresh, files);
     const run = await recover('billing', fresh);
     expect(run.state, unfinished(run)).toBe('succeeded');
     expect(readFileSync(at('billing.system.yaml'), 'utf8')).not.toMatch(/^rehearsal:/mu);

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { SystemRow } from '../../electron/contract/home.ts';
 import { ATTRIBUTES_LOST } from '../../electron/contract/run/lost-attributes.ts';
+import { requireLiveServer } from '../../electron/engine/snapshots/image-server/live-server.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Cluster, enforceNetworkPolicy, startCluster } from '../support/hosts/kubernetes/cluster.ts';
 import { installNodeSetting, liveScriptOf } from '../support/hosts/kubernetes/image-server.ts';
@@ -33,6 +34,8 @@ const SAVE = ['--yes', '--sign', '--by', 'Kim', '--no-rehearse'];
 const CLUSTER_WIDE = ['get', 'namespaces,crds,ingressclasses,priorityclasses,clusterrolebindings', '--output=name'];
 const Setting = z.object({ setting: z.object({ script: z.string() }) });
 
+const IMAGES = ['get', 'deploy,sts,cronjobs', '--all-namespaces', '--output=jsonpath={..image}'];
+
 let lab: HostLab;
 let prod: Cluster;
 let target: Cluster;
@@ -45,10 +48,25 @@ async function outputOf(...words: string[]): Promise<string> {
   return stdout + stderr;
 }
 
+async function succeed(...words: string[]): Promise<void> {
+  const { status, stdout, stderr } = await laptop.run(...words, '--yes', '--by', 'Kim');
+  expect(status, stdout + stderr).toBe(0);
+}
+
+const imageOfPostgres = (): Promise<string> =>
+  prod.kubectl(['get', 'sts/postgres', '-n', 'db', '--output=jsonpath={.spec.template.spec.containers[0].image}']);
+
 async function listSystems(): Promise<Record<string, SystemRow>> {
   const listed = await laptop.run('system', 'list', '--json');
   const { systems } = z.object({ systems: z.array(SystemRow) }).parse(listed.json());
   return Object.fromEntries(systems.map((row) => [row.system, row]));
+}
+
+/** The recovery must wait for a node that cannot pull from the laptop yet. */
+async function prepareNodeLate(): Promise<void> {
+  const listEvents = () => target.kubectl(['get', 'events', '--all-namespaces']);
+  await expect.poll(listEvents, { timeout: 300_000, interval: 3_000 }).toContain('ErrImagePull');
+  await installNodeSetting(target, liveScriptOf(laptop.data));
 }
 
 beforeAll(async () => {
@@ -56,6 +74,8 @@ beforeAll(async () => {
   prod = await startCluster(lab, { context: 'prod', storageClass: 'fast-ssd' });
   laptop = laptopFor(lab, 'git', prod.env);
   registry = await installForge(lab, prod);
+  const job = ['cronjob', 'vacuum', '-n', 'db', '--schedule=0 0 29 2 *', '--image', await imageOfPostgres()];
+  await prod.kubectl(['create', ...job, '--', 'vacuumdb', '--all']);
   await backUpForge(prod, laptop.nas);
 }, FIRST_START_MS);
 
@@ -118,9 +138,10 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
   await laptop.run(...ENROLL);
   const [{ runs }] = await Promise.all([
     recoverAll(laptop, '--to', 'kubernetes://dr', '--serve-images'),
-    installNodeSetting(target, liveScriptOf(laptop.data)),
+    prepareNodeLate(),
   ]);
   expect(runs).toHaveLength(3);
+  expect(await target.kubectl(IMAGES)).toContain(`${registry.address}/`);
   expect(await openGiteaAttachment(await browseForge(lab, target))).toBe(ATTACHMENT);
   expect(await queryForge(target, 'billing', 'SELECT count(*) FROM invoices')).toBe(`${INVOICES}\n`);
 
@@ -130,13 +151,17 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
   expect(await target.kubectl(['get', 'quota', '--all-namespaces', names])).toBe('quota quota quota');
   expect(await target.helm(['list', '-n', 'git', '--short'])).toBe('gitea\n');
   expect(await outputOf('normal')).toContain('servicemonitor');
-  expect((await laptop.run('images', '--json')).json()).toMatchObject({ server: { state: 'serving' } });
+  expect((await laptop.run('images', '--json')).json()).toMatchObject({
+    server: { state: 'serving', needed_by: expect.arrayContaining(['db', 'git', 'traefik']) },
+  });
   expect(laptop.backupDigests()).toEqual(backups);
   for (const secret of [GITEA.secretKey, GITEA.databasePassword, POSTGRES_PASSWORD, REGISTRY_LOGIN.password])
     expect(filesWith(laptop.data, secret)).toEqual([]);
 });
 
 it('moves the images to a new registry, and stops serving them', SLOW, async () => {
+  await succeed('normal', 'refresh');
+  const { password } = requireLiveServer(laptop.data);
   const { address } = await startRegistry(lab, { tls: true });
   const output = await outputOf('normal', 'move-images', '--registry', address, '--yes', '--by', 'Kim');
   expect((await laptop.run('images', '--json')).json(), output).toMatchObject({ server: null });
@@ -146,4 +171,10 @@ it('moves the images to a new registry, and stops serving them', SLOW, async () 
   const browse = await browseForge(lab, target);
   await waitForGitea(browse);
   expect(await openGiteaAttachment(browse)).toBe(ATTACHMENT);
+  expect(await target.kubectl(['get', 'deploy', '-n', 'git', '--output=json'])).not.toContain('blackstart/strategy');
+
+  await succeed('normal', 'release', '--all');
+  expect(await target.kubectl(IMAGES)).not.toContain(`${registry.address}/`);
+  await succeed('normal', 'refresh');
+  expect(filesWith(laptop.data, password)).toEqual([]);
 });

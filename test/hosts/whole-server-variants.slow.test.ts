@@ -19,21 +19,21 @@ async function addWithUnit(admin: OfficeAdmin): Promise<string> {
   return [proxy.stdout, proxy.stderr, containers, jobs.stdout, jobs.stderr].join('');
 }
 
-it.each(['nginx', 'caddy'] as const)('adds and recovers a server behind %s', SLOW, async (variant) => {
-  const admin = await OfficeAdmin.start(variant);
+it('adds and recovers a server behind nginx', SLOW, async () => {
+  const admin = await OfficeAdmin.start('nginx');
   onTestFinished(() => admin.close());
   const { server } = admin.office;
-  const shown = await (variant === 'nginx' ? addWithUnit(admin) : admin.add(server));
+  const shown = await addWithUnit(admin);
   // No data is found for a proxy that systemd runs.
   for (const { system, source, prerequisites } of await admin.systems())
     if (source === 'systemd' && prerequisites.backups.state === 'not-checked')
       await admin.run('system', 'not-needed', system, 'backups', '--reason', 'It only forwards requests');
   await admin.expectReady(shown);
   await server.destroy();
-  await admin.recover(await admin.lab.startHost({ ...officeHost(variant), name: 'app2' }));
+  await admin.recover(await admin.lab.startHost({ ...officeHost('nginx'), name: 'app2' }));
 });
 
-it('offers the database host as the next server, and recovers both hosts', SLOW, async () => {
+it('offers the database host as the next server, and recovers both hosts behind Caddy', SLOW, async () => {
   const admin = await OfficeAdmin.start('database-host');
   onTestFinished(() => admin.close());
   const { server, database } = admin.office;

@@ -17,7 +17,7 @@ import {
 import { CADDY, NGINX, SITES, TRAEFIK } from './office/proxies.ts';
 import { openBrowser, UNTIL_UP, USER } from './project.ts';
 
-const PROXIES = { traefik: TRAEFIK, caddy: CADDY, nginx: NGINX, 'database-host': TRAEFIK };
+const PROXIES = { traefik: TRAEFIK, nginx: NGINX, 'database-host': CADDY };
 export type OfficeVariant = keyof typeof PROXIES;
 
 const PACKAGES = ['cron', 'restic', 'sqlite3'];
