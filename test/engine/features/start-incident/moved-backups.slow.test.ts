@@ -59,8 +59,8 @@ it('fails the pre-flight check until the backups are located, and then restores 
 
   mkdirSync(at('backups'));
   backUp('shop', 3);
-  // The new backup is untested, so the verified one in the located folder remains the proposal.
-  expect(await slotWith()).toMatchObject({ found: 'elsewhere', chosen: { standing: 'proven' } });
+  // The latest backup is the default, although only those in the located folder are tested.
+  expect(await slotWith()).toMatchObject({ found: 'usual', chosen: { name: 'shop-2026-03-03.tar', standing: 'none' } });
   expect(await slotWith({ copy_of_files: 'latest' })).toMatchObject({ found: 'usual' });
 });
 
