@@ -160,7 +160,7 @@ describe('PostgreSQL', () => {
     save('shop-2026-03-03.sql.gz', gzipSync(dump('plain').subarray(0, dump('plain').indexOf(ROW) + 40)));
     shellIn(bench.cli, 'touch -d 2026-03-01T12:00Z backups/*01.sql.gz; touch -d 2026-03-03T12:00Z backups/*03.sql.gz');
     write('cut', {}, { step: { before: '{{before}}' }, system: { values: { before: '' } } });
-    const failed = await bench.run('live');
+    const failed = await bench.run('live', '--restore-point', 'latest');
     expect(failed.events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
     expect(failed.events('step.row-intent')).toHaveLength(1);
     expect([await namesLike('cut'), await bench.check('backup-database')]).toMatchObject([
