@@ -173,7 +173,7 @@ it('moves the images to a new registry, and stops serving them', SLOW, async () 
   expect(await openGiteaAttachment(browse)).toBe(ATTACHMENT);
   expect(await target.kubectl(['get', 'deploy', '-n', 'git', '--output=json'])).not.toContain('blackstart/strategy');
 
-  await succeed('normal', 'release', '--all');
+  await succeed('normal', 'release', 'db/cronjob/vacuum');
   expect(await target.kubectl(IMAGES)).not.toContain(`${registry.address}/`);
   await succeed('normal', 'refresh');
   expect(filesWith(laptop.data, password)).toEqual([]);
