@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CLOSING } from '../../renderer/src/screens/completion/close/texts.ts';
@@ -30,7 +29,6 @@ import { HANDOVER } from '../../renderer/src/screens/run/rebuild/texts.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
 const SLOW = { timeout: 900_000, interval: 300 };
-const ESTIMATE_S = 600;
 const LONG = { timeout: 1_800_000 };
 
 let lab: HostLab;
@@ -111,9 +109,7 @@ it('in the terminal, with one command', LONG, async () => {
   await expectTrueReport();
 });
 
-it('in the window, with six clicks and three fields, although it is killed', LONG, async () => {
-  // The shortest estimate for the incident start must not predate the clean backups.
-  await delay(Math.max(0, night.cleanAt + ESTIMATE_S * 1000 - Date.now()));
+it('in the window, with five clicks and four fields, although it is killed', LONG, async () => {
   let opened: LaunchedConsole = await launchConsole({ dataDir: night.cli.data, env: laptopEnv() });
   let { page } = opened;
   onTestFinished(async ({ task }) => {
@@ -131,20 +127,20 @@ it('in the window, with six clicks and three fields, although it is killed', LON
   await start.waitFor();
   await look('alarm');
   await start.click(); // Click 1
-  await button(OUTAGE.ago(ESTIMATE_S)).click(); // Click 2
+  await page.getByLabel(OUTAGE.label(null)).fill(new Date().toISOString().slice(0, 19).replace('T', ' ')); // Field 1
   await page.getByText(HEADLINE.claims['last-clean']).waitFor();
-  await page.getByLabel(SERVER.address(night.oldAddress)).fill(`root@${empty.address}`); // Field 1
+  await page.getByLabel(SERVER.address(night.oldAddress)).fill(`root@${empty.address}`); // Field 2
   await page.keyboard.press('Tab');
   await page.getByText(empty.fingerprint).waitFor();
-  await button(PREFLIGHT.acceptKey).click(); // Click 3
+  await button(PREFLIGHT.acceptKey).click(); // Click 2
   await page.getByText('9443 available').waitFor();
   await look('start');
-  await page.getByText(CONFIRM.fenced([night.oldAddress])).click(); // Click 4
-  await page.getByLabel(TEXTS.passphrase).fill(PASSPHRASE); // Field 2
-  await button(MODES.live.start).click(); // Click 5
+  await page.getByText(CONFIRM.fenced([night.oldAddress])).click(); // Click 3
+  await page.getByLabel(TEXTS.passphrase).fill(PASSPHRASE); // Field 3
+  await button(MODES.live.start).click(); // Click 4
   const row = (name: string): Locator => page.locator('.system-rows tr', { hasText: new RegExp(`^${name}`, 'u') });
   await row('Shop').getByText('Waiting for Login').waitFor();
-  await answerUntil(page, () => row('Shop').getByText('Load images').isVisible()); // Field 3 and click 6 unlock the keys.
+  await answerUntil(page, () => row('Shop').getByText('Load images').isVisible()); // Field 4 and click 5 unlock the keys.
   await look('running');
 
   const window = opened.app.process();

@@ -36,8 +36,6 @@ export interface RansomwareNight {
   /** The laptop. Kim is enrolled, and one passphrase also opens the credential file. */
   cli: CommandFolder;
   oldAddress: string;
-  /** When the last clean backup was complete. */
-  cleanAt: number;
 }
 
 const sql = (host: Host, system: System, statement: string): Promise<string> =>
@@ -63,7 +61,6 @@ export async function liveThroughAttack(lab: HostLab): Promise<RansomwareNight> 
   await backUp();
   for (const system of SYSTEMS) await addSystem(cli, old, system);
   while (nights < CLEAN_NIGHTS) await backUp();
-  const cleanAt = Date.now();
   await test();
 
   await inUploads(old, 'for file in *; do head -c 900 /dev/urandom >"$file"; done');
@@ -79,7 +76,7 @@ export async function liveThroughAttack(lab: HostLab): Promise<RansomwareNight> 
   await test();
 
   await old.destroy();
-  return { cli, oldAddress: old.address, cleanAt };
+  return { cli, oldAddress: old.address };
 }
 
 /** Wiki is a second installation of the shop's application, with its own name, port and data. */
