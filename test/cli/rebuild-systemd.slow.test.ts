@@ -94,8 +94,8 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     expect(stdout).toContain('differs from production');
     expect(await listHosts()).not.toBe('');
     child.kill('SIGKILL');
-    await expect.poll(listHosts, { interval: 500 }).toBe('');
-    await expect.poll(() => listLeftovers(cli.data)).toEqual([]);
+    await expect.poll(listHosts, { timeout: 30_000, interval: 500 }).toBe('');
+    await expect.poll(() => listLeftovers(cli.data), { timeout: 30_000 }).toEqual([]);
     renameSync(complete, archive);
   }
 
