@@ -75,25 +75,26 @@ export const CHECKS = {
  * @typedef {object} Suite
  * @property {string} config
  * @property {import('./build.mjs').Target[]} built
+ * @property {'unit' | 'journeys' | 'platforms'} lane The suites of a lane run in turn, beside those of the other lanes.
  * @property {string[]} [flags] For Vitest.
  * @property {number} [stalledAfter] The seconds after which a file counts as hung.
- * @property {boolean} [waitsOften] Such suites run in turn, beside the others.
  * @property {boolean} [isUrgent] Everything else runs at a lower priority.
  * @property {boolean} [isRetried] Failed files run once more, because a window that shares two cores can time out.
  */
 
-const WINDOWS = { built: ALL, waitsOften: true, isUrgent: true };
+const WINDOWS = { built: ALL, lane: 'journeys', isUrgent: true };
 const ENGINE = { config: 'test/vitest.config.ts', built: ['engine', 'shell'] };
 
 /** @type {Record<string, Suite>} */
 export const SUITES = {
-  unit: { ...ENGINE, stalledAfter: 1800 },
+  unit: { ...ENGINE, lane: 'unit', stalledAfter: 1800 },
   // The first files build the roots and images, which some window tests use too.
-  hosts: { ...ENGINE, flags: ['--maxWorkers=2'], waitsOften: true, stalledAfter: 1800 },
+  hosts: { ...ENGINE, lane: 'journeys', flags: ['--maxWorkers=2'], stalledAfter: 1800 },
   e2e: { ...WINDOWS, config: 'test/e2e/vitest.config.ts', isRetried: true, stalledAfter: 1800 },
   shipping: { ...WINDOWS, config: 'test/shipping/vitest.config.ts', isRetried: true, stalledAfter: 600 },
   install: { ...WINDOWS, config: 'test/install/vitest.config.ts' },
-  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL },
+  // A platform file is often the longest of its shard, and uses one core.
+  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, lane: 'platforms', isUrgent: true },
 };
 
 /** Returns Vitest's report (null if none was written) and whether the run passed. */
