@@ -32,6 +32,7 @@ useCheapScryptStandIn();
 const SLOW = { timeout: FIRST_START_MS };
 const SAVE = ['--yes', '--sign', '--by', 'Kim', '--no-rehearse'];
 const CLUSTER_WIDE = ['get', 'namespaces,crds,ingressclasses,priorityclasses,clusterrolebindings', '--output=name'];
+const Images = z.object({ server: z.object({ state: z.string(), needed_by: z.array(z.string()) }) });
 const Setting = z.object({ setting: z.object({ script: z.string() }) });
 
 const IMAGES = ['get', 'deploy,sts,cronjobs', '--all-namespaces', '--output=jsonpath={..image}'];
@@ -41,6 +42,7 @@ let prod: Cluster;
 let target: Cluster;
 let registry: Registry;
 let laptop: Laptop;
+let productionImage: string;
 let hasFailed = false;
 
 async function outputOf(...words: string[]): Promise<string> {
@@ -53,8 +55,8 @@ async function succeed(...words: string[]): Promise<void> {
   expect(status, stdout + stderr).toBe(0);
 }
 
-const imageOfPostgres = (): Promise<string> =>
-  prod.kubectl(['get', 'sts/postgres', '-n', 'db', '--output=jsonpath={.spec.template.spec.containers[0].image}']);
+const imageOfPostgres = (cluster: Cluster): Promise<string> =>
+  cluster.kubectl(['get', 'sts/postgres', '-n', 'db', '--output=jsonpath={.spec.template.spec.containers[0].image}']);
 
 async function listSystems(): Promise<Record<string, SystemRow>> {
   const listed = await laptop.run('system', 'list', '--json');
@@ -74,7 +76,8 @@ beforeAll(async () => {
   prod = await startCluster(lab, { context: 'prod', storageClass: 'fast-ssd' });
   laptop = laptopFor(lab, 'git', prod.env);
   registry = await installForge(lab, prod);
-  const job = ['cronjob', 'vacuum', '-n', 'db', '--schedule=0 0 29 2 *', '--image', await imageOfPostgres()];
+  productionImage = await imageOfPostgres(prod);
+  const job = ['cronjob', 'vacuum', '-n', 'db', '--schedule=0 0 29 2 *', '--image', productionImage];
   await prod.kubectl(['create', ...job, '--', 'vacuumdb', '--all']);
   await backUpForge(prod, laptop.nas);
 }, FIRST_START_MS);
@@ -141,7 +144,7 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
     prepareNodeLate(),
   ]);
   expect(runs).toHaveLength(3);
-  expect(await target.kubectl(IMAGES)).toContain(`${registry.address}/`);
+  expect(await imageOfPostgres(target)).toBe(productionImage);
   expect(await openGiteaAttachment(await browseForge(lab, target))).toBe(ATTACHMENT);
   expect(await queryForge(target, 'billing', 'SELECT count(*) FROM invoices')).toBe(`${INVOICES}\n`);
 
@@ -151,9 +154,9 @@ it('rebuilds them with one command and no registry, and a user logs in over TLS'
   expect(await target.kubectl(['get', 'quota', '--all-namespaces', names])).toBe('quota quota quota');
   expect(await target.helm(['list', '-n', 'git', '--short'])).toBe('gitea\n');
   expect(await outputOf('normal')).toContain('servicemonitor');
-  expect((await laptop.run('images', '--json')).json()).toMatchObject({
-    server: { state: 'serving', needed_by: expect.arrayContaining(['db', 'git', 'traefik']) },
-  });
+  const { server } = Images.parse((await laptop.run('images', '--json')).json());
+  expect(server.state).toBe('serving');
+  expect(server.needed_by.toSorted()).toEqual(['db', 'git', 'traefik']);
   expect(laptop.backupDigests()).toEqual(backups);
   for (const secret of [GITEA.secretKey, GITEA.databasePassword, POSTGRES_PASSWORD, REGISTRY_LOGIN.password])
     expect(filesWith(laptop.data, secret)).toEqual([]);
@@ -163,8 +166,8 @@ it('moves the images to a new registry, and stops serving them', SLOW, async () 
   await succeed('normal', 'refresh');
   const { password } = requireLiveServer(laptop.data);
   const { address } = await startRegistry(lab, { tls: true });
-  const output = await outputOf('normal', 'move-images', '--registry', address, '--yes', '--by', 'Kim');
-  expect((await laptop.run('images', '--json')).json(), output).toMatchObject({ server: null });
+  await succeed('normal', 'move-images', '--registry', address);
+  expect((await laptop.run('images', '--json')).json()).toEqual({ server: null });
   // Two Gitea pods cannot share the claim, so a rolling update would never end.
   const fields = '--output=jsonpath={.spec.strategy.type} {.spec.template.spec.containers[0].image}';
   expect(await target.kubectl(['get', 'deployment/gitea', '-n', 'git', fields])).toContain(`RollingUpdate ${address}/`);
