@@ -9,6 +9,7 @@ describe('message rules', () => {
     'The environment variable GATE_CODE is not set.',
     'Nobody can tell which share is wrong, and Mei Tanaka cannot be reached.',
     'The exercise Quarterly drill is overdue.',
+    'The host already runs shop_db_1.',
     'Add --dead SERVICE, or name the store: "vault".',
   ])('good: %s', (text) => {
     expect(faultsOfText(text)).toEqual([]);

@@ -14,8 +14,11 @@ const WHOLE =
   /[.!?…][)"”’']*(?: \(and \d+ more\))?(?: \[[\w/-]+\])?$|\b(?:run|with|[Ee]xample|like this|[Uu]se|as|of|[Aa]dd|set|quotes|[Qq]uote it|entire value): \S.*$/u;
 const INNER =
   /\b(?:undefined|[A-Z]\w+Error)\b|\[object \w+\]|\b(?:received|expected) (?:string|number|object|array|undefined)\b/u;
-/** A name with an underscore counts as internal, unless it is pg_dump or the message identifies it as a name. */
-const SNAKE = /(?<!\bSet )\b(?!BLACKSTART_|AWS_|DBUS_|pg_dump\b)[A-Za-z]+_\w+\b(?!:)/gu;
+/**
+ * A name with an underscore counts as internal, unless it is pg_dump, is numbered like a container of podman-compose,
+ * or the message identifies it as a name.
+ */
+const SNAKE = /(?<!\bSet )\b(?!BLACKSTART_|AWS_|DBUS_|pg_dump\b)[A-Za-z]+_\w+\b(?<!_\d+)(?!:)/gu;
 const NAMING = /\b(?:field|option|variable|secret|parameter|program|column|key|value)s?\b/iu;
 
 /**
