@@ -75,7 +75,7 @@ export const CHECKS = {
  * @typedef {object} Suite
  * @property {string} config
  * @property {import('./build.mjs').Target[]} built
- * @property {'unit' | 'journeys' | 'platforms'} lane The suites of a lane run in turn, beside those of the other lanes.
+ * @property {'unit' | 'journeys' | 'packages'} lane The suites of a lane run in turn, beside those of the other lanes.
  * @property {string[]} [flags] For Vitest.
  * @property {number} [stalledAfter] The seconds after which a file counts as hung.
  * @property {boolean} [isUrgent] Everything else runs at a lower priority.
@@ -83,6 +83,8 @@ export const CHECKS = {
  */
 
 const WINDOWS = { built: ALL, lane: 'journeys', isUrgent: true };
+/** Such a file is often the longest of its shard, and uses one core. They share the folder of the packaged app. */
+const PACKAGES = { built: ALL, lane: 'packages', isUrgent: true };
 const ENGINE = { config: 'test/vitest.config.ts', built: ['engine', 'shell'] };
 
 /** @type {Record<string, Suite>} */
@@ -91,10 +93,9 @@ export const SUITES = {
   // The first files build the roots and images, which some window tests use too.
   hosts: { ...ENGINE, lane: 'journeys', flags: ['--maxWorkers=2'], stalledAfter: 1800 },
   e2e: { ...WINDOWS, config: 'test/e2e/vitest.config.ts', isRetried: true, stalledAfter: 1800 },
-  shipping: { ...WINDOWS, config: 'test/shipping/vitest.config.ts', isRetried: true, stalledAfter: 600 },
-  install: { ...WINDOWS, config: 'test/install/vitest.config.ts' },
-  // A platform file is often the longest of its shard, and uses one core.
-  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, lane: 'platforms', isUrgent: true },
+  shipping: { ...PACKAGES, config: 'test/shipping/vitest.config.ts', isRetried: true, stalledAfter: 600 },
+  install: { ...PACKAGES, config: 'test/install/vitest.config.ts' },
+  platforms: { ...PACKAGES, config: 'test/platforms/vitest.config.ts' },
 };
 
 /** Returns Vitest's report (null if none was written) and whether the run passed. */

@@ -59,14 +59,14 @@ async function runInTurn(jobs) {
   return sum(counts);
 }
 
-/** Host, window and platform tests leave cores idle, so the checks and the unit tests run beside them. */
+/** Host, window and package tests leave cores idle, so the checks and the unit tests run beside them. */
 async function run(checks, files, options) {
   const pathsOf = (suite) => files.filter((file) => file.suite === suite).map(({ path }) => path);
   const suites = Object.keys(SUITES).filter((name) => pathsOf(name).length > 0);
   await ensureBuilt([...new Set(suites.flatMap((name) => SUITES[name].built))]);
   const jobsOf = (lane) =>
     suites.filter((name) => SUITES[name].lane === lane).map((name) => () => runSuite(name, pathsOf(name), options));
-  const lanes = [jobsOf('journeys'), jobsOf('platforms'), checks.map((name) => CHECKS[name]), jobsOf('unit')];
+  const lanes = [jobsOf('journeys'), jobsOf('packages'), checks.map((name) => CHECKS[name]), jobsOf('unit')];
   return sum(await Promise.all(lanes.map(runInTurn)));
 }
 
