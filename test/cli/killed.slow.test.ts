@@ -11,7 +11,6 @@ import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.
 import { RestoreBench } from '../support/restore-step.ts';
 
 const LIKE_NODE_20 = [process.execPath, '--import', 'data:text/javascript,delete process.execve'];
-const PATIENCE = { timeout: 30_000 };
 /** The first attempt waits for a child that has left its process group. */
 const FIRST = `kind: run
 cwd: .
@@ -35,13 +34,13 @@ it.each([
   const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
   const args = ['run', runbook, '--mode', 'live', '--operator', 'Kim', ...reasons, '--data-dir', cli.data];
   const started = spawn(program, [...launcherArgs, ...args], { stdio: 'ignore' });
-  await expect.poll(() => existsSync(join(cli.folder, 'pids')), PATIENCE).toBe(true);
+  await expect.poll(() => existsSync(join(cli.folder, 'pids'))).toBe(true);
   const pids = readFileSync(join(cli.folder, 'pids'), 'utf8').trim().split(' ').map(Number);
   const engine = livingProcesses().filter(({ pid }) => isBelow(pid, started.pid));
   const watched = [...pids, ...(state === 'failed' ? engine.map(({ pid }) => pid) : [])];
 
   started.kill('SIGKILL');
-  await expect.poll(() => livingProcesses().filter(({ pid }) => watched.includes(pid)), PATIENCE).toEqual([]);
+  await expect.poll(() => livingProcesses().filter(({ pid }) => watched.includes(pid))).toEqual([]);
   const { run } = RunAnswer.parse((await cli.run('status', 'last', '--json')).json());
   expect(run).toMatchObject({ steps: [{ state }, { state: 'pending' }] });
   expect(existsSync(join(cli.folder, 'second'))).toBe(false);

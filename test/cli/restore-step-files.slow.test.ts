@@ -139,8 +139,8 @@ describe('a folder', () => {
     },
   );
 
-  it('is untouched if the archive is truncated, and the second location does not mask the error', async () => {
-    sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday backups/*');
+  it('is untouched if the latest archive is truncated, and the second location does not mask the error', async () => {
+    sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday second.tar');
     sh('mkdir live; echo old > live/old');
     write({ or_at: bench.at('second.tar') }, { folder: bench.at('live') });
     const run = await bench.run('live', '--restore-point', 'latest');

@@ -53,7 +53,7 @@ it('adds what it can read with one confirmation, and accounts for the rest', SLO
   // The first container names no Compose file. The second only has the label that a built image passes on.
   await host.run(`docker run -d --name stray --network none -l com.docker.compose.project=stray \\
     -l com.docker.compose.service=app -l com.docker.compose.container-number=1 -l com.docker.compose.config-hash=0 busybox:1 sleep 9999
-    docker create --name draft -l com.docker.compose.project=wiki busybox:1 true
+    docker create --name draft --restart on-failure -l com.docker.compose.project=wiki busybox:1 true
     mkdir -p /opt/meter; docker cp -L stray:/bin/busybox /opt/meter/httpd`);
   await host.startDaemon('meter', '/opt/meter/httpd -f -p 9100 -h /opt/meter');
   const argv = [...ADD, ...UNLOCK, '--no-nightly', '--ignore', 'draft=Never used', '--data-dir', cli.data];
