@@ -39,7 +39,7 @@ export async function findDefaultPoint(
   const isInherited = plan.joined !== undefined && commonRestorePoint(plan.joined) !== null;
   if (request.restore_point === LATEST ? plan.timeline.signs.length > 0 : isInherited) return;
   if (plan.is_attack && !isAttended && overrides.length === 0) refuseLateBackups(plan);
-  if (!isWorthTesting(plan)) return;
+  if (!isWorthTesting(plan, options)) return;
   await search(draft, plan, isAttended);
   // The operator may have denied an attack before the tests found its signs.
   if (request.is_attack === false) request.is_attack = options.attack;
@@ -65,12 +65,13 @@ function needsResult({ is_attack, timeline }: IncidentPlan): boolean {
   return is_attack || timeline.systems.some(({ tracks }) => tracks.some((track) => track.has_several_locations));
 }
 
-function isWorthTesting(plan: IncidentPlan): boolean {
+function isWorthTesting(plan: IncidentPlan, { fetchOnTarget }: RunOptions): boolean {
   const { timeline } = plan;
-  const hasAlternative = timeline.systems.some(({ tracks }) => tracks.some(({ points }) => points.length > 1));
-  return (
-    (hasAlternative || needsResult(plan)) && listUntested(timeline, proposeRestorePoint(timeline, plan)).length > 0
-  );
+  if (listUntested(timeline, proposeRestorePoint(timeline, plan)).length === 0) return false;
+  if (needsResult(plan)) return true;
+  // A test would download the backup over the link that this option spares.
+  if (fetchOnTarget === true) return false;
+  return timeline.systems.some(({ tracks }) => tracks.some(({ points }) => points.length > 1));
 }
 
 async function search(draft: StartDraft, plan: IncidentPlan, isAttended: boolean): Promise<void> {
