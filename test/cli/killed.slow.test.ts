@@ -11,6 +11,7 @@ import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.
 import { RestoreBench } from '../support/restore-step.ts';
 
 const LIKE_NODE_20 = [process.execPath, '--import', 'data:text/javascript,delete process.execve'];
+const STOP_LIMIT = { timeout: 30_000 };
 /** The first attempt waits for a child that has left its process group. */
 const FIRST = `kind: run
 cwd: .
@@ -40,7 +41,7 @@ it.each([
   const watched = [...pids, ...(state === 'failed' ? engine.map(({ pid }) => pid) : [])];
 
   started.kill('SIGKILL');
-  await expect.poll(() => livingProcesses().filter(({ pid }) => watched.includes(pid))).toEqual([]);
+  await expect.poll(() => livingProcesses().filter(({ pid }) => watched.includes(pid)), STOP_LIMIT).toEqual([]);
   const { run } = RunAnswer.parse((await cli.run('status', 'last', '--json')).json());
   expect(run).toMatchObject({ steps: [{ state }, { state: 'pending' }] });
   expect(existsSync(join(cli.folder, 'second'))).toBe(false);

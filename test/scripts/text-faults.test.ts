@@ -21,6 +21,7 @@ describe('message rules', () => {
     ['The secret is not at hand.', '"not at hand" is a retired term (use: available)'],
     ['The step is halted.', '"is halted"'],
     ['There is no run undefined.', '"undefined" is an inner name'],
+    ['The run stopped at step_1.', '"step_1" is an inner name'],
     ['The run [object Object] has ended.', 'inner name'],
     ['The state is NOT_READY.', '"NOT_READY" is an inner name'],
     ['TypeError: x is not a function.', '"TypeError" is an inner name'],

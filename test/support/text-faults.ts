@@ -18,7 +18,7 @@ const INNER =
  * A name with an underscore counts as internal, unless it is pg_dump, is numbered like a container of podman-compose,
  * or the message identifies it as a name.
  */
-const SNAKE = /(?<!\bSet )\b(?!BLACKSTART_|AWS_|DBUS_|pg_dump\b)[A-Za-z]+_\w+\b(?<!_\d+)(?!:)/gu;
+const SNAKE = /(?<!\bSet )\b(?!BLACKSTART_|AWS_|DBUS_|pg_dump\b)[A-Za-z]+_\w+\b(?<!_\w+_\d+)(?!:)/gu;
 const NAMING = /\b(?:field|option|variable|secret|parameter|program|column|key|value)s?\b/iu;
 
 /**
