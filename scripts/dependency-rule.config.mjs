@@ -38,6 +38,13 @@ export const FLOORS = LAYERS.flatMap(([layer, folders]) =>
   folders === '' ? layer : folders.split(' ').map((folder) => `${layer}/${folder}`),
 );
 
+/** Two subfolders of each platform belong to the floors that call them. */
+const PLATFORM_FLOORS = new Map([
+  ['runbooks/(format|system-file)', '(runbooks/(format|system-file)|platforms/[^/]+/steps)'],
+  ['platforms', 'platforms(?!/[^/]+/(steps|script)/)'],
+  ['features/printed-steps', '(features/printed-steps|platforms/[^/]+/script)'],
+]);
+
 const CONTRACT = 'electron/contract/';
 const VERIFIER = 'electron/verifier/';
 const ENGINE = 'electron/engine/';
@@ -72,6 +79,7 @@ const STARTS_PROGRAMS = {
 };
 
 const at = (paths) => `^(${paths.join('|')})`;
+const onFloors = (floors) => at(floors.map((floor) => `${ENGINE}${PLATFORM_FLOORS.get(floor) ?? floor}/`));
 const rule = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
 /** Folders covered by the rule. */
@@ -91,14 +99,14 @@ export const config = {
       rule(
         `floor-${folder}`,
         'An engine folder may only import folders listed before it in LAYERS.',
-        { path: at([`${ENGINE}${folder}/`]) },
-        { path: at([ENGINE]), pathNot: at(FLOORS.slice(0, floor + 1).map((name) => `${ENGINE}${name}/`)) },
+        { path: onFloors([folder]) },
+        { path: at([ENGINE]), pathNot: onFloors(FLOORS.slice(0, floor + 1)) },
       ),
     ),
     rule(
       'floor-missing',
       'Every engine folder must be listed in LAYERS.',
-      { path: at([ENGINE]), pathNot: at(FLOORS.map((name) => `${ENGINE}${name}/`)) },
+      { path: at([ENGINE]), pathNot: onFloors(FLOORS) },
       {},
     ),
     rule(

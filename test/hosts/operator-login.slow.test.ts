@@ -6,10 +6,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { script } from '../../electron/engine/databases/core/load-target.ts';
 import { listReleaseScripts } from '../../electron/engine/platforms/server/rebuild/releases.ts';
 import { planFiles, STATE_FOLDER, TARGET_VERBS } from '../../electron/engine/platforms/server/rebuild/target.ts';
-import {
-  FUNCTIONS,
-  MERGE_SETTINGS,
-} from '../../electron/engine/runbooks/system-file/platforms/server/server-target.ts';
+import { FUNCTIONS, MERGE_SETTINGS } from '../../electron/engine/platforms/server/steps/server-target.ts';
 import { archiveOf } from '../../electron/engine/snapshots/store/files-archive.ts';
 import { fileOfRoot } from '../../electron/engine/snapshots/store/source.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';

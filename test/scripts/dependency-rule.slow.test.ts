@@ -52,6 +52,8 @@ describe('the dependency rule', () => {
     ['part-shell', 'electron/a.ts', './engine/audit-log/journal/write.ts'],
     ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../audit-log/journal/write.ts'],
     ['floor-recovery/run/rules', 'electron/engine/recovery/run/rules/a.ts', '../steps/execute.ts'],
+    ['floor-runbooks/(format|system-file)', 'electron/engine/platforms/server/steps/a.ts', '../read.ts'],
+    ['floor-platforms', 'electron/engine/platforms/server/a.ts', './script/print.ts'],
     ['floor-missing', 'electron/engine/a.ts', './audit-log/journal/write.ts'],
     ['package-electron', 'electron/engine/window-api/a.ts', 'electron'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', 'execa'],
@@ -68,6 +70,8 @@ describe('the dependency rule', () => {
   it('catches a planted violation of each rule', async () => {
     for (const file of [
       'main',
+      'engine/platforms/server/read',
+      'engine/platforms/server/script/print',
       'engine/recovery/run/steps/execute',
       'engine/base/files/read',
       'engine/window-api/serve',

@@ -16,7 +16,7 @@ export function runPlanner(name: string, args: readonly string[], sides: { produ
     mkdirSync(join(cwd, side));
     for (const [file, content] of Object.entries(files)) writeFileSync(join(cwd, side, file), content);
   }
-  const program = join(ROOT, 'electron/engine/features/printed-steps/platforms/server', name);
+  const program = join(ROOT, 'electron/engine/platforms/server/script', name);
   const { status, stderr } = spawnSync('perl', [program, ...args], {
     cwd,
     env: { PATH: process.env['PATH'] },

@@ -9,11 +9,7 @@ import { describeChange } from '../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { writeFileDurably } from '../base/files/durable-file.ts';
 import { parseJson } from '../base/platform/attempt.ts';
-import {
-  addressCapture,
-  listOutsideDatabases,
-  stateCapture,
-} from '../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
+import { addressCapture, listOutsideDatabases, stateCapture } from './kubernetes/steps/outside-databases.ts';
 import { formatAddressMap } from '../rebuild/addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { platformOf } from './registry.ts';

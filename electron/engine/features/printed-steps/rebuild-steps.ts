@@ -6,7 +6,7 @@ import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { hostNames } from '../../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
-import { ClusterSteps } from './platforms/kubernetes/steps.ts';
+import { ClusterSteps } from '../../platforms/kubernetes/script/steps.ts';
 import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
 import { addRebuildHealthCheck } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
@@ -14,12 +14,12 @@ import { type Rebuild, requireSnapshot } from './recorder.ts';
 import type { SiteSteps } from './site-steps.ts';
 import { type StepList, type PrintedStep, printedStep, continuedTitle } from './printed-step.ts';
 import { platformKindOf, runtimeFacts, modelOf } from '../../runbooks/system-file/platforms/models.ts';
-import { ComposeSteps } from './platforms/compose/steps.ts';
-import { SystemdSteps } from './platforms/systemd/steps.ts';
+import { ComposeSteps } from '../../platforms/compose/script/steps.ts';
+import { SystemdSteps } from '../../platforms/systemd/script/steps.ts';
 import type { SourceKind } from '../../../contract/system.ts';
-import { JobSteps } from './platforms/jobs/steps.ts';
+import { JobSteps } from '../../platforms/jobs/script/steps.ts';
 import { withOwnPage } from '../../runbooks/system-file/health-check.ts';
-import { ServerSteps } from './platforms/server/steps.ts';
+import { ServerSteps } from '../../platforms/server/script/steps.ts';
 
 const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
   compose: ComposeSteps,

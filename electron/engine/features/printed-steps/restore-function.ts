@@ -9,7 +9,7 @@ import type { StepAction } from '../../../contract/step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { CREATED } from '../../../contract/run/created-roles.ts';
 import { ActionValues } from './action-values.ts';
-import { mountClaim } from './platforms/kubernetes/claim-pods.ts';
+import { mountClaim } from '../../platforms/kubernetes/script/claim-pods.ts';
 import type { BackupOpener } from './open-backup.ts';
 import { ActionPrinter } from './print-actions.ts';
 import type { StepList } from './printed-step.ts';

@@ -7,7 +7,7 @@ import { withToolbox } from '../../checks/readiness/readiness.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import type { Neighbour } from '../../platforms/kubernetes/rebuild/neighbours.ts';
-import { controllersOf, findUnconfinable } from '../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { controllersOf, findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import {
   type NamespaceSpec,
   type SandboxNamespace,

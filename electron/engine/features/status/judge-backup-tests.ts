@@ -13,7 +13,7 @@ import {
   withoutSuspect,
 } from './backup-history.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import { providerSnapshotsOf } from '../../runbooks/system-file/platforms/kubernetes/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import type { MissingBackup } from './missing-backups.ts';
 
 export interface BackupTests {

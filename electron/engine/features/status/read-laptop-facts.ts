@@ -27,7 +27,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { readSizes } from '../../rebuild/read-sizes.ts';
 import type { CapacityFacts } from './judge-capacity.ts';
-import { findUnconfinable } from '../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import { type FirstSeen, readFirstSeen } from '../../findings/first-seen.ts';
 import { listStoredFindings } from './stored-findings.ts';

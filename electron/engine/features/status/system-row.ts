@@ -23,7 +23,7 @@ import {
   withMissingBackups,
   withOldContent,
 } from './judge-backup-tests.ts';
-import { findSandboxObstacle } from '../../runbooks/system-file/platforms/kubernetes/sandbox-cluster.ts';
+import { findSandboxObstacle } from '../../platforms/kubernetes/steps/sandbox-cluster.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf, hasSandbox } from '../system-plan/sandbox-target.ts';
 import type { LinkedFacts } from './linked-facts.ts';

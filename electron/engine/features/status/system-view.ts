@@ -10,7 +10,7 @@ import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks
 import { runbookFolder, valuesOfTargets } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
-import { addressCapture, hostParam } from '../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
+import { addressCapture, hostParam } from '../../platforms/kubernetes/steps/outside-databases.ts';
 import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { entriesOfSystem, whyReadOnly } from '../../data-folder/open/edit-own-files.ts';

@@ -22,7 +22,7 @@ import { formatStages, replaceStages } from './format-stages.ts';
 import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
 import { claimsOfItem, veleroPathOfClaim } from './offer-velero.ts';
-import { providerSnapshotsOf } from '../../runbooks/system-file/platforms/kubernetes/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import type { OutsideSettings } from '../../../contract/outside-server.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
 import { addBackup, backupOfDatabase, type PlannedBackup } from './plan-backup.ts';

@@ -17,7 +17,7 @@ import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
 import { hostsOf } from '../../runbooks/system-file/rebuild/host-params.ts';
-import { inspectServer } from '../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
+import { inspectServer } from '../../platforms/kubernetes/steps/outside-databases.ts';
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
 import { checkRebuild } from '../../platforms/check-rebuild.ts';

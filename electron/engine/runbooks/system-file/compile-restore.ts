@@ -12,10 +12,10 @@ import { engineOf, type BoundDatabase, databaseOf } from '../../databases/regist
 import { probeOfBackup } from './backups.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import { isVeleroPath } from '../../../contract/velero.ts';
-import { veleroActions } from './platforms/kubernetes/velero-actions.ts';
+import { veleroActions } from '../../platforms/kubernetes/steps/velero-actions.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
-import { withClaimPod } from './platforms/kubernetes/claim-actions.ts';
-import { GROUP_MAP, USER_MAP } from './platforms/systemd/systemd-target.ts';
+import { withClaimPod } from '../../platforms/kubernetes/steps/claim-actions.ts';
+import { GROUP_MAP, USER_MAP } from '../../platforms/systemd/steps/systemd-target.ts';
 import { machineOf, ResolvedTargets } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';

@@ -13,8 +13,8 @@ import type { WrittenStep } from '../../../contract/written-step.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { valuesFilledInto } from '../format/template.ts';
 import { deriveChecks, TARGET_CHECK_PREFIX } from './derived-checks.ts';
-import { addClaimDryRuns } from './platforms/kubernetes/claim-dry-runs.ts';
-import { addressCapture, listOutsideDatabases } from './platforms/kubernetes/outside-databases.ts';
+import { addClaimDryRuns } from '../../platforms/kubernetes/steps/claim-dry-runs.ts';
+import { addressCapture, listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import {

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isOnCluster, type SystemFile, usesRootlessDocker } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
-import { listOutsideDatabases } from './platforms/kubernetes/outside-databases.ts';
+import { listOutsideDatabases } from '../../platforms/kubernetes/steps/outside-databases.ts';
 import { fillValues, hostOf, withHost } from './health-check-address.ts';
 
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);

@@ -6,7 +6,7 @@ import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
-import { providerSnapshotsOf } from './platforms/kubernetes/provider-snapshots.ts';
+import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import { engineOfKind, databaseOf } from '../../databases/registry.ts';
 import { checkIdOfBackup } from './backups.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';

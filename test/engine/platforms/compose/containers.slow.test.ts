@@ -15,7 +15,7 @@ import { discover } from '../../../../electron/engine/platforms/discover.ts';
 import { selectCandidate } from '../../../../electron/engine/platforms/select-candidate.ts';
 import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
 import type { TaskContext } from '../../../../electron/engine/rebuild/task.ts';
-import { composeTarget } from '../../../../electron/engine/runbooks/system-file/platforms/compose/compose-target.ts';
+import { composeTarget } from '../../../../electron/engine/platforms/compose/steps/compose-target.ts';
 import { ResolvedTargets } from '../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
 import { StepPlacer } from '../../../../electron/engine/runbooks/system-file/step-placer.ts';
 import { switchCommand } from '../../../../electron/engine/runbooks/system-file/targets/compose.ts';

@@ -18,7 +18,7 @@ import {
 } from '../../../../electron/engine/platforms/kubernetes/read/ownership.ts';
 import { judgeApis } from '../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
 import { phaseOf } from '../../../../electron/engine/platforms/kubernetes/rebuild/phases.ts';
-import { findUnconfinable } from '../../../../electron/engine/runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { findUnconfinable } from '../../../../electron/engine/platforms/kubernetes/steps/controllers.ts';
 import { providersAmong } from '../../../../electron/engine/snapshots/links/cluster-providers.ts';
 import { compareSnapshots, supersedes } from '../../../../electron/engine/snapshots/store/changes.ts';
 import { describeReading } from '../../../../electron/engine/snapshots/store/describe-reading.ts';

@@ -12,7 +12,7 @@ import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes
 import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/tasks.ts';
 import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
 import { rebuildPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
-import { APPLY } from '../../../../electron/engine/runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { APPLY } from '../../../../electron/engine/platforms/kubernetes/steps/cluster-access.ts';
 import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
 import { type Cluster, startCluster } from '../../../support/hosts/kubernetes/cluster.ts';

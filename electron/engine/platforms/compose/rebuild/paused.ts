@@ -4,7 +4,7 @@ import { type PausedJob, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { declaredImageOf, type Snapshot } from '../../../../contract/snapshot.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
+import { upOptions } from '../steps/compose-target.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';

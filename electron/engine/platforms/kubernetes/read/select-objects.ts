@@ -1,6 +1,6 @@
 /** Decides which objects a rebuild must create. Controllers create the others again. */
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { isHelmStorage } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import { controllerOf, isCustom, isKind, type LiveObjects } from './live-objects.ts';

@@ -4,7 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { Deployment, SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { entriesAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
 import { idOf } from './live-objects.ts';

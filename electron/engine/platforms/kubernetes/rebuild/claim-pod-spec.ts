@@ -1,7 +1,7 @@
 /** Defines the temporary pod that mounts a claim. A run, its checks and the printed plan all use this definition. */
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { CLAIM_CONTAINER, claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
-import { TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { type Fields, hasEnded, idOf, nameOf, recordsAt, removeFields, RESTRICTED } from './objects.ts';
 import { NO_NODE } from './paused.ts';
 import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';

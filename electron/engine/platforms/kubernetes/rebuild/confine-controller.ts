@@ -7,7 +7,7 @@ import { type Fields, fieldsAt, idOf, nameOf } from './objects.ts';
 import { planObjects } from './planned-objects.ts';
 import { listWatchedNamespaces, TRAEFIK_GROUPS } from './sandbox-controller.ts';
 import { refuseProduction, refuseSandbox, REHEARSAL_LABEL } from './sandbox-namespace.ts';
-import { controllersOf, findUnconfinable } from '../../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { controllersOf, findUnconfinable } from '../steps/controllers.ts';
 
 const read = (apiGroups: string[], ...resources: string[]): Fields => ({
   apiGroups,

@@ -1,7 +1,7 @@
 /** Holds back the objects that a system works without, if the cluster has no API for them. */
 import { hash } from 'node:crypto';
 import { definitionId, isMonitoring, nameOfId, typeOfId } from '../../../../contract/cluster-needs.ts';
-import { TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import type { ApiResource } from '../../../snapshots/store/kubectl.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { groupOfResource } from '../read/cluster-resources.ts';

@@ -23,7 +23,7 @@ import { CONTROLLER_LABEL } from './sandbox-controller.ts';
 import { isIP } from 'node:net';
 import { NAME_LABEL } from './namespace-renamer.ts';
 import { waitForImageServer } from './wait-for-nodes.ts';
-import { controllersOf } from '../../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { controllersOf } from '../steps/controllers.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 const PROBE_SECONDS = 600;

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import type { KeptItem } from '../../../../contract/rebuild.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { apply } from './apply.ts';
 import { Cluster, type ClusterContext } from './cluster.ts';
 import { findLaterRevisions } from './helm-records.ts';

@@ -9,7 +9,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { parentNameOf } from '../../../runbooks/system-file/targets/parent-name.ts';
-import { RECORD_COUNT } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { RECORD_COUNT } from '../steps/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { operatorOf } from '../../../snapshots/store/database-operators.ts';
 import { serverOfTask, isRestoredByOthers } from '../../../rebuild/database-tasks.ts';

@@ -5,18 +5,10 @@ import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts'
 import type { SystemFile } from '../../../../contract/system.ts';
 import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
 import { fillTemplate } from '../../../runbooks/format/template.ts';
-import {
-  addressCapture,
-  hostParam,
-  listOutsideDatabases,
-  type OutsideDatabase,
-} from '../../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
+import { addressCapture, hostParam, listOutsideDatabases, type OutsideDatabase } from '../steps/outside-databases.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
-import {
-  describeProviderRestores,
-  hasProviderSnapshot,
-} from '../../../runbooks/system-file/platforms/kubernetes/provider-snapshots.ts';
+import { describeProviderRestores, hasProviderSnapshot } from '../steps/provider-snapshots.ts';
 import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';

@@ -2,7 +2,7 @@
 import { shellWord } from '../../../../contract/quoting.ts';
 import { type PausedJob, type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { APPLY, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';

@@ -1,7 +1,7 @@
 /** Derives the objects for the new cluster from the snapshot. */
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import { parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { RECORD_COUNT, TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { RECORD_COUNT, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { PAUSED_SIZE, REPLICAS_ANNOTATION } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import {
   KubernetesObject,

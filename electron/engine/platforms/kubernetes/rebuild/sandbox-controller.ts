@@ -9,7 +9,7 @@ import { argsOf, findTraefikContainer, PROVIDER } from '../traefik-flags.ts';
 import { REHEARSED_CLASS } from './entrances.ts';
 import { neighboursOf } from './neighbours.ts';
 import { type Fields, fieldsAt, recordsAt, removeFields } from './objects.ts';
-import { controllersOf } from '../../../runbooks/system-file/platforms/kubernetes/controllers.ts';
+import { controllersOf } from '../steps/controllers.ts';
 import type { PlannedObject } from './phases.ts';
 import type { ClusterContext } from './cluster.ts';
 

@@ -4,7 +4,7 @@
  */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { waitUntil } from '../../../rebuild/task.ts';
-import { APPLY } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
+import { APPLY } from '../steps/cluster-access.ts';
 import { isWebhookKind } from '../cluster-wide-fields.ts';
 import { findPresence, type Presence } from './cluster-wide.ts';
 import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** Gives the target production's accounts, groups and passwords. */
 import { formatIdMap } from '../../../backups/restore/id-map.ts';
 import { type RebuildTask, resultOf } from '../../../rebuild/task.ts';
-import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
+import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { SANDBOX_IDS } from '../../systemd/rebuild/accounts.ts';
 import {

@@ -4,7 +4,7 @@ import type { Snapshot, WholeServer } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
-import { SSH_SERVER } from '../../../runbooks/system-file/platforms/server/server-target.ts';
+import { SSH_SERVER } from '../steps/server-target.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type ConfigFile, type ServerSetup, fileOfRoot } from '../../../snapshots/store/source.ts';
 

@@ -6,7 +6,7 @@ import type { Snapshot, SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
-import { pauseFile } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
+import { pauseFile } from '../steps/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
 import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';

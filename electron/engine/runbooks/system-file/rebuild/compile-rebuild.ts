@@ -4,19 +4,19 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { type SnapshotSettings, type SourceKind, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
-import { clusterActions, clusterTarget } from '../platforms/kubernetes/cluster-target.ts';
-import { composeTarget, containerEngineOf } from '../platforms/compose/compose-target.ts';
+import { clusterActions, clusterTarget } from '../../../platforms/kubernetes/steps/cluster-target.ts';
+import { composeTarget, containerEngineOf } from '../../../platforms/compose/steps/compose-target.ts';
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { hostActions, reviewedPackageActions } from './host-actions.ts';
 import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
-import { systemdTarget } from '../platforms/systemd/systemd-target.ts';
-import { jobsTarget } from '../platforms/jobs/jobs-target.ts';
+import { systemdTarget } from '../../../platforms/systemd/steps/systemd-target.ts';
+import { jobsTarget } from '../../../platforms/jobs/steps/jobs-target.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { withOwnPage } from '../health-check.ts';
 import { task } from './declared-tasks.ts';
 import { taskCaptures } from './task-values.ts';
-import { serverTarget } from '../platforms/server/server-target.ts';
+import { serverTarget } from '../../../platforms/server/steps/server-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',

@@ -9,7 +9,7 @@ import { posix } from 'node:path';
 import { projectName, serviceContainers } from '../targets/compose.ts';
 import { decryptCommand, forEachInput, type RebuildSite } from './rebuild-target.ts';
 import { task } from './declared-tasks.ts';
-import { listOutsideDatabases } from '../platforms/kubernetes/outside-databases.ts';
+import { listOutsideDatabases } from '../../../platforms/kubernetes/steps/outside-databases.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */
 export function listDatabases(resolver: ResolvedTargets, host: string): string[] {

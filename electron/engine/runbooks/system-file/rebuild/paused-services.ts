@@ -4,7 +4,7 @@
  */
 import { serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { pauseFile } from '../platforms/systemd/systemd-target.ts';
+import { pauseFile } from '../../../platforms/systemd/steps/systemd-target.ts';
 import { FIND_STATE_FOLDER } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 
@@ -13,7 +13,10 @@ const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;
 const IF_MARKED = 'if [ -e "$d/$2.paused" ]; then echo "$2 stays paused."; exit; fi';
 const RUN_REST = 'shift 2; exec "$@"';
 
-export const MARK_PAUSED = [FIND_MARKS, scriptFile(new URL('../platforms/compose/mark-paused.sh', import.meta.url))];
+export const MARK_PAUSED = [
+  FIND_MARKS,
+  scriptFile(new URL('../../../platforms/compose/steps/mark-paused.sh', import.meta.url)),
+];
 
 type Guard = (service: string, command: readonly string[]) => string[];
 

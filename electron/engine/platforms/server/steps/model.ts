@@ -1,0 +1,40 @@
+/** Describes a whole server to the layers below `platforms/`. */
+import { describeMount } from '../../../../contract/host-jobs.ts';
+import type { WholeServer } from '../../../../contract/snapshot.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { HOST_MODEL } from '../../../runbooks/system-file/platforms/host-model.ts';
+import type { PlatformModel, SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
+
+/** Returns for example "Debian 12 on amd64". */
+export const describeRelease = (release: string): string => capitalize(release.replace(/ (?=\S+$)/u, ' on '));
+
+export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
+  ...HOST_MODEL,
+  software: 'package',
+  sandbox: 'server',
+  hasContainers: false,
+  keepsOwners: false,
+  hasAliases: false,
+  isWholeServer: true,
+  requiresImages: false,
+  nameOf: () => 'server',
+  requirementsOf: ({ release, network_mounts: mounts }) => ({
+    Software: [`${describeRelease(release)}, with an SSH login`],
+    'Network storage': mounts.map(describeMount),
+  }),
+  factsOf: ({ accounts, groups, jobs, packages, programs, release, units }) => ({
+    serverSoftware: { release: describeRelease(release) },
+    accounts,
+    groups,
+    jobs,
+    storedPackages: packages,
+    alwaysPaused: [...jobs, ...units.filter(({ name }) => /\.(?:timer|path)$/u.test(name))].map(({ name }) => name),
+    siteSettings: [
+      ...accounts.map(({ name, uid, groups: others, shell }) => ({
+        name: `The account ${name}`,
+        shown: [uid === 0 ? 'superuser' : [], shell, others].flat().join(', '),
+      })),
+      ...programs.map(({ path, digest }) => ({ name: `The software in ${path}`, shown: digest.slice(0, 12) })),
+    ],
+  }),
+};
