@@ -68,7 +68,7 @@ export class HostScripts {
   check = (): string => checkScript(this.#rebuild, this.#parts.platform, this.#parts.softwareTests());
 
   accounts = async (open: OpenSnapshot): Promise<string> =>
-    shellScript(await this.#record(open, this.target.loadImages('others')));
+    shellScript(await this.#record(open, this.target.installSoftware()));
 
   beforeConfig = async (open: OpenSnapshot): Promise<string> =>
     shellScript(await this.#record(open, this.#install()[0]));

@@ -164,6 +164,24 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
     up(`Start ${entry.service} without its data`, asShellLine([...(entry.start ?? []), entry.service])),
     importAction(site, engine, target, entry),
   ];
+  const loadImages = (which: 'database' | 'others'): StepAction[] => {
+    const args = { which, databases: databases.join(' ') };
+    return [
+      {
+        title: 'Load the images',
+        run: there([engine, 'load', '--quiet'], true),
+        by_hand:
+          'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:localhost/blackstart:SYSTEM-ID docker-archive:/dev/stdout:NAME. ID is the first 12 digits of the image id.',
+        ...task('compose-load', args),
+      },
+      {
+        title: 'Verify the image ids',
+        run: there(['xargs', '-0', engine, 'image', 'inspect', '--format={{{{.Id}}', '--'], true),
+        by_hand: 'The input is the image names. Compare the ids with snapshot.json.',
+        ...task('compose-loaded', args),
+      },
+    ];
+  };
   return {
     describe: () => [
       {
@@ -173,24 +191,8 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ...taskCaptures(COMPOSE_CAPTURES),
       },
     ],
-    loadImages(which) {
-      const args = { which, databases: databases.join(' ') };
-      return [
-        {
-          title: 'Load the images',
-          run: there([engine, 'load', '--quiet'], true),
-          by_hand:
-            'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:localhost/blackstart:SYSTEM-ID docker-archive:/dev/stdout:NAME. ID is the first 12 digits of the image id.',
-          ...task('compose-load', args),
-        },
-        {
-          title: 'Verify the image ids',
-          run: there(['xargs', '-0', engine, 'image', 'inspect', '--format={{{{.Id}}', '--'], true),
-          by_hand: 'The input is the image names. Compare the ids with snapshot.json.',
-          ...task('compose-loaded', args),
-        },
-      ];
-    },
+    loadDatabaseImages: () => loadImages('database'),
+    installSoftware: () => loadImages('others'),
     install: () => [
       {
         title: "Stop the project's containers, if there are any",

@@ -14,7 +14,7 @@ const STOP_TIMER = [IF_SYSTEMD, 'systemctl cat -- "$1" >/dev/null 2>&1 || exit 0
 export function jobsTarget(site: RebuildSite): RebuildTarget {
   return {
     describe: () => [],
-    loadImages: (which) => (which === 'database' ? [] : installPrograms(site)),
+    installSoftware: () => installPrograms(site),
     install: () => [
       {
         title: 'Stop the timers, if they exist',

@@ -121,7 +121,8 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     there(['kubectl', 'delete', 'pods', `--selector=${TEMPORARY_LABEL}=${purpose}`]);
   return {
     describe: () => findDatabaseHosts(site),
-    loadImages: (which) => [pushImages({ ...args, which, servers, registry: '{{registry}}' })],
+    loadDatabaseImages: () => [pushImages({ ...args, which: 'database', servers, registry: '{{registry}}' })],
+    installSoftware: () => [pushImages({ ...args, which: 'others', servers, registry: '{{registry}}' })],
     install: () => [
       ...(placer.resolver.isRehearsal
         ? [

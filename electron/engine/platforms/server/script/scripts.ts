@@ -128,7 +128,7 @@ export function addMergeFiles(rebuild: Rebuild, target: RebuildTarget): void {
   const names = ownerNamesOf(rebuild);
   const formatIds = (ids: ReadonlyMap<number, string>): string =>
     toLines([...ids].map(([id, name]) => `${name}:${id}`));
-  for (const { task: own, run = [] } of [...target.loadImages('others'), ...target.install()]) {
+  for (const { task: own, run = [] } of [...target.installSoftware(), ...target.install()]) {
     const [program, , code = '', , ...args] = run;
     if (own !== undefined && program === 'sh')
       procedure.file(`${own.name}.sh`, () => toScript([`set -- ${quoteAll(args)}`, code]));

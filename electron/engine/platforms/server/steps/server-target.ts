@@ -45,10 +45,10 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
   return {
     ...merge,
     describe: () => [select],
-    loadImages: (which) =>
-      which === 'database'
-        ? []
-        : [...forExtent(false, merge.loadImages(which)), ...forExtent(true, [...accountActions(site), programs])],
+    installSoftware: () => [
+      ...forExtent(false, merge.installSoftware()),
+      ...forExtent(true, [...accountActions(site), programs]),
+    ],
     install: () => [...forExtent(true, jobsTarget(site).install()), ...forExtent(false, merge.install())],
   };
 }
@@ -93,7 +93,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
     action('Install and register the packages', 'server-software', [MOVER, INSTALL_SOFTWARE], 'empty'),
   ];
   return {
-    loadImages: () => software,
+    installSoftware: () => software,
     install: () => [
       action('Create the folders', 'server-folders', ['extract /'], 'the decrypted layers of the kind "folders"'),
       action(

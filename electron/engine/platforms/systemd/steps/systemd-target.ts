@@ -143,7 +143,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
   const action = actionsOn<'systemd'>(site);
   return {
     describe: () => [],
-    loadImages: (which) => (which === 'database' ? [] : [units.pause, ...installPrograms(site)]),
+    installSoftware: () => [units.pause, ...installPrograms(site)],
     install: () => [
       action(
         "Disable the proxy's default site",

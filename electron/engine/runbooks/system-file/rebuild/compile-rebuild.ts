@@ -85,9 +85,9 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
         },
       ];
     case 'load-database-images':
-      return target.loadImages('database');
+      return target.loadDatabaseImages?.() ?? [];
     case 'load-images':
-      return [...reviewedPackageActions(site), ...target.loadImages('others')];
+      return [...reviewedPackageActions(site), ...target.installSoftware()];
     case 'install':
       return target.install();
     case 'start-database':

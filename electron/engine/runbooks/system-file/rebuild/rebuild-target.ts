@@ -15,7 +15,10 @@ import type { ClusterArgs } from './declared-tasks.ts';
 export interface RebuildTarget {
   /** Runs after the snapshot is selected, and captures what the later commands need from it. */
   describe(): StepAction[];
-  loadImages(which: 'database' | 'others'): StepAction[];
+  /** Lets the restore start while the other images load. */
+  loadDatabaseImages?(): StepAction[];
+  /** Installs images, packages or programs. Its stored verb is `load-images`. */
+  installSoftware(): StepAction[];
   /** Stops whatever runs of the system, then installs configuration and secrets, and creates what files are restored into. */
   install(): StepAction[];
   /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
