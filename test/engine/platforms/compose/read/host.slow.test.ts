@@ -129,7 +129,7 @@ it('keeps the running image, and reports files that are not applied', SLOW, asyn
     expect.stringMatching(/^keys warn The service web .*\(APP_KEY\)/u),
   );
   await host.run(
-    "cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: 60/retries: 61/' compose.yaml",
+    "cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: /retries: 1/' compose.yaml",
   );
   expect(gapsOf(await open('shop').read(signal))).toEqual([expect.stringMatching(/^config warn The service db /u)]);
   await host.run('cp /tmp/compose.yaml /srv/shop');
