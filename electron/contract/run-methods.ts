@@ -201,6 +201,7 @@ export const RUN_METHODS = {
     result: RunView,
   },
   'run.command': { params: z.strictObject({ run: z.string(), command: RunCommand }), result: RunView },
+  'run.cut-over': { params: z.strictObject({ runs: z.array(z.string()).min(1) }), result: z.object({}) },
   /**
    * Returns the stored, masked output of the latest attempt. While a program is running, further output arrives as
    * `run.output` events. The returned `offset` is greater than the requested one if older output has been discarded.

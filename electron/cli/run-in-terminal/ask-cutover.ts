@@ -2,17 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TerminalPrompt } from './terminal-prompt.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
+import { cutOver } from '../../engine/recovery/run/manager/cut-over.ts';
 import type { Cutover } from '../../contract/incident-view.ts';
 import { askOperator } from './operator.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { describeError } from '../../contract/errors.ts';
-import {
-  CUTOVER_TEXTS,
-  CUTOVER_STEP,
-  mergeHandovers,
-  describeEffects,
-  findTargetToChange,
-} from '../../contract/cutover.ts';
+import { CUTOVER_TEXTS, mergeHandovers, describeEffects, findTargetToChange } from '../../contract/cutover.ts';
 import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
 import { toOneLine } from '../printable.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
@@ -94,8 +89,7 @@ export class CutoverPrompt {
     await questions.discardTypedLines();
     const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
     if (said === '?') await this.#offerOptions(cutover);
-    if (/^y(?:es)?$/iu.test(said))
-      for (const run of cutover.runs) await folder.runs.executeCommand(run, { do: 'confirm', step: CUTOVER_STEP });
+    if (/^y(?:es)?$/iu.test(said)) await cutOver(folder.runs, cutover.runs);
   }
 
   /** The options apply to one run. The run that asked may belong to another server. */

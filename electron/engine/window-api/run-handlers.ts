@@ -4,6 +4,7 @@ import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+import { cutOver } from '../recovery/run/manager/cut-over.ts';
 import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
 import { testTargets } from '../features/test-targets/test-targets.ts';
 import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
@@ -49,6 +50,10 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       const { runs } = folders.ofRun(run);
       await resumeBeforeCommand(runs, run);
       return runs.executeCommand(run, command);
+    },
+    'run.cut-over': async ({ runs }) => {
+      await cutOver(folders.ofRun(runs[0] ?? '').runs, runs);
+      return {};
     },
     'tabletop.paper': ({ run, paper }) => {
       const { runs, exportPaper } = folders.ofRun(run);

@@ -1,6 +1,6 @@
 /** One confirmation switches all systems of a server or cluster. */
 import { createContext, useContext } from 'react';
-import { CUTOVER_STEP, CUTOVER_TEXTS, findTargetToChange } from '../../../../../electron/contract/cutover.ts';
+import { CUTOVER_TEXTS, findTargetToChange } from '../../../../../electron/contract/cutover.ts';
 import type { Cutover } from '../../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -16,8 +16,6 @@ import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 /** Null on the screen of a single run. The incident's view, and so `cutover`, can arrive later than the run's. */
 export const CutoverContext = createContext<{ cutover: Cutover | undefined; runs: RunView[] } | null>(null);
 
-const CONFIRM = { do: 'confirm', step: CUTOVER_STEP } as const;
-
 export interface CutoverProps {
   run: RunSession;
   view: RunView;
@@ -32,7 +30,7 @@ export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
   const runs = shared?.cutover === undefined ? [view] : shared.runs;
   const confirm = useAction(async () => {
     if (view.resumable === true && !(await run.resume())) return;
-    await Promise.all(runs.map(({ id }) => client.call('run.command', { run: id, command: CONFIRM })));
+    await client.call('run.cut-over', { runs: runs.map(({ id }) => id) });
   });
   const target = isDue ? findTargetToChange(view, runs) : undefined;
   useStepForm(target === undefined ? HANDOVER.confirm : HANDOVER.changeTarget, isDue ? null : HANDOVER.notDue, () => {
