@@ -1,10 +1,10 @@
-/** Puts the engine's `.sh` files into the bundle, so that nothing is read from disk at run time. */
+/** Puts the engine's shell and Perl files into the bundle, so that nothing is read from disk at run time. */
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'vite';
 import { scriptFile } from '../electron/engine/base/shell/script-file.ts';
 
 const CALL = /scriptFile\(\s*new URL\(\s*['"](\.[^'"]+)['"],\s*import\.meta\.url,?\s*\),?\s*\)/g;
-const SCRIPT_URL = /\.sh['"],\s*import\.meta\.url/;
+const SCRIPT_URL = /\.(?:sh|p[lm])['"],\s*import\.meta\.url/;
 
 export function inlineScripts(): Plugin {
   return {

@@ -40,6 +40,7 @@ export const NEEDS = {
   kubectl: need('kubectl', 'kubernetes-client'),
   lz4: need('lz4'),
   paperkey: need('paperkey'),
+  perlcritic: need('perlcritic', 'libperl-critic-perl'),
   poppler: need('pdftotext', 'poppler-utils'),
   'qemu-img': need('qemu-img', 'qemu-utils'),
   rclone: need('rclone'),

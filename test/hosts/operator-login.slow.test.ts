@@ -1,14 +1,12 @@
 // @needs hosts
-/** Installs only an SSH policy with the scripts of a rebuild, for each way in which a target can admit its operator. */
+/** Installs only an SSH policy with the merge program, for each way in which a target can admit its operator. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { script } from '../../electron/engine/databases/core/load-target.ts';
-import { listReleaseScripts } from '../../electron/engine/platforms/server/rebuild/releases.ts';
-import { planFiles, STATE_FOLDER, TARGET_VERBS } from '../../electron/engine/platforms/server/rebuild/target.ts';
-import { FUNCTIONS, MERGE_SETTINGS } from '../../electron/engine/platforms/server/steps/server-target.ts';
-import { archiveOf } from '../../electron/engine/snapshots/store/files-archive.ts';
-import { fileOfRoot } from '../../electron/engine/snapshots/store/source.ts';
+import { programArchive, settingsArchive } from '../../electron/engine/platforms/server/merge/request.ts';
+import { STATE_FOLDER } from '../../electron/engine/platforms/server/rebuild/server-snapshot.ts';
+import { CALL_MERGE } from '../../electron/engine/platforms/server/steps/merge-command.ts';
+import { requestOf, type Texts } from '../support/merge-program.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Host, USE_SSH_SOCKET } from '../support/hosts/host.ts';
 import { quote, retried, runProgram } from '../support/hosts/shell.ts';
@@ -33,8 +31,9 @@ function logIn(command: string, { key = 'operator', port = 22 } = {}): Promise<s
   return runProgram(['ssh', '-F', lab.sshConfig, ...options, `cloud@${host.address}`, `sudo ${command}`]);
 }
 
-const toCommand = (lines: readonly string[]): string => script(lines, 'depot').map(quote).join(' ');
-const ask = (verb: string): Promise<string> => logIn(toCommand([TARGET_VERBS, `do_${verb}`]));
+const send = (verb: string, archive: Buffer): Promise<string> =>
+  host.run(`sh -c ${quote(CALL_MERGE)}`, { input: Buffer.concat([Buffer.from(`${verb}\n`), archive]) });
+const ask = (args: string): Promise<string> => logIn(`perl ${STATE_FOLDER}/merge/merge.pl ${args}`);
 const release = (name: string): Promise<string> => logIn(`sh ${STATE_FOLDER}/${name}.sh`);
 const listPorts = (): Promise<string> => host.run("ss -Hltn | awk '{ print $4 }' | sed 's/.*://' | sort -u | xargs");
 
@@ -44,17 +43,15 @@ async function configureTarget(files: Record<string, string>): Promise<void> {
   await host.run('systemctl restart ssh.service');
 }
 
-async function install(production: Record<string, string>, lists: Record<string, string[]> = {}): Promise<void> {
-  const empty = { held: [], deleted: [], disabled: [], merged: [], logs: [], firewalls: [] };
-  const input = await archiveOf([
-    ...Object.entries(production).map(([path, text]) => ({ ...fileOfRoot(path, text), mode: 0o644 })),
-    ...listReleaseScripts({ account: 'cloud', port: '22' }),
-    ...planFiles({ ...empty, operator: ['cloud'], port: ['22'], folders: ['/etc/ssh/sshd_config.d'], ...lists }),
-  ]);
-  await host.run(toCommand([FUNCTIONS, 'stage "$settings"']), { input });
-  await ask('expose_login');
-  await ask('record_login');
-  await logIn(toCommand([FUNCTIONS, ...MERGE_SETTINGS]));
+async function install(
+  production: Texts,
+  { flag = '', deleted = [], firewalls = [] }: { flag?: string; deleted?: string[]; firewalls?: string[] } = {},
+): Promise<void> {
+  const request = requestOf(production, { deleted }, { firewalls });
+  await send('upload', await programArchive(request));
+  await send('stage-settings', await settingsArchive(request));
+  await ask('prepare-login');
+  await ask(`apply-settings --guard-login ${flag}`);
 }
 
 async function awaitUndo(): Promise<void> {
@@ -86,7 +83,7 @@ describe.each([12, 13] as const)("the operator's login on Debian %i", { timeout:
     host = await lab.startHost({ debian, systemd: 'bare', sudoUser: 'cloud' });
     await host.write(KEYS, publicKey('operator'));
     await host.write('/usr/local/bin/sleep', SLEEP_STAND_IN, '755');
-    await host.run(`mkdir ${STATE_FOLDER}; mkfifo /run/time-is-up`);
+    await host.run('mkfifo /run/time-is-up');
     return () => host.destroy();
   }, FIRST_START_MS);
 
@@ -96,13 +93,13 @@ describe.each([12, 13] as const)("the operator's login on Debian %i", { timeout:
   ])('survives the lock, an undo and the releases with %s', async (_, admitting) => {
     await host.run(USE_SSH_SOCKET);
     await configureTarget(admitting('operator'));
-    await install(admitting('former'), { locked: ['yes'] });
+    await install(admitting('former'), { flag: '--attack' });
     await awaitUndo();
-    expect(await ask('take_undone')).toBe('undone\n');
+    expect(await ask('prepare-login')).toMatch(/^undone /u);
     await expect(logIn('true', { key: 'former' })).rejects.toThrow('Permission denied');
 
-    await install(admitting('former'), { locked: ['yes'] });
-    expect(await ask('confirm_policy')).toBe('');
+    await install(admitting('former'), { flag: '--attack' });
+    expect(await ask('confirm')).toBe('');
     await expect(logIn('true', { key: 'former' })).rejects.toThrow('Permission denied');
     await release('passwords-and-keys');
     await expect(release('recovery-login')).rejects.toThrow('does not admit cloud with your key or certificate');
@@ -127,7 +124,7 @@ describe.each([12, 13] as const)("the operator's login on Debian %i", { timeout:
     expect(await listEnabled()).toBe(`ssh.${target}\n`);
 
     await install(files);
-    expect(await ask('confirm_policy')).toBe('');
+    expect(await ask('confirm')).toBe('');
     expect(await listPorts()).toBe('22 2222\n');
     await expect(release('recovery-login')).rejects.toThrow('on port 22. It listens on 2222.');
     await logIn(`sh ${STATE_FOLDER}/recovery-login.sh --force`);
@@ -142,15 +139,15 @@ describe.each([12, 13] as const)("the operator's login on Debian %i", { timeout:
       'Is a directory',
     );
     await awaitUndo();
-    expect(await ask('take_undone')).toBe('');
+    expect(await ask('prepare-login')).toBe('');
     expect(await host.run('systemctl is-active firewall')).toBe('active\n');
 
     await expect(install({ [POLICY]: 'Misspelt yes\n' })).rejects.toThrow('Bad configuration option');
     await awaitUndo();
-    expect(await ask('take_undone')).toBe('');
+    expect(await ask('prepare-login')).toBe('');
 
     await install({});
     // The answer to the first confirmation may be lost.
-    expect([await ask('confirm_policy'), await ask('confirm_policy')]).toEqual(['', '']);
+    expect([await ask('confirm'), await ask('confirm')]).toEqual(['', '']);
   });
 });

@@ -35,11 +35,20 @@ export interface CommandResult {
   error: string;
 }
 
+interface CommandOptions {
+  /** Commands that run at once need different lanes. */
+  lane?: number;
+  /** See `ToolRequest`. */
+  isNewLogin?: boolean | undefined;
+  /** For an output that is parsed. A password that is an ordinary word would otherwise be masked in it. */
+  isUnmasked?: boolean;
+}
+
 /**
  * Runs the action's command on the host. Its output is not recorded, because it may contain secrets.
- * The step's own `timeout` overrides `timeoutMs`. Commands that run at once need different lanes.
+ * The step's own `timeout` overrides `timeoutMs`.
  */
-export type RunCommand = (input?: ToolInput, timeoutMs?: number, lane?: number) => Promise<CommandResult>;
+export type RunCommand = (input?: ToolInput, timeoutMs?: number, options?: CommandOptions) => Promise<CommandResult>;
 
 export interface TaskContext<Args = unknown> {
   /** The task's arguments, with values substituted. */

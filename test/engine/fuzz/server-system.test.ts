@@ -14,12 +14,9 @@ import {
   ACCOUNT_FILES,
   describeAccounts,
   formatTable,
-  mergeAccounts,
   parseAccounts,
-  withPasswordLocks,
 } from '../../../electron/engine/platforms/server/account-files.ts';
-import { parseStatus } from '../../../electron/engine/platforms/server/dpkg/database.ts';
-import { planPackages } from '../../../electron/engine/platforms/server/dpkg/plan-packages.ts';
+import { parseStatus, withDependencies } from '../../../electron/engine/platforms/server/dpkg/database.ts';
 import { parseFirewall } from '../../../electron/engine/platforms/server/measure/parse-firewall.ts';
 import { measureServer } from '../../../electron/engine/platforms/server/measure/read-state.ts';
 import {
@@ -80,12 +77,12 @@ it.each<TextParser>([
   {
     name: "dpkg's status",
     sample: STATUS,
-    finds: '"removed":[{"id":"exim"',
+    finds: '"id":"mail"',
     read(text) {
-      const plan = planPackages(parseStatus(text), parseStatus(STATUS.replace('mail', 'exim')));
+      const packages = parseStatus(text);
       // An id becomes a file name, and an argument of dpkg.
-      for (const { id } of plan.copied) expect(id).toMatch(/^\w[\w.+:-]*$/u);
-      return plan;
+      for (const { id } of packages) expect(id).toMatch(/^\w[\w.+:-]*$/u);
+      return [...withDependencies(packages, packages)];
     },
   },
   {
@@ -111,7 +108,7 @@ it.each<TextParser>([
       'kim:$y$a:1::::::\n',
       'root:x:0:0::/root:/bin/sh\nkim:x:1000:27:Kim Lee:/home/kim:/bin/sh\n',
     ].join(NEXT),
-    finds: 'kim:x:1001:27:',
+    finds: 'kim:x:1000:27:',
     regressions: [
       ['1000', 'x'],
       ['27:kim', '-1:kim'],
@@ -122,9 +119,7 @@ it.each<TextParser>([
       const files = accountFiles(text.split(NEXT));
       WholeServer.shape.accounts.parse(describeAccounts(files).accounts);
       WholeServer.shape.groups.parse(describeAccounts(files).groups);
-      const target = parseAccounts(accountFiles(['', 'cloud:x:1000:', 'cloud:!:9::::::', 'cloud:x:1000:1000::/:']));
-      const { tables } = mergeAccounts(withPasswordLocks(parseAccounts(files), true), target, 'cloud');
-      expect(tables.passwd.get('cloud')).toEqual(target.passwd.get('cloud'));
+      const tables = parseAccounts(files);
       return ACCOUNT_FILES.map((name) => formatTable(tables[name]).toString());
     },
   },

@@ -55,6 +55,8 @@ export interface ToolRequest {
    * Lock name for remote commands. The tool does not start while another with the same name is running on that host.
    */
   exclusive?: string;
+  /** An SSH stage logs in again instead of sharing the open connection. Later commands share the new one. */
+  isNewLogin?: boolean | undefined;
   /**
    * How long an SSH stage keeps trying to start while an earlier attempt is still running, or after the connection
    * dropped before anything was started. By default it fails at once.

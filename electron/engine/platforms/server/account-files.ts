@@ -1,4 +1,4 @@
-/** Reads and merges /etc/passwd and its siblings. No side effects. */
+/** Reads /etc/passwd and its siblings. No side effects. */
 import type { WholeServer } from '../../../contract/snapshot.ts';
 import { type ConfigFile, privateFileOfRoot } from '../../snapshots/store/source.ts';
 
@@ -9,18 +9,8 @@ export type AccountFile = (typeof ACCOUNT_FILES)[number];
 type Table = Map<string, string[]>;
 export type AccountTables = Record<AccountFile, Table>;
 
-export interface MergedAccounts {
-  tables: AccountTables;
-  /** The new id for each of production's. */
-  users: Map<number, number>;
-  groups: Map<number, number>;
-}
-
 const ID = 2;
-const GROUP = 3;
 const MEMBERS = 3;
-const FIRST_PERSON = 1000;
-const FIRST_DYNAMIC = 100;
 
 /** What must follow the name. The C library also ignores a line whose ids are not numbers. */
 const REQUIRED_FIELDS: Record<AccountFile, RegExp> = {
@@ -113,80 +103,4 @@ export function describeAccounts(files: readonly ConfigFile[]): Pick<WholeServer
     shell,
   }));
   return { accounts, groups: groups.map(({ name, gid }) => ({ name, gid })) };
-}
-
-/** No password matches a hash behind this. Unlike a plain lock, it shows that the account was usable in production. */
-export const PASSWORD_LOCK = '!blackstart!';
-
-export function withPasswordLocks(tables: AccountTables, isLocked: boolean): AccountTables {
-  const shadow = new Map(tables.shadow);
-  for (const [name, fields] of tables.shadow) {
-    const password = fields[1]?.replace(PASSWORD_LOCK, '') ?? '';
-    const lock = isLocked && !/^[!*]/u.test(password) ? PASSWORD_LOCK : '';
-    shadow.set(name, fields.with(1, lock + password));
-  }
-  return { ...tables, shadow };
-}
-
-function findFreeId(wanted: number, taken: ReadonlySet<number>): number {
-  if (wanted < FIRST_PERSON)
-    for (let id = FIRST_PERSON - 1; id >= FIRST_DYNAMIC; id -= 1) if (!taken.has(id)) return id;
-  let id = FIRST_PERSON;
-  while (taken.has(id)) id += 1;
-  return id;
-}
-
-/** A name that the target has keeps its id there. Any other keeps production's id, unless that is taken. */
-function assignIds(production: Table, target: Table, limit: number): Map<number, number> {
-  const used = new Set([...target.values()].map(idOf));
-  const reserved = new Set([...used, ...[...production.values()].map(idOf)]);
-  const ids = new Map<number, number>();
-  for (const [name, fields] of production) {
-    const present = target.get(name);
-    if (present !== undefined && !ids.has(idOf(fields))) ids.set(idOf(fields), idOf(present));
-  }
-  for (const old of [...production.values()].map(idOf)) {
-    if (ids.has(old)) continue;
-    const id = used.has(old) || old >= limit ? findFreeId(old, reserved) : old;
-    reserved.add(id);
-    ids.set(old, id);
-  }
-  return ids;
-}
-
-/**
- * Merging the result again changes nothing.
- * @param operator This login keeps its home, its shell and its expiry.
- * @param limit The first id that the target does not have.
- */
-export function mergeAccounts(
-  production: AccountTables,
-  target: AccountTables,
-  operator: string,
-  limit = Infinity,
-): MergedAccounts {
-  const users = assignIds(production.passwd, target.passwd, limit);
-  const groups = assignIds(production.group, target.group, limit);
-  const tables = structuredClone(target);
-  for (const [name, fields] of production.group) {
-    const present = target.group.get(name);
-    const members = [...new Set([...membersOf(fields), ...membersOf(present)])].join(',');
-    const [, password = '!', administrators = ''] = production.gshadow.get(name) ?? [];
-    tables.group.set(name, [name, 'x', present?.[ID] ?? String(groups.get(idOf(fields))), members]);
-    tables.gshadow.set(name, [name, password, administrators, members]);
-  }
-  for (const [name, fields] of production.passwd) {
-    const secret = production.shadow.get(name);
-    const own = name === operator ? target.shadow.get(name) : undefined;
-    if (own !== undefined) {
-      // The provider's console stays usable if production has no password for this account.
-      if (secret?.[1]?.startsWith('$') === true) tables.shadow.set(name, own.with(1, secret[1]));
-      continue;
-    }
-    const uid = target.passwd.get(name)?.[ID] ?? String(users.get(idOf(fields)));
-    const gid = String(groups.get(Number(fields[GROUP])) ?? fields[GROUP]);
-    tables.passwd.set(name, fields.toSpliced(ID, 2, uid, gid));
-    if (secret !== undefined) tables.shadow.set(name, secret);
-  }
-  return { tables, users, groups };
 }

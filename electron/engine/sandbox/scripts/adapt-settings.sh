@@ -1,6 +1,6 @@
 #!/bin/sh
 # Adapts a server's staged settings to a throwaway host, just before they are installed. It runs in the stage, whose
-# files are in `root`. It follows mask-units.sh, and reads DATA_DISK and the script INSTALL_ENGINE.
+# files are in `root`. It follows mask-units.sh, and reads DATA_DISK, FIREWALLS and the script INSTALL_ENGINE.
 # shellcheck disable=SC2154 # unpack.sh sets $storage.
 set -e
 
@@ -24,7 +24,7 @@ configure_docker() {
   NETWORKS=$networks perl -pi -e 's/^\{/{$ENV{NETWORKS}/' $config
   override docker.service ExecStart= ExecStart=/usr/local/sbin/start-docker KillMode=mixed
   # A firewall may drop a container's queries to the second resolver, so each unknown name would wait for a timeout.
-  [ ! -s plan/firewalls ] || sed -i 2d /etc/resolv.conf
+  [ -z "$FIREWALLS" ] || sed -i 2d /etc/resolv.conf
   # start-docker runs containerd itself.
   idle containerd.service
 }

@@ -2,16 +2,22 @@ import { expect, it } from 'vitest';
 import {
   formatTable,
   listUnmergedLines,
-  mergeAccounts,
   parseAccounts,
-  withPasswordLocks,
 } from '../../../../electron/engine/platforms/server/account-files.ts';
-import { runPlanner } from '../../../support/merge-planners.ts';
+import { accountsArchive } from '../../../../electron/engine/platforms/server/merge/request.ts';
+import { requestOf, TargetFolder, type Texts } from '../../../support/merge-program.ts';
 
-const tablesOf = (files: Record<string, string[]>) =>
-  parseAccounts(
-    Object.entries(files).map(([name, lines]) => ({ path: `/etc/${name}`, content: Buffer.from(lines.join('\n')) })),
+const tablesOf = (files: Record<string, string[]>): Texts =>
+  Object.fromEntries(
+    Object.entries({ gshadow: [], ...files }).map(([name, lines]) => [`/etc/${name}`, lines.join('\n')]),
   );
+
+async function prepare(production = PRODUCTION, own = TARGET) {
+  const request = requestOf(production);
+  const target = await TargetFolder.create(own, request);
+  const archive = await accountsArchive(request);
+  return { target, merge: (...flags: string[]) => target.merge(['apply-accounts', ...flags].join(' '), archive) };
+}
 
 const PRODUCTION = tablesOf({
   passwd: [
@@ -30,44 +36,46 @@ const TARGET = tablesOf({
   shadow: ['root:$y$new:9::::::', 'cloud:!:9::::::'],
 });
 
-it('moves only the ids that are taken, and joins the members of a group', () => {
-  const merged = mergeAccounts(PRODUCTION, TARGET, 'root');
-  expect(Object.fromEntries(merged.users)).toEqual({ 0: 0, 101: 999, 102: 101, 1000: 1002, 1001: 1001 });
-  expect(formatTable(merged.tables.passwd).toString()).toContain('mara:x:1002:1001:Märta:');
-  expect(formatTable(merged.tables.group).toString()).toContain('sudo:x:27:mara,cloud');
-  expect(mergeAccounts(PRODUCTION, merged.tables, 'root')).toEqual(merged);
-});
-
-it("keeps the operator's shell, and never lets that login expire", () => {
-  const { passwd, shadow } = mergeAccounts(PRODUCTION, TARGET, 'root').tables;
-  expect(passwd.get('root')?.at(-1)).toBe('/bin/bash');
-  expect(shadow.get('root')?.join(':')).toBe('root:$y$old:9::::::');
-});
-
-it('locks usable passwords in a way that does not unlock the others later', () => {
-  const locked = withPasswordLocks(PRODUCTION, true);
-  const { shadow } = mergeAccounts(locked, TARGET, 'root').tables;
-  expect(['root', 'mara', 'jon'].map((name) => shadow.get(name)?.[1])).toEqual([
-    '$y$new',
-    '!blackstart!$y$mara',
-    '!$y$jon',
-  ]);
-  expect(withPasswordLocks(locked, false)).toEqual(PRODUCTION);
+it('moves only the ids that are taken, and joins the members of a group', async () => {
+  const { target, merge } = await prepare();
+  const readAll = (): string[] => Object.keys(TARGET).map((path) => target.read(path));
+  const moved = merge()('account');
+  expect(moved).toEqual(['101=999', '102=101', '1000=1002']);
+  expect(target.read('/etc/passwd')).toContain('mara:x:1002:1001:Märta:');
+  expect(target.read('/etc/group')).toContain('sudo:x:27:mara,cloud');
+  const merged = readAll();
+  expect(merge()('account')).toEqual(moved);
+  expect(readAll()).toEqual(merged);
 });
 
 it.each([
-  ['root', 'no'],
-  ['root', 'yes'],
-  ['cloud', 'no'],
-])('is merged in the same way by a recovery script: operator %s, attack %s', (operator, attack) => {
-  const filesOf = (tables: typeof TARGET) =>
-    Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, formatTable(table)]));
-  const read = runPlanner('merge-accounts.pl', [operator, attack], {
-    production: filesOf(PRODUCTION),
-    target: filesOf(TARGET),
-  });
-  const { tables } = mergeAccounts(withPasswordLocks(PRODUCTION, attack === 'yes'), TARGET, operator);
-  for (const [name, content] of Object.entries(filesOf(tables))) expect(read(`etc/${name}`)).toBe(content.toString());
+  ['root', '/bin/bash', 'root:$y$old:9::::::'],
+  ['cloud', '/bin/zsh', 'root:$y$old:0:::::1:'],
+])("keeps only the operator's shell and expiry: %s", async (operator, shell, secret) => {
+  const { target, merge } = await prepare();
+  target.operator = operator;
+  merge();
+  expect(target.read('/etc/passwd')).toContain(`:/root:${shell}\n`);
+  expect(target.read('/etc/shadow')).toContain(`${secret}\n`);
+});
+
+it('locks usable passwords in a way that does not unlock the others later', async () => {
+  const { target, merge } = await prepare();
+  merge('--attack');
+  const passwords = target.read('/etc/shadow').match(/(?<=^(?:root|mara|jon):)[^:]*/gmu);
+  expect(passwords).toEqual(['$y$new', '!blackstart!$y$mara', '!$y$jon']);
+  const later = await prepare({ ...PRODUCTION, '/etc/shadow': target.read('/etc/shadow') });
+  later.merge();
+  expect(later.target.read('/etc/shadow')).toMatch(/^mara:\$y\$mara:.*\njon:!\$y\$jon:/mu);
+});
+
+it('warns of invalid lines on both sides', async () => {
+  const withFault = (files: Texts): Texts => ({ ...files, '/etc/group': `crew:x\n${files['/etc/group']}` });
+  const { target, merge } = await prepare(withFault(PRODUCTION), withFault(TARGET));
+  expect(merge()('note').join('\n')).toMatch(
+    /Line 1 of the target's \/etc\/group.*Production's \/etc\/group: line 1/su,
+  );
+  expect(target.read('/etc/group.blackstart-recovery')).toContain('crew');
 });
 
 it('names each line that is not merged, without its content, and keeps the file', () => {

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, readdirSync } from 'node:fs';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import { formatStatus, parseStatus } from '../../../../electron/engine/platforms/server/dpkg/database.ts';
-import { planPackages } from '../../../../electron/engine/platforms/server/dpkg/plan-packages.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { parseStatus } from '../../../../electron/engine/platforms/server/dpkg/database.ts';
 import { compareVersions } from '../../../../electron/engine/platforms/server/dpkg/versions.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
-import { OWN_PACKAGE_PATTERN } from '../../../../electron/engine/platforms/server/name-patterns.ts';
-import { runPlanner } from '../../../support/merge-planners.ts';
+import { archiveOf } from '../../../../electron/engine/snapshots/store/files-archive.ts';
+import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/merge-program.ts';
 
 /** Each entry is "NAME VERSION; FIELD; FIELD". */
 function statusOf(entries: readonly string[]): string {
@@ -16,27 +16,41 @@ function statusOf(entries: readonly string[]): string {
   return paragraphs.map((paragraph) => `Package: ${paragraph}\n\n`).join('');
 }
 
-/** A recovery script must make the same plan. */
-function plan(production: string[], target: string[]): Record<string, string> {
-  const { copied, removed, skipped, broken } = planPackages(
-    parseStatus(statusOf(production)),
-    parseStatus(statusOf(target)),
-  );
-  const read = runPlanner('plan-packages.pl', [OWN_PACKAGE_PATTERN], {
-    production: { status: statusOf(production), diversions: '' },
-    target: { status: statusOf(target), diversions: '' },
-  });
-  for (const [list, packages] of Object.entries({ copied, removed, skipped, broken }))
-    expect(read(`.plan/${list}`).match(/.+/gu) ?? [], list).toEqual(packages.map(({ id }) => id));
-  const lists = Object.entries({ copied, removed, skipped, broken }).filter(([, packages]) => packages.length > 0);
-  return Object.fromEntries(lists.map(([list, packages]) => [list, packages.map(({ id }) => id).join(' ')]));
+const STATUS = '/var/lib/dpkg/status';
+/** The real one needs root to remove a package. `hosts/bare-server` runs it. */
+const DPKG_STAND_IN = '#!/bin/sh\nall=$*\nprintf %s "${all#* -- }" >"$0.removed"\n';
+const INFO = '/var/lib/dpkg/info';
+
+/** dpkg warns of a package without these. */
+const complete = (entries: readonly string[]): string =>
+  statusOf(entries.map((entry) => `${entry}; Architecture: all; Maintainer: Example; Description: Example`));
+
+const createTarget = (production: string[], own: string[], files: Texts = {}): Promise<TargetFolder> =>
+  TargetFolder.create({ [STATUS]: complete(own), ...files }, requestOf({}, { status: complete(production) }));
+
+async function plan(production: string[], own: string[]): Promise<Record<string, string>> {
+  const target = await createTarget(production, own, { '/bin/dpkg': DPKG_STAND_IN });
+  chmodSync(target.at('/bin/dpkg'), 0o755);
+  vi.stubEnv('PATH', `${target.at('/bin')}:${process.env['PATH']}`);
+  target.merge('remove-conflicts');
+  const answer = target.merge('plan-software');
+  const todo = answer('todo').join('\n');
+  const lists = {
+    copied: answer('copy').join(' '),
+    removed: existsSync(target.at('/bin/dpkg.removed')) ? target.read('/bin/dpkg.removed') : '',
+    skipped: /its own: (.*)/u.exec(todo)?.[1] ?? '',
+    broken: /fix-broken install" for (.*)/u.exec(todo)?.[1] ?? '',
+  };
+  return Object.fromEntries(Object.entries(lists).filter(([, names]) => names !== ''));
 }
 
 const version = fc.stringMatching(/^(?:1:)?1[019.~+aZ]{0,4}(?:-[01~a.]{1,3})?$/u);
 
-it('orders versions in the same way in a recovery script', () => {
-  const packages = fc.sample(version, 1_000).map((one, index) => `p${index % 500} ${one}`);
-  expect(plan(packages.slice(0, 500), packages.slice(500))).toHaveProperty('copied');
+it('orders versions in the same way in the merge and in the comparison', async () => {
+  const pairs = fc.sample(fc.tuple(version, version), 500);
+  const side = (side: 0 | 1): string[] => pairs.map((pair, index) => `p${index} ${pair[side]}`);
+  const newer = pairs.flatMap((pair, index) => (compareVersions(...pair) > 0 ? `p${index}` : []));
+  expect(await plan(side(0), side(1))).toEqual({ copied: newer.join(' ') });
 });
 
 it.runIf(spawnSync('dpkg', ['--version']).status === 0)('orders versions as dpkg does', () => {
@@ -47,34 +61,33 @@ it.runIf(spawnSync('dpkg', ['--version']).status === 0)('orders versions as dpkg
   fc.assert(agrees, { numRuns: isLongRun ? 3_000 : 100 });
 });
 
-it("writes dpkg's status as it was, and ignores obsolete configuration files", () => {
+it('ignores obsolete configuration files', () => {
   const sum = '0'.repeat(32);
   const text = statusOf([
     `lib 1; Multi-Arch: same; Architecture: i386; Conffiles:;  /etc/a b ${sum};  /etc/c ${sum} obsolete`,
   ]);
   expect(parseStatus(text)).toMatchObject([{ id: 'lib:i386', conffiles: ['/etc/a b'] }]);
-  expect(formatStatus(parseStatus(text))).toBe(text);
 });
 
 describe('the packages of a merge', () => {
   const MAILER = 'Provides: mta; Conflicts: mta';
 
-  it('are those that are missing or newer, apart from the kernel and the network', () => {
+  it('are those that are missing or newer, apart from the kernel and the network', async () => {
     const production = ['a 2', 'b 1', 'c 1', 'd 1', 'linux-image-amd64 6', 'netplan.io 1'];
-    expect(plan(production, ['a 1', 'b 2', 'c 1'])).toEqual({ copied: 'a d' });
+    expect(await plan(production, ['a 1', 'b 2', 'c 1'])).toEqual({ copied: 'a d' });
   });
 
-  it('keep the older version of a source if a package of either side requires it', () => {
+  it('keep the older version of a source if a package of either side requires it', async () => {
     const libc = (version: number): string[] => [
       `libc ${version}; Source: glibc`,
       `libc-bin ${version}; Source: glibc; Depends: libc (= ${version})`,
     ];
     const withHeaders = [...libc(1), 'libc-dev 1; Depends: libc (= 1)'];
-    expect(plan(withHeaders, libc(2))).toEqual({ copied: 'libc libc-bin libc-dev' });
-    expect(plan(libc(2), withHeaders)).toEqual({});
+    expect(await plan(withHeaders, libc(2))).toEqual({ copied: 'libc libc-bin libc-dev' });
+    expect(await plan(libc(2), withHeaders)).toEqual({});
   });
 
-  it('replace a conflicting one, but not what can use the replacement', () => {
+  it('replace a conflicting one, but not what can use the replacement', async () => {
     const target = [
       'exim4 1; Depends: exim4-daemon',
       `exim4-daemon 1; Depends: exim4-base; ${MAILER}`,
@@ -82,21 +95,55 @@ describe('the packages of a merge', () => {
       'exim4-config 1; Conflicts: postfix',
       'mailx 1; Depends: exim4 | mta',
     ];
-    expect(plan([`postfix 1; ${MAILER}`], target)).toEqual({
+    expect(await plan([`postfix 1; ${MAILER}`], target)).toEqual({
       copied: 'postfix',
       removed: 'exim4 exim4-daemon exim4-base exim4-config',
     });
   });
 
-  it('never remove what the login needs', () => {
+  it('never remove what the login needs', async () => {
     const target = ['openssh-server 1; Depends: crypto', 'crypto 1'];
-    expect(plan(['other-crypto 1; Conflicts: crypto'], target)).toEqual({ skipped: 'other-crypto' });
+    expect(await plan(['other-crypto 1; Conflicts: crypto'], target)).toEqual({ skipped: 'other-crypto' });
   });
 
-  it('name a dependency that only the internet can satisfy', () => {
-    expect(plan(['driver 1; Depends: linux-headers-6', 'linux-headers-6 1'], [])).toEqual({
+  it('name a dependency that only the internet can satisfy', async () => {
+    expect(await plan(['driver 1; Depends: linux-headers-6', 'linux-headers-6 1'], [])).toEqual({
       copied: 'driver',
       broken: 'driver',
     });
+  });
+});
+
+describe('installing packages', () => {
+  const OWN = {
+    [`${INFO}/tool.list`]: '/usr/bin\n/usr/bin/tool\n/usr/bin/dropped\n',
+    [`${INFO}/tool.prerm`]: 'old',
+    '/usr/bin/tool': 'old',
+    '/usr/bin/dropped': 'old',
+  };
+  const LAYER = toFiles({ [`${INFO}/tool.list`]: '/usr/bin\n/usr/bin/tool\n', '/usr/bin/tool': 'new' });
+
+  async function stage(production = ['tool 2'], own = ['tool 1']): Promise<TargetFolder> {
+    const target = await createTarget(production, own, OWN);
+    target.merge('plan-software');
+    target.merge('stage-software', await archiveOf(LAYER));
+    return target;
+  }
+
+  it('replaces the files, and removes those that only the old version had', async () => {
+    const target = await stage(['tool 2'], ['agent 1', 'tool 1']);
+    expect(target.read('/usr/bin/tool')).toBe('old');
+    target.merge('apply-software');
+    expect(target.read('/usr/bin/tool')).toBe('new');
+    expect(readdirSync(target.at('/usr'), { recursive: true })).toEqual(['bin', 'bin/tool']);
+    expect(readdirSync(target.at(INFO))).toEqual(['tool.list']);
+    expect(target.read(STATUS)).toBe(complete(['agent 1', 'tool 2']));
+  });
+
+  it('changes nothing if another program has installed a package since the plan', async () => {
+    const target = await stage();
+    target.write({ [STATUS]: complete(['tool 3']) });
+    expect(() => target.merge('apply-software')).toThrow('Another program has changed');
+    expect(target.read('/usr/bin/tool')).toBe('old');
   });
 });

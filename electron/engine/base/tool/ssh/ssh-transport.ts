@@ -41,9 +41,14 @@ class Connections {
   readonly #open = new Map<string, Connection>();
 
   /** Returns a connection that has just responded. The caller must release it. */
-  async reach(setting: ConnectionSetting, signal: AbortSignal): Promise<Connection | ConnectFailure> {
+  async reach(
+    setting: ConnectionSetting,
+    signal: AbortSignal,
+    isNewLogin = false,
+  ): Promise<Connection | ConnectFailure> {
     const name = JSON.stringify([setting.program, setting.target.destination, setting.target.options]);
     const known = this.#open.get(name);
+    if (isNewLogin) known?.retire();
     const connection = known?.isUsable === true ? known : new Connection(setting);
     this.#open.set(name, connection);
     const wasUp = connection.hasAnswered;
@@ -158,7 +163,11 @@ export class SshTransport {
     return null;
   }
 
-  async #reach(target: SshStage, { env, cwd }: ToolRequest, signal: AbortSignal): Promise<Connection | Refusal> {
+  async #reach(
+    target: SshStage,
+    { env, cwd, isNewLogin }: ToolRequest,
+    signal: AbortSignal,
+  ): Promise<Connection | Refusal> {
     if (process.platform === 'win32')
       return { reason: 'SSH targets are not supported on Windows. Run the command manually, or use WSL.' };
     const found = findProgram('ssh', env, cwd);
@@ -166,7 +175,7 @@ export class SshTransport {
     const home = this.#deps.processEnv['HOME'] ?? homedir();
     const accepted = this.#deps.acceptedKeys();
     const setting = { program: found.path, target, home, cwd, env: { ...this.#login, ...env }, accepted };
-    return this.#connections.reach(setting, signal);
+    return this.#connections.reach(setting, signal, isNewLogin);
   }
 
   async #runPrepared(request: ToolRequest, remote: ReadonlyMap<number, RemoteStage>): Promise<ToolOutcome> {

@@ -87,7 +87,7 @@ export const loadImages: Runner<'compose-load'> = async (context) => {
   const loads = parts.map((part, lane) => {
     // The engine compares every layer with its digest before it registers an image.
     const stdin = { stream: meter.count(images.archive(snapshot, part)), isSelfChecking: true };
-    return context.run(stdin, undefined, lane);
+    return context.run(stdin, undefined, { lane });
   });
   // No load may outlive the attempt.
   await Promise.allSettled(loads);

@@ -15,16 +15,13 @@ export interface Package {
   id: string;
   name: string;
   version: string;
-  source: string;
   /** False if at most its configuration is left. */
   isInstalled: boolean;
   isEssential: boolean;
   /** Each entry lists alternatives. */
   depends: Relation[][];
-  conflicts: Relation[];
   provides: Relation[];
   conffiles: string[];
-  paragraph: string;
 }
 
 export interface Diversion {
@@ -61,14 +58,11 @@ function parsePackage(paragraph: string): Package {
     id: field('Multi-Arch') === 'same' ? `${name}:${field('Architecture')}` : name,
     name,
     version: field('Version'),
-    source: field('Source').split(' ')[0] || name,
     isInstalled: !/ (?:config-files|not-installed)$/u.test(field('Status')),
     isEssential: field('Essential') === 'yes' || field('Protected') === 'yes',
     depends: relations('Pre-Depends', 'Depends'),
-    conflicts: relations('Conflicts', 'Breaks').flat(),
     provides: relations('Provides').flat(),
     conffiles: field('Conffiles').match(/(?<=^ ?)\/.*(?= [\da-f]{32}$)/gmu) ?? [],
-    paragraph,
   };
 }
 
@@ -77,16 +71,13 @@ export function parseStatus(text: string): Package[] {
   return paragraphs.map(parsePackage).filter(({ id }) => PACKAGE_ID.test(id));
 }
 
-export const formatStatus = (packages: readonly Package[]): string =>
-  packages.map(({ paragraph }) => `${paragraph}\n\n`).join('');
-
 export function parseDiversions(text: string): Diversion[] {
   const entries = [...text.matchAll(/^(\/.*)\n(\/.*)\n(.+)$/gmu)];
   return entries.map(([, from = '', to = '', by = '']) => ({ from, to, by }));
 }
 
 /** The function returns the packages that satisfy a relation, under their own name or one that they provide. */
-export function indexPackages(packages: readonly Package[]): (relation: Relation) => Package[] {
+function indexPackages(packages: readonly Package[]): (relation: Relation) => Package[] {
   const offers = packages.flatMap((owner) =>
     [owner, ...owner.provides].map(({ name, version }) => ({ name, version, owner })),
   );

@@ -8,7 +8,7 @@ import { describeRelease } from '../steps/model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
 import { unitsOf } from '../../systemd/rebuild/units.ts';
 import { SMTP } from './releases.ts';
-import { serverOf, STATE_FOLDER } from './target.ts';
+import { serverOf, STATE_FOLDER } from './server-snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { RebuildTask } from '../../../rebuild/task.ts';

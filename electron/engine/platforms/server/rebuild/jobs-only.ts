@@ -9,8 +9,8 @@ import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { createAccounts, createGroups } from '../../systemd/rebuild/accounts.ts';
-import { readLayers } from './send-layers.ts';
-import { serverOf } from './target.ts';
+import { END_OF_ARCHIVE, readLayers } from './call-merge.ts';
+import { serverOf } from './server-snapshot.ts';
 
 export const isJobsOnly = ({ values }: TaskContext): boolean => findValue(values, 'jobs_only') === 'true';
 
@@ -53,7 +53,7 @@ export const extractJobPrograms: RebuildTask = async (context) => {
   const input = async function* (): AsyncGenerator<Uint8Array> {
     for await (const { path, bytes } of splitMembers(new ByteSource(readLayers(context, layers))))
       if (programs.some((program) => isInside(path.slice(1), program))) yield bytes;
-    yield Buffer.alloc(1024);
+    yield END_OF_ARCHIVE;
   };
   return resultOf(await context.run({ stream: input() }));
 };

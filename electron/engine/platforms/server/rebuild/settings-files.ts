@@ -6,21 +6,13 @@ import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { withPauses } from '../../jobs/crontab.ts';
 import { listInstalledFiles } from '../../jobs/rebuild/installed-files.ts';
 import { findSharedPaths } from '../../jobs/rebuild/tasks.ts';
-import { withNewOwners } from '../../systemd/rebuild/accounts.ts';
 import { ACCOUNT_FILES } from '../account-files.ts';
 import { pathMatcher } from '../name-patterns.ts';
 import { OWN_PATHS } from '../not-restored.ts';
-import { serverOf } from './target.ts';
+import { serverOf } from './server-snapshot.ts';
 
 /** A job may have named one of these. */
 const matchUninstalled = pathMatcher([...OWN_PATHS, ...ACCOUNT_FILES.map((name) => `/etc/${name}`)]);
-
-export function withNewInterface(file: ConfigFile, old: string, now: string): ConfigFile {
-  if (file.kind !== 'file' || file.content.includes(0) || old === now) return file;
-  const text = Buffer.from(file.content).toString('latin1');
-  const replaced = text.replace(/[\w+-]+/gu, (word) => (word === old ? now : word));
-  return replaced === text ? file : { ...file, content: Buffer.from(replaced, 'latin1') };
-}
 
 /** What is still active in a crontab belongs to an excluded job. */
 function withoutActiveJobs(file: ConfigFile): ConfigFile {
@@ -38,5 +30,5 @@ export const listSettings: HostPlatform['files'] = (context, opened) => {
   for (const server of snapshot.database_servers)
     files = engineOfServer(server).server.packaged?.withoutArchiving?.(server, files) ?? files;
   const paused = listInstalledFiles(snapshot, files, (path) => !/^\/(?:etc|usr)\//u.test(path) && isShared(path));
-  return withNewOwners(context, paused.map(withoutActiveJobs));
+  return paused.map(withoutActiveJobs);
 };

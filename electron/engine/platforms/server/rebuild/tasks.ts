@@ -8,12 +8,20 @@ import { type RebuildTask, resultOf, type Runners } from '../../../rebuild/task.
 import { listSchedulers } from '../schedulers.ts';
 import { listUnitsToPause, SYSTEMD, withWords } from '../../systemd/rebuild/tasks.ts';
 import { inspectServer, judgeServer, selectExtent } from './inspect-server.ts';
-import { mergeServerAccounts } from './merge-accounts.ts';
-import { copySettings, createFolders, installSettings } from './merge-settings.ts';
-import { copySoftware, PATIENCE_MS, removeConflicts } from './merge-software.ts';
+import {
+  applyAccounts,
+  applySettings,
+  applySoftware,
+  createFolders,
+  removeConflicts,
+  stageSettings,
+  stageSoftware,
+} from './merge-tasks.ts';
+import { PATIENCE_MS } from './call-merge.ts';
+import { withNewOwners } from '../../systemd/rebuild/accounts.ts';
 import { hasMailServer, listPaused } from './releases.ts';
 import { listSettings } from './settings-files.ts';
-import { openSetup } from './target.ts';
+import { setupOf } from './server-snapshot.ts';
 import { extractJobPrograms, JOBS_ONLY_TASKS } from './jobs-only.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
@@ -36,7 +44,7 @@ const initialiseDatabases: RebuildTask = async ({ snapshot, run }) => {
 };
 
 const startSupport: RebuildTask = async (context) => {
-  const { mounts, devices, supporting } = await openSetup(context);
+  const { mounts, devices, supporting } = setupOf(await context.open());
   const snapshot = context.snapshot();
   const databases = snapshot.workloads.filter(({ role, is_running }) => role === 'database' && is_running);
   const ofUnits = (verb: string, units: readonly { name: string }[]): string[] =>
@@ -65,12 +73,12 @@ const TASKS: Runners<'server'> = {
   'server-extent': selectExtent,
   'server-job-programs': extractJobPrograms,
   'server-conflicts': removeConflicts,
-  'server-accounts': mergeServerAccounts,
-  'server-copy-software': copySoftware,
-  'server-software': async ({ run }) => resultOf(await run(asInput([]), PATIENCE_MS)),
+  'server-accounts': applyAccounts,
+  'server-copy-software': stageSoftware,
+  'server-software': applySoftware,
   'server-folders': createFolders,
-  'server-copy-settings': copySettings,
-  'server-settings': installSettings,
+  'server-copy-settings': stageSettings,
+  'server-settings': applySettings,
   'server-databases': initialiseDatabases,
   'server-support': startSupport,
 };
@@ -79,6 +87,6 @@ export const SERVER: HostPlatform = {
   tasks: { ...JOBS.tasks, ...SYSTEMD.tasks, ...JOBS_ONLY_TASKS, ...TASKS, 'systemd-pause': pauseUnits },
   inspection: inspectServer,
   judge: judgeServer,
-  files: listSettings,
+  files: (context, opened) => withNewOwners(context, listSettings(context, opened)),
   paused: listPaused,
 };

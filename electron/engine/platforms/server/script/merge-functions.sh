@@ -1,31 +1,39 @@
 #!/bin/bash
-# Merges a whole server from a kit. The caller defines on_server. The scripts server-*.sh are those of a run.
-# shellcheck disable=SC2016,SC2154 # The remote shell expands the arguments, and the recovery script sets the variables.
+# Takes the server through the verbs of the merge program, as merge-tasks.ts does in a run. The caller defines on_server.
+# shellcheck disable=SC2154 # The recovery script sets the variables.
 
-_run_script() {
-  on_server sh -c "$(cat "$R/$1.sh")" sh "${@:2}"
+_merge() (
+  set -o pipefail
+  { echo "$*" && cat; } | on_server sh -c "$(cat "$R"/call-merge.sh)" > "$RAM"/answer || exit
+  _answered note
+  _answered todo | sed 's/^/ACTION NEEDED: /'
+)
+
+# Prints the lines of one kind from the last answer.
+_answered() {
+  sed -n "s/^$1 //p" "$RAM"/answer
 }
 
-_plan_merge() {
-  age -d -i "$KEY" "$R"/merge.tar.age | on_server sh -ec \
-    'd=$(mktemp -d -p /run); trap "rm -r $d" EXIT; cd "$d"; tar -xmf -; sh plan-merge.sh "$@"' sh "$1" "${ATTACK:?}" > "$RAM"/plan.tar
+_decrypt() {
+  age -d -i "$KEY" "$1"
 }
 
-_planned() {
-  tar -xOf "$RAM"/plan.tar ".plan/$1"
+_attack_flag() {
+  [ "${ATTACK:?}" != yes ] || echo --attack
 }
 
-# Takes the kind of the layers. Only the packages that the target lacks are printed.
+# Takes the kind of the layers, and for packages their names.
 _print_layers() {
-  [ "$1" != package ] || _copied=" $(_planned copied | tr '\n' ' ')"
   while read -r _kind _blob _name; do
     [ "$_kind" = "$1" ] || continue
     if [ "$1" != package ]; then
-      age -d -i "$KEY" "$KIT/$_blob"
-    elif [[ $_copied == *" $_name "* ]]; then
+      _decrypt "$KIT/$_blob"
+    elif [[ " $2 " == *" $_name "* ]]; then
       cat "$KIT/$_blob"
     fi
   done < "$R"/layers.txt
+  # tar refuses an empty input.
+  head -c 1024 /dev/zero
 }
 
 # An open connection would not prove that the server still admits the operator.
@@ -41,59 +49,52 @@ require_key_login() {
 
 merge_software() (
   set -e -o pipefail
-  _plan_merge packages
-  if [ -n "$(_planned removed)" ]; then
-    _planned removed | tr '\n' '\0' | _run_script server-conflicts
-  fi
-  _plan_merge accounts
-  _run_script server-accounts < "$RAM"/plan.tar
-  _plan_merge packages
-  echo "Copying $(_planned copied | wc -l) packages."
-  {
-    _print_layers package
-    cat "$RAM"/plan.tar
-  } | _run_script server-copy-software
-  _run_script server-software < /dev/null
-  _planned skipped | xargs -r echo "ACTION NEEDED: once the server is online, install the packages that conflict with its own:"
-  _planned broken | xargs -r echo 'ACTION NEEDED: once the server is online, run "apt --fix-broken install" for:'
+  _attack=$(_attack_flag)
+  _decrypt "$R"/merge.tar.age | _merge upload
+  _merge remove-conflicts < /dev/null
+  _decrypt "$R"/accounts.tar.age | _merge apply-accounts "$_attack"
+  _merge plan-software < /dev/null
+  _copied=$(_answered copy | tr '\n' ' ')
+  _print_layers package "$_copied" | _merge stage-software
+  _merge apply-software < /dev/null
 )
 
-# The target undoes the firewall and the SSH policy unless it gets this confirmation in time.
+# The server undoes the firewall and the SSH policy unless it gets this confirmation in time.
 _confirm_login() {
   _deadline=$((SECONDS + 150))
-  until _answer=$(_with_new_login _run_script target-verbs confirm_policy); do
+  until _with_new_login _merge confirm; do
     if [ "$SECONDS" -ge "$_deadline" ]; then
       echo 'The server accepts no new login. Use its console.' >&2
       return 1
     fi
     sleep 6
   done
-  [[ $_answer == *undone* ]] || return 0
-  echo "No new login succeeded in time under production's firewall and SSH policy, so the server has undone both." \
-    "Production's policy is in /var/lib/blackstart-server/production-policy.tar." \
-    "Allow this computer's address and SSH port in them, enable the firewall again, and answer ignore." >&2
+  _answered undone | grep . >&2 || return 0
+  echo "Allow this computer's address and SSH port in both, enable the firewall again, and answer ignore." >&2
   return 1
 }
 
 merge_settings() (
   set -e -o pipefail
+  _attack=$(_attack_flag)
   require_key_login
-  _print_layers folders | _run_script server-folders
+  _decrypt "$R"/merge.tar.age | _merge upload
+  _print_layers folders | _merge create-folders
   {
     _print_layers files
-    age -d -i "$KEY" "$R"/settings.tar.age
-  } | _run_script server-copy-settings
-  _run_script adapt-settings "${ADDRESSES:?}" "${ATTACK:?}" < /dev/null
-  _run_script target-verbs expose_login < /dev/null
-  _with_new_login _run_script target-verbs record_login
-  if ! _firewalls=$(_run_script server-settings < /dev/null); then
+    _decrypt "$R"/settings.tar.age
+  } | _merge stage-settings
+  on_server sh -s "${ADDRESSES:?}" < "$R"/fill-addresses.sh
+  _merge prepare-login < /dev/null
+  if ! _with_new_login _merge apply-settings --guard-login "$_attack"; then
     echo 'The settings are not completely installed. If the firewall cut the connection, the server turns it off within a minute.' >&2
     exit 1
   fi
+  _firewalls=$(_answered failed)
   _confirm_login
   echo "A new login succeeded under production's firewall and SSH policy."
-  if grep '^failed ' <<< "$_firewalls"; then
-    echo 'This firewall did not start. Start it on the server, and answer ignore.' >&2
+  if [ -n "$_firewalls" ]; then
+    echo "The firewall $_firewalls did not start. Start it on the server, and answer ignore." >&2
     exit 1
   fi
 )

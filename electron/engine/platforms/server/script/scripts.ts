@@ -1,23 +1,18 @@
 /** The kit's files for the merge of a whole server. What depends on the target is computed there. */
-import { scriptFile } from '../../../base/shell/script-file.ts';
-import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
-import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
+import { accountsArchive, type MergeRequest, ownerNamesOf, programArchive, settingsArchive } from '../merge/request.ts';
 import { MAX_PEOPLE } from '../rebuild/inspect-server.ts';
-import { listStagedSettings } from '../rebuild/merge-settings.ts';
-import { withNewInterface } from '../rebuild/settings-files.ts';
-import { openSetup, planFiles, serverOf, TARGET_VERBS } from '../rebuild/target.ts';
+import { openRequest } from '../rebuild/merge-tasks.ts';
+import { serverOf } from '../rebuild/server-snapshot.ts';
 import { SERVER } from '../rebuild/tasks.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
 import { describeRelease } from '../steps/model.ts';
-import { FUNCTIONS, mergeTarget } from '../steps/server-target.ts';
+import { CALL_MERGE } from '../steps/merge-command.ts';
+import { mergeTarget } from '../steps/server-target.ts';
 import { task } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { keepCommand } from '../../../runbooks/system-file/rebuild/keep-files.ts';
-import type { RebuildTarget } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
-import { archiveOf, filesOfArchive, type OwnerNames } from '../../../snapshots/store/files-archive.ts';
+import { archiveOf, filesOfArchive } from '../../../snapshots/store/files-archive.ts';
 import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../snapshots/store/oci.ts';
-import { type ConfigFile, fileOfRoot } from '../../../snapshots/store/source.ts';
 import { demand, NOT_ROOT, refuse } from '../../../features/printed-steps/check-script.ts';
 import type { HostScripts, ScriptParts } from '../../../features/printed-steps/host-scripts.ts';
 import { fillPlaceholders, withPlaceholders } from '../../../features/printed-steps/old-addresses.ts';
@@ -26,21 +21,12 @@ import { offlineContext, type Rebuild, Recorder } from '../../../features/printe
 import { quote, quoteAll, shellScript } from '../../../features/printed-steps/shell-syntax.ts';
 import { systemdScripts } from '../../systemd/script/scripts.ts';
 
-const PLANNERS = {
-  'plan-merge.sh': scriptFile(new URL('./plan-merge.sh', import.meta.url)),
-  'merge-accounts.pl': scriptFile(new URL('./merge-accounts.pl', import.meta.url)),
-  'plan-packages.pl': scriptFile(new URL('./plan-packages.pl', import.meta.url)),
-};
-const ADAPT_SETTINGS = scriptFile(new URL('./adapt-settings.sh', import.meta.url));
+const STAGED_SETTINGS = '/settings.blackstart-stage/root';
 const IN_USE = 'The server is in use, or has an earlier rebuild. Use a newly installed one.';
 /** `start-support.sh` prints the kind of whatever has failed. */
 const REPORT_SUPPORT = String.raw`s/^mail$/ACTION NEEDED: outgoing mail could not be held./; s/^(mount|device|start|restart)$/ACTION NEEDED: a \1 that the services may need has failed on the server./`;
 
 const toLines = (lines: readonly string[]): string => lines.map((line) => `${line.replace(/\p{C}/gu, '?')}\n`).join('');
-
-/** The sources have these exceptions too, but lose them with their comments. */
-const toScript = (lines: readonly string[]): string =>
-  ['#!/bin/sh', '# shellcheck disable=SC1003,SC2016,SC2034,SC2086,SC2120,SC2154', ...lines, ''].join('\n');
 
 export function serverScripts(rebuild: Rebuild): ScriptParts {
   const { release } = serverOf(rebuild.snapshot);
@@ -59,80 +45,18 @@ export function serverScripts(rebuild: Rebuild): ScriptParts {
   };
 }
 
-/** Of several names for an id, the first counts. */
-function ownerNamesOf({ snapshot }: Rebuild): OwnerNames {
-  const { accounts, groups } = serverOf(snapshot);
-  return {
-    users: new Map(accounts.toReversed().map(({ uid, name }) => [uid, name])),
-    groups: new Map(groups.toReversed().map(({ gid, name }) => [gid, name])),
-  };
+/** Its argument is `ADDRESSES`. */
+function addressScript({ snapshot }: Rebuild, { settings }: MergeRequest): string {
+  const staged = settings.map((file) => ({ ...file, path: `.${file.path}` }));
+  return shellScript([`cd ${STAGED_SETTINGS} || exit`, ...fillPlaceholders(snapshot, staged)]);
 }
 
-async function mergeArchive(context: TaskContext): Promise<Buffer> {
-  const { status, diversions } = await openSetup(context);
-  const { files } = await context.open();
-  const accounts = parseAccounts(files);
-  const unmerged = listUnmergedLines(files);
-  return archiveOf([
-    ...Object.entries(PLANNERS).map(([name, text]) => fileOfRoot(`/${name}`, text)),
-    ...ACCOUNT_FILES.map((name) => fileOfRoot(`/production/${name}`, formatTable(accounts[name]))),
-    ...unmerged.map(({ copy }) => copy),
-    fileOfRoot(
-      '/warnings',
-      toLines(unmerged.map(({ summary, advice }) => `Warning: Production's ${summary} ${advice}`)),
-    ),
-    fileOfRoot('/production/status', status),
-    fileOfRoot('/production/diversions', diversions),
-    fileOfRoot('/own-packages', OWN_PACKAGE_PATTERN),
-    ...planFiles({ held: serverOf(context.snapshot()).cron_files }),
-  ]);
-}
-
-/** `adapt-settings.sh` replaces the login and the interface. */
-const listStaged = (context: TaskContext): Promise<ConfigFile[]> =>
-  listStagedSettings(context, { operator: { account: 'root', port: '22' }, interfaces: [] });
-
-const isPlanList = ({ path }: ConfigFile): boolean => /^\/\.plan\/[^/]+$/u.test(path);
-
-async function settingsArchive(context: TaskContext, names: OwnerNames): Promise<Buffer> {
-  const logs = (await openSetup(context)).logs.map(
-    ({ uid, gid, mode, path }) =>
-      `${names.users.get(uid) ?? uid}:${names.groups.get(gid) ?? gid} ${mode.toString(8)} ${path}`,
-  );
-  const staged = await listStaged(context);
-  const settings = withPlaceholders(
-    context.snapshot(),
-    staged.filter((file) => !isPlanList(file)),
-  );
-  return archiveOf([...settings, ...staged.filter(isPlanList), ...planFiles({ logs })], names);
-}
-
-async function adaptScript(context: TaskContext): Promise<string> {
-  const { interface: old } = await openSetup(context);
-  const files = (await listStaged(context))
-    .filter((file) => !isPlanList(file))
-    .map((file) => ({ ...file, path: `root${file.path}`.replace(/^root\/\.plan/u, 'plan') }));
-  const withInterface = files.filter((file) => withNewInterface(file, old, '') !== file);
-  return toScript([
-    'attack=$2',
-    FUNCTIONS,
-    TARGET_VERBS,
-    ADAPT_SETTINGS,
-    quoteAll(['replace_interface', old, ...withInterface.map(({ path }) => path)]),
-    ...fillPlaceholders(context.snapshot(), files),
-  ]);
-}
-
-export function addMergeFiles(rebuild: Rebuild, target: RebuildTarget): void {
+export function addMergeFiles(rebuild: Rebuild): void {
   const { procedure, snapshot } = rebuild;
-  const names = ownerNamesOf(rebuild);
+  const names = ownerNamesOf(serverOf(snapshot));
+  const requestOf = (open: OpenSnapshot): Promise<MergeRequest> => openRequest(offlineContext(rebuild, { open }));
   const formatIds = (ids: ReadonlyMap<number, string>): string =>
     toLines([...ids].map(([id, name]) => `${name}:${id}`));
-  for (const { task: own, run = [] } of [...target.installSoftware(), ...target.install()]) {
-    const [program, , code = '', , ...args] = run;
-    if (own !== undefined && program === 'sh')
-      procedure.file(`${own.name}.sh`, () => toScript([`set -- ${quoteAll(args)}`, code]));
-  }
   procedure.file('layers.txt', () => {
     const layers = listStoredLayers(procedure.facts.store.images, snapshot);
     return toLines(
@@ -141,10 +65,14 @@ export function addMergeFiles(rebuild: Rebuild, target: RebuildTarget): void {
   });
   procedure.file('passwd.txt', () => formatIds(names.users));
   procedure.file('group.txt', () => formatIds(names.groups));
-  procedure.file('target-verbs.sh', () => toScript([TARGET_VERBS, '"do_$1"']));
-  procedure.file('adapt-settings.sh', (open) => adaptScript(offlineContext(rebuild, { open })));
-  procedure.secretFile('merge.tar', (open) => mergeArchive(offlineContext(rebuild, { open })));
-  procedure.secretFile('settings.tar', (open) => settingsArchive(offlineContext(rebuild, { open }), names));
+  procedure.file('call-merge.sh', () => `#!/bin/sh\n# shellcheck disable=SC2086\n${CALL_MERGE}\n`);
+  procedure.file('fill-addresses.sh', async (open) => addressScript(rebuild, await requestOf(open)));
+  procedure.secretFile('merge.tar', async (open) => programArchive(await requestOf(open)));
+  procedure.secretFile('accounts.tar', async (open) => accountsArchive(await requestOf(open)));
+  procedure.secretFile('settings.tar', async (open) => {
+    const request = await requestOf(open);
+    return settingsArchive({ ...request, settings: withPlaceholders(snapshot, request.settings) });
+  });
 }
 
 /** A restore replaces a folder entirely, including the settings in it. */
@@ -154,7 +82,7 @@ async function putBackSettings(rebuild: Rebuild, open: OpenSnapshot): Promise<st
   if (archive == null) return [];
   const [digests] = await recorder.inputsOf(task('keep-files-in-data', { folders: 'all' }));
   const files = (await filesOfArchive(archive)) ?? [];
-  const named = await archiveOf(withPlaceholders(rebuild.snapshot, files), ownerNamesOf(rebuild));
+  const named = await archiveOf(withPlaceholders(rebuild.snapshot, files), ownerNamesOf(serverOf(rebuild.snapshot)));
   return [
     `printf %s ${quote(digests?.toString() ?? '')} | ${quoteAll(keepCommand(rebuild.system.system))}`,
     `echo ${named.toString('base64')} | base64 -d | (umask 022; tar -xpf - --warning=no-timestamp -C /)`,

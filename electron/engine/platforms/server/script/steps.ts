@@ -1,7 +1,7 @@
 /** The steps that merge a whole server into a new one. `merge-functions.sh` has their commands. */
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { releaseScriptPath } from '../rebuild/releases.ts';
-import { serverOf } from '../rebuild/target.ts';
+import { serverOf } from '../rebuild/server-snapshot.ts';
 import { describeRelease } from '../steps/model.ts';
 import { ADDRESSES } from '../../../features/printed-steps/old-addresses.ts';
 import { askForAddress } from '../../../features/printed-steps/host-steps.ts';
@@ -19,7 +19,7 @@ export class ServerSteps extends SystemdSteps {
     const line = quoteAll(this.on(ARGUMENTS));
     rebuild.procedure.include(MERGE_FUNCTIONS);
     rebuild.procedure.define('on_server', () => [line]);
-    addMergeFiles(rebuild, this.scripts.target);
+    addMergeFiles(rebuild);
   }
 
   override check(list: StepList): void {

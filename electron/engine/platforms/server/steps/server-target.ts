@@ -1,5 +1,4 @@
 /** Merges a whole server into a new one of the same release. It needs no package repository. */
-import { shellText } from '../../../../contract/quoting.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { script } from '../../../databases/core/load-target.ts';
@@ -9,19 +8,10 @@ import type { RebuildSite, RebuildTarget } from '../../../runbooks/system-file/r
 import { taskCaptures } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { GROUP_MAP, unitActions, USER_MAP, accountActions } from '../../systemd/steps/systemd-target.ts';
 import { jobsTarget } from '../../jobs/steps/jobs-target.ts';
+import { CALL_MERGE } from './merge-command.ts';
 
-export const FUNCTIONS = scriptFile(new URL('./functions.sh', import.meta.url));
-const MOVER = `mover=${shellText(scriptFile(new URL('./move-tree.pl', import.meta.url)))}`;
-export const SSH_SERVER = scriptFile(new URL('./ssh-server.sh', import.meta.url));
-const UNDO_POLICY = scriptFile(new URL('./undo-policy.sh', import.meta.url));
-const UNDO = `undo=${shellText([SSH_SERVER, UNDO_POLICY].join('\n'))}`;
-const LOGIN_GUARD = scriptFile(new URL('./login-guard.sh', import.meta.url));
-const MERGE_ACCOUNTS = scriptFile(new URL('./merge-accounts.sh', import.meta.url));
-const INSTALL_SOFTWARE = scriptFile(new URL('./install-software.sh', import.meta.url));
-const INSTALL_SETTINGS = scriptFile(new URL('./install-settings.sh', import.meta.url));
-export const MERGE_SETTINGS = [MOVER, UNDO, SSH_SERVER, LOGIN_GUARD, INSTALL_SETTINGS];
+const ENVIRONMENT = ['set -e', 'umask 022', 'export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"'];
 const START_SUPPORT = scriptFile(new URL('./start-support.sh', import.meta.url));
-const REMOVE_PACKAGES = 'DEBIAN_FRONTEND=noninteractive xargs -0 dpkg --remove --force-depends --';
 
 const forExtent = (isJobsOnly: boolean, actions: readonly StepAction[]): StepAction[] =>
   actions.map((action) => ({ ...action, only_if: { name: 'jobs_only', is: String(isJobsOnly) } }));
@@ -56,8 +46,14 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
 export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> {
   const action = (title: string, name: TaskGroups['server'], lines: readonly string[], input: string): StepAction => ({
     title,
-    run: site.there(script([FUNCTIONS, ...lines], site.system.system), true),
+    run: site.there(script([...ENVIRONMENT, ...lines]), true),
     by_hand: `The input is ${input}.`,
+    ...task(name),
+  });
+  const merge = (title: string, name: TaskGroups['server'], verbs: string): StepAction => ({
+    title,
+    run: site.there(script([CALL_MERGE]), true),
+    by_hand: `The input calls the merge program: ${verbs}. The kit's recovery script does the same.`,
     ...task(name),
   });
   const units = unitActions(site);
@@ -67,46 +63,24 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
     ['sh -es'],
     "each server's own command for that, such as initdb",
   );
-  const software = [
-    units.pause,
-    action(
-      "Remove the packages that conflict with production's",
-      'server-conflicts',
-      [REMOVE_PACKAGES],
-      'their names. Skip this if there are none',
-    ),
-    {
-      ...action(
-        'Merge the accounts',
-        'server-accounts',
-        [MOVER, MERGE_ACCOUNTS],
-        "an archive of passwd, group and their shadow files, with the target's and production's entries",
-      ),
-      ...taskCaptures({ [USER_MAP]: 'string', [GROUP_MAP]: 'string' }),
-    },
-    action(
-      'Copy the packages that the target lacks',
-      'server-copy-software',
-      ['sync_meanwhile', 'stage "$software"'],
-      "their layers, and dpkg's new status",
-    ),
-    action('Install and register the packages', 'server-software', [MOVER, INSTALL_SOFTWARE], 'empty'),
-  ];
   return {
-    installSoftware: () => software,
+    installSoftware: () => [
+      units.pause,
+      merge("Remove the packages that conflict with production's", 'server-conflicts', 'upload, remove-conflicts'),
+      {
+        ...merge('Merge the accounts', 'server-accounts', 'apply-accounts'),
+        ...taskCaptures({ [USER_MAP]: 'string', [GROUP_MAP]: 'string' }),
+      },
+      merge('Copy the packages that the target lacks', 'server-copy-software', 'plan-software, stage-software'),
+      merge('Install and register the packages', 'server-software', 'apply-software'),
+    ],
     install: () => [
-      action('Create the folders', 'server-folders', ['extract /'], 'the decrypted layers of the kind "folders"'),
-      action(
-        'Copy the settings',
-        'server-copy-settings',
-        ['stage "$settings"'],
-        'the decrypted layers of the kind "files", then files.tar.age with its jobs paused',
-      ),
-      action(
+      merge('Create the folders', 'server-folders', 'upload, create-folders'),
+      merge('Copy the settings', 'server-copy-settings', 'stage-settings'),
+      merge(
         'Install the settings, the firewall and the SSH policy, and test a new login',
         'server-settings',
-        MERGE_SETTINGS,
-        'empty. Then log in again, and run: systemctl disable --now blackstart-recovery-undo',
+        'prepare-login, apply-settings, confirm',
       ),
     ],
     startDatabase: () => [initialise, units.startDatabases],

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Provides what the services rely on. Each line of the input is a kind and its value. It follows functions.sh.
+# Provides what the services rely on. Each line of the input is a kind and its value.
 # It prints what fails and continues, because the services may not need it.
 
 add_mount() {

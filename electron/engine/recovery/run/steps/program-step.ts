@@ -195,6 +195,7 @@ export interface ProgramOptions {
   isBesideReader?: boolean;
   /** A host runs one command of a step at a time in each lane. */
   lane?: number | undefined;
+  isNewLogin?: ToolRequest['isNewLogin'];
   /** Adds a notice to the step's output. */
   print?: (text: string) => void;
   takeStdout?: ToolRequest['takeStdout'];
@@ -227,6 +228,7 @@ export async function runPreparedProgram(
       env: prepared.env,
       marker: `${processMarker(context.id, path, attempt)}${choices.isBesideReader === true ? '.target' : ''}`,
       takeStdout: choices.takeStdout,
+      isNewLogin: choices.isNewLogin,
       exclusive: `${exclusiveName(context, step)}${lane === 0 ? '' : `/${lane}`}`,
       ...patienceOf(context, path, isTransfer),
       hostWait: hostWaitOf(context, path, choices.print),

@@ -8,7 +8,7 @@ import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { hostsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { toCommandResult } from '../../../rebuild/command-result.ts';
-import type { TaskContext, TaskResult } from '../../../rebuild/task.ts';
+import type { RunCommand, TaskContext, TaskResult } from '../../../rebuild/task.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
@@ -71,6 +71,27 @@ async function recordSent(
   return outcome;
 }
 
+function commandOf(
+  context: RunContext,
+  execution: StepExecution,
+  { attempt, print }: ActionAttempt,
+  mask: (text: string) => string,
+): RunCommand {
+  return async (stdin, timeoutMs, { isUnmasked = false, ...options } = {}) => {
+    const limit = timeoutMs === undefined || execution.step.plan.block.timeout !== undefined ? {} : { timeoutMs };
+    const chunks: Buffer[] = [];
+    const takeStdout = isUnmasked ? (bytes: Uint8Array): void => void chunks.push(Buffer.from(bytes)) : undefined;
+    const hidden = { sink: discardOutput(), isUnpublished: true, print, takeStdout, ...options, ...limit };
+    const outcome = await recordSent(context, stdin, (measured) => {
+      const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
+      return runPreparedProgram(context, execution, withInput, hidden);
+    });
+    throwSshProblem(outcome);
+    const result = toCommandResult(outcome, mask);
+    return isUnmasked ? { ...result, stdout: Buffer.concat(chunks).toString() } : result;
+  };
+}
+
 async function createTaskContext(
   context: RunContext,
   execution: StepExecution,
@@ -117,16 +138,7 @@ async function createTaskContext(
         .toSorted((a, b) => b.length - a.length);
       return opened;
     },
-    async run(stdin, timeoutMs, lane) {
-      const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
-      const hidden = { sink: discardOutput(), isUnpublished: true, print, lane, ...limit };
-      const outcome = await recordSent(context, stdin, (measured) => {
-        const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin: measured } };
-        return runPreparedProgram(context, execution, withInput, hidden);
-      });
-      throwSshProblem(outcome);
-      return toCommandResult(outcome, mask);
-    },
+    run: commandOf(context, execution, { attempt, print }, mask),
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
     async measure() {
       const slots = isLive ? await context.offerRestorePoints() : [];

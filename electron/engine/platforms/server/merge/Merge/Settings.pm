@@ -1,0 +1,149 @@
+# Installs production's settings, and puts them into effect.
+package Merge::Settings;
+use v5.26;
+use warnings;
+use feature 'signatures';
+no warnings 'experimental::signatures';
+use File::Basename qw(basename dirname);
+use List::Util qw(any);
+use Merge::Accounts;
+use Merge::Dpkg qw(lock_dpkg);
+use Merge::Files qw(at is_booted is_present is_sandbox matching read_file read_lines remove write_file);
+use Merge::Login;
+use Merge::Programs qw(run succeeds try_run);
+use Merge::Record qw(answer list_some requested set_aside);
+use Merge::Release;
+use Merge::Stage qw(extract_input hold_cron_files move_into_root stage_input);
+use Merge::Undo;
+
+# Settings have secrets, and this folder is in memory in a sandbox.
+my $STAGE = '/settings.blackstart-stage';
+my $ROOT  = "$STAGE/root";
+
+sub create_folders() { extract_input('/') }
+
+sub stage() {
+  stage_input($STAGE);
+  # Replacing such a file would lose the ACL that it has in its layer, so its content arrives separately.
+  write_file("$ROOT$_", read_file("$ROOT/.content$_")) for grep { -f at("$ROOT/.content$_") } requested('settings');
+  remove("$ROOT/.content", map { "$ROOT/etc/$_" } @Merge::Accounts::FILES);
+  replace_interface();
+}
+
+# With --guard-login, the firewall and the SSH policy are undone unless `confirm` follows.
+sub apply(@options) {
+  my %has        = map { $_ => 1 } @options;
+  my $is_guarded = $has{'--guard-login'};
+  my $dpkg_lock  = lock_dpkg();
+  die "The settings are not staged. Retry.\n" unless is_present($ROOT);
+  hold_cron_files($STAGE);
+  combine_records();
+  my $undo_lock = $is_guarded && Merge::Undo::arm();
+  Merge::Login::keep($ROOT, $has{'--attack'}) if $is_guarded;
+  Merge::Release::write_scripts();
+  remove_unwanted();
+  adapt_to_sandbox() if is_sandbox();
+  Merge::Undo::include_firewalls(requested('firewalls'));
+  move_into_root($STAGE, '/');
+  create_logs();
+  return unless is_booted();
+
+  reload_system();
+  Merge::Login::apply_policy() if $is_guarded;
+  Merge::Undo::mark_installed();
+  # The firewall comes last, because it may cut this connection.
+  start_firewall($_) for requested('firewalls');
+}
+
+# The interface of the default route comes first.
+sub list_interfaces() {
+  my (undef, @routes) = read_lines('/proc/net/route');
+  my @routed = map { /^(\S+)/ } (grep { /^\S+\s00000000\s/ } @routes), @routes;
+  return @routed, map { basename($_) } matching('/sys/class/net/*');
+}
+
+sub list_texts_with($pattern) {
+  return grep {
+    my $text = !-l at("$ROOT$_") && -f _ ? read_file("$ROOT$_") : '';
+    $text !~ /\0/ && $text =~ $pattern;
+  } requested('settings');
+}
+
+sub replace_interface() {
+  my ($old) = requested('interface') or return;
+  my @present = list_interfaces() or return;
+  return if any { $_ eq $old } @present;
+  my $new   = $present[0];
+  my $word  = qr/(?<![\w+-])\Q$old\E(?![\w+-])/a;
+  my @paths = list_texts_with($word) or return;
+  write_file("$ROOT$_", read_file("$ROOT$_") =~ s/$word/$new/gr) for @paths;
+  answer(note => "The network interface $old is replaced with $new in " . list_some(@paths) . '.');
+}
+
+# Adds the target's own records to the staged files.
+sub combine_records() {
+  for my $path (matching('/{etc/hosts,var/lib/dpkg/arch,var/lib/dpkg/triggers/*}')) {
+    combine($path, "\n", qr/.*/, "$ROOT$path", $path);
+  }
+  for my $path (matching('/var/lib/{dpkg/statoverride,ucf/hashfile,ucf/registry}')) {
+    combine($path, "\n", qr{/.*}, "$ROOT$path", $path);
+  }
+  # The target's answers name its own boot disk, so they come first.
+  for my $path (matching('/var/{cache/debconf/*.dat,lib/apt/extended_states}')) {
+    combine($path, "\n\n", qr/.*(?:\nArchitecture.*)?/, $path, "$ROOT$path");
+  }
+}
+
+# Of two records with one key, the first counts.
+sub combine($path, $separator, $key, @sources) {
+  return if any { !-f at($_) } @sources;
+  my @records = map { split /$separator/, read_file($_) } @sources;
+  my %is_seen;
+  my @distinct = grep { !/($key)/ || !$is_seen{$1}++ } map { s/\A\n|\n\z//gr } @records;
+  write_file("$ROOT$path", join '', map { "$_$separator" } @distinct);
+}
+
+# What production has deleted or disabled must not stay in effect.
+sub remove_unwanted() {
+  set_aside($_) for requested('deleted');
+  my %is_enabled = map { basename($_) => 1 } is_booted() ? matching('/etc/systemd/system/*.wants/*') : ();
+  try_run(qw(systemctl disable --quiet --now --), $_) for grep { $is_enabled{$_} } requested('disabled');
+
+  my %is_managed = map { $_ => 1 } '/etc/ssh/sshd_config.d', map { dirname($_) } requested('settings');
+  for my $path (matching('/etc/{*/*-enabled,ssh/sshd_config.d}/*')) {
+    next if !$is_managed{ dirname($path) } || is_present("$ROOT$path");
+    set_aside($path) unless succeeds('dpkg-query', '--admindir', at('/var/lib/dpkg'), '--search', $path);
+  }
+}
+
+sub adapt_to_sandbox() {
+  local $ENV{FIREWALLS} = join ' ', requested('firewalls');
+  run('env', '--chdir', at($STAGE), 'sh', at('/run/blackstart-sandbox'));
+}
+
+# A service may not be allowed to create its own log.
+sub create_logs() {
+  for my $line (requested('logs')) {
+    my ($account, $group, $mode, $path) = split /:/, $line, 4;
+    run('install', '-D', '-o', $account, '-g', $group, '-m', $mode, '/dev/null', at($path)) unless is_present($path);
+  }
+}
+
+sub reload_system() {
+  run('ldconfig');
+  run(qw(systemctl daemon-reexec));
+  # The comparison reports whatever of this fails, as it does in a container or with another kernel.
+  succeeds(qw(hostname -F /etc/hostname));
+  succeeds(qw(systemctl try-reload-or-restart dbus.service));
+  succeeds(qw(systemd-tmpfiles --create));
+  succeeds('/lib/systemd/systemd-modules-load');
+  succeeds('/lib/systemd/systemd-sysctl');
+}
+
+sub start_firewall($unit) {
+  remove("/etc/systemd/system/$unit.d/blackstart-paused.conf");
+  run(qw(systemctl daemon-reload));
+  answer(failed => $unit) unless try_run(qw(systemctl restart --), $unit);
+}
+
+1;

@@ -1,0 +1,151 @@
+# Adds the packages that the target lacks, or has in an older version. Maintainer scripts do not run, because what they
+# did in production comes with the settings.
+package Merge::Software;
+use v5.26;
+use warnings;
+use feature 'signatures';
+no warnings 'experimental::signatures';
+use Cwd qw(realpath);
+use File::Basename qw(basename dirname);
+use POSIX ();
+use Merge::Dpkg qw($DPKG lock_dpkg read_diversions read_packages);
+use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file read_lines remove write_file write_lines);
+use Merge::PackagePlan qw(by_id ids_of plan_packages);
+use Merge::Programs qw(run succeeds try_output_of);
+use Merge::Record qw($REQUEST $STATE answer list_some requested);
+use Merge::Stage qw(hold_cron_files move_into_root stage_input);
+
+# Only /usr is on disk in a sandbox.
+my $STAGE = '/usr/software.blackstart-stage';
+my $ROOT  = "$STAGE/root";
+my $PLAN  = "$STATE/software-plan";
+# This list outlives an interruption, unlike the lists of the replaced packages.
+my $REPLACED_FILES = "$STATE/replaced-files";
+my @IN_TARGET      = is_booted() ? () : ('--root', at(''));
+
+sub remove_conflicts() {
+  my @removed = ids_of(compare_with_target()->{removed}->@*) or return;
+  answer(note => 'Removing ' . join(', ', @removed) . '. Their settings stay.');
+  local $ENV{DEBIAN_FRONTEND} = 'noninteractive';
+  run('dpkg', @IN_TARGET, qw(--remove --force-depends --), @removed);
+}
+
+# Answers with the packages whose layers `stage` needs.
+sub plan() {
+  my $lock     = lock_dpkg();
+  my $plan     = compare_with_target();
+  my @copied   = $plan->{copied}->@*;
+  my @replaced = ids_of($plan->{replaced}->@*);
+  my %copied   = by_id(@copied);
+  my @merged   = ((grep { !$copied{ $_->{id} } } read_packages($DPKG)), @copied);
+  write_file("$PLAN/old-status", read_file("$DPKG/status"));
+  write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @merged]);
+  write_lines("$PLAN/replaced", \@replaced);
+  answer(copy => ids_of(@copied));
+  answer(note => sprintf "Packages: adding %d, and replacing %d with production's version.", @copied - @replaced, scalar @replaced);
+  # A sandbox lacks the kernel and the other packages that every real server has.
+  report_remaining_work($plan) unless is_sandbox();
+}
+
+sub stage() {
+  sync_meanwhile() if is_booted() && !is_sandbox();
+  stage_input($STAGE);
+}
+
+sub apply() {
+  my $lock = lock_dpkg();
+  die "The software is not staged. Retry.\n" unless is_present($ROOT);
+  die "Another program has changed the target's packages meanwhile. Retry.\n"
+    if read_file("$PLAN/old-status") ne read_file("$DPKG/status");
+  my @replaced = read_lines("$PLAN/replaced");
+  write_file("$ROOT$DPKG/status", read_file("$PLAN/status"));
+  hold_cron_files($STAGE);
+  merge_diversions();
+  keep_edited_conffiles(@replaced);
+  write_lines($REPLACED_FILES, [read_lines($REPLACED_FILES), map { list_old_files($_) } @replaced]);
+  move_into_root($STAGE, '/etc/');
+  remove_obsolete_files();
+  run('ldconfig') if is_booted();
+  remove($REPLACED_FILES, $PLAN);
+}
+
+sub own_pattern() {
+  my ($pattern) = requested('own-packages');
+  return qr/$pattern/;
+}
+
+sub list_installed($folder) { return grep { $_->{is_installed} } read_packages($folder) }
+
+sub compare_with_target() {
+  return plan_packages([list_installed($REQUEST)], [list_installed($DPKG)], own_pattern());
+}
+
+sub report_remaining_work($plan) {
+  my $skipped = list_some(ids_of($plan->{skipped}->@*));
+  my $broken  = list_some(ids_of($plan->{broken}->@*));
+  answer(todo => "Once the server is online, install the packages that conflict with its own: $skipped") if $skipped;
+  answer(todo => qq(Once the server is online, run "apt --fix-broken install" for $broken)) if $broken;
+}
+
+# Writes to disk while the input still arrives. That shortens the sync before the renames.
+sub sync_meanwhile() {
+  my $parent = $$;
+  return if fork // 1;
+  open STDIN,  '<', '/dev/null';
+  open STDOUT, '>', '/dev/null';
+  open STDERR, '>', '/dev/null';
+  succeeds(qw(sync -f /usr)) while sleep(1) && getppid() == $parent;
+  POSIX::_exit(0);
+}
+
+sub merge_diversions() {
+  my $own        = own_pattern();
+  my %production = map { $_->{from} => $_ } grep { $_->{by} !~ $own } read_diversions($REQUEST);
+  my %target     = map { $_->{from} => $_ } read_diversions($DPKG);
+  follow_diversion($target{$_})  for grep { !$production{$_} } sort keys %target;
+  add_diversion($production{$_}) for grep { !$target{$_} } sort keys %production;
+}
+
+# A package's file goes where the target has diverted it.
+sub follow_diversion($diversion) {
+  my $from = $ROOT . resolve_folder($diversion->{from});
+  move($from, $ROOT . resolve_folder($diversion->{to})) if is_present($from);
+}
+
+# A diversion may name /bin for /usr/bin.
+sub resolve_folder($path) {
+  my $folder = dirname($path);
+  my $real   = -d at($folder) ? substr(realpath(at($folder)), length at('')) : resolve_folder($folder);
+  return "$real/" . basename($path);
+}
+
+# The diverted file is copied instead of moved, because the target may need it until its replacement is there.
+sub add_diversion($diversion) {
+  my ($from, $to, $by) = $diversion->@{qw(from to by)};
+  run('cp', '-a', '--', at($from), at($to)) if is_present($from) && !is_present($to);
+  my $owner = $by eq ':' ? '--local' : "--package=$by";
+  run('dpkg-divert', @IN_TARGET, '--quiet', '--no-rename', $owner, '--divert', $to, '--add', $from);
+}
+
+# As in an upgrade, an edited configuration file stays. The operator's login may depend on it.
+sub keep_edited_conffiles(@packages) {
+  return unless @packages;
+  my @edited = map { m{^..5\S* c (/.+)} } try_output_of('dpkg', @IN_TARGET, '--verify', @packages);
+  remove(map { "$ROOT$_" } @edited);
+}
+
+sub list_old_files($package) {
+  my @scripts = map { "$DPKG/info/$package.$_" } qw(preinst postinst prerm postrm triggers);
+  return read_lines("$DPKG/info/$package.list"), grep { !is_present("$ROOT$_") } @scripts;
+}
+
+# Removes the files that only the replaced versions had. A file may have moved between /lib and /usr/lib.
+sub remove_obsolete_files() {
+  my %obsolete = map { $_ => 1 } grep { !m{^/etc/} } read_lines($REPLACED_FILES) or return;
+  for my $list (matching("$DPKG/info/*.list"), "$DPKG/diversions") {
+    delete @obsolete{ $_, "/usr$_" } for map { s{^/usr/}{/}r } read_lines($list);
+  }
+  remove(grep { !-d at($_) } keys %obsolete);
+}
+
+1;

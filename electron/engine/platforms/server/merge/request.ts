@@ -1,0 +1,73 @@
+/** The inputs of the merge program. None depends on the target, so a run and a kit have the same. No side effects. */
+import { isUnitName, type WholeServer } from '../../../../contract/snapshot.ts';
+import { archiveOf, type OwnerNames } from '../../../snapshots/store/files-archive.ts';
+import { type ConfigFile, fileOfRoot, type ServerSetup } from '../../../snapshots/store/source.ts';
+import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
+import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
+import { PROGRAM } from './program.ts';
+
+export interface MergeRequest {
+  system: string;
+  server: Pick<WholeServer, 'accounts' | 'groups' | 'cron_files' | 'firewalls'>;
+  setup: ServerSetup;
+  /** The snapshot's own files, which include the account files. */
+  stored: readonly ConfigFile[];
+  /** The files to install, with production's owners. */
+  settings: readonly ConfigFile[];
+}
+
+/** Of several names for an id, the first counts. */
+export function ownerNamesOf({ accounts, groups }: MergeRequest['server']): OwnerNames {
+  return {
+    users: new Map(accounts.toReversed().map(({ uid, name }) => [uid, name])),
+    groups: new Map(groups.toReversed().map(({ gid, name }) => [gid, name])),
+  };
+}
+
+function listsOf({ system, server, setup, stored, settings }: MergeRequest): Record<string, readonly string[]> {
+  const { users, groups } = ownerNamesOf(server);
+  return {
+    system: [system],
+    'own-packages': [OWN_PACKAGE_PATTERN],
+    'account-warnings': listUnmergedLines(stored).map(({ summary, advice }) => `Production's ${summary} ${advice}`),
+    'cron-files': server.cron_files,
+    firewalls: server.firewalls.filter(isUnitName),
+    settings: settings.map(({ path }) => path),
+    deleted: setup.deleted,
+    disabled: setup.disabled,
+    interface: [setup.interface],
+    logs: setup.logs.map(({ uid, gid, mode, path }) =>
+      [users.get(uid) ?? uid, groups.get(gid) ?? gid, mode.toString(8), path].join(':'),
+    ),
+  };
+}
+
+function toListFile([name, entries]: [string, readonly string[]]): ConfigFile {
+  const lines = entries.filter((entry) => !entry.includes('\n'));
+  return fileOfRoot(`/request/${name}`, lines.map((line) => `${line}\n`).join(''));
+}
+
+/** The input of `upload`. It stays on the target, so it has no secret. */
+export function programArchive(request: MergeRequest): Promise<Buffer> {
+  return archiveOf([
+    ...Object.entries(PROGRAM).map(([path, code]) => fileOfRoot(`/${path}`, `${code}\n`)),
+    ...Object.entries(listsOf(request)).map(toListFile),
+    fileOfRoot('/request/status', request.setup.status),
+    fileOfRoot('/request/diversions', request.setup.diversions),
+  ]);
+}
+
+/** The input of `apply-accounts`. */
+export function accountsArchive({ stored }: MergeRequest): Promise<Buffer> {
+  const tables = parseAccounts(stored);
+  const files = ACCOUNT_FILES.map((name) => fileOfRoot(`/etc/${name}`, formatTable(tables[name])));
+  return archiveOf([...files, ...listUnmergedLines(stored).map(({ copy }) => copy)]);
+}
+
+/** The input of `stage-settings`, after the layers. */
+export function settingsArchive({ server, setup, settings }: MergeRequest): Promise<Buffer> {
+  const placed = settings.map((file) =>
+    setup.attributed.includes(file.path) ? { ...file, path: `/.content${file.path}` } : file,
+  );
+  return archiveOf(placed, ownerNamesOf(server));
+}

@@ -1,0 +1,123 @@
+/**
+ * Takes the target through the verbs of the merge program, in the order of this file. `../script/merge-functions.sh`
+ * does the same from a kit. Each step uploads the program first, because a run can resume on another version.
+ */
+import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
+import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
+import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
+import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
+import { accountsArchive, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
+import { callMerge, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
+import { listSettings } from './settings-files.ts';
+import { serverOf, setupOf } from './server-snapshot.ts';
+
+/** The target undoes the policy well before this. */
+const LOGIN_SECONDS = 150;
+const AFTER_UNDO = [
+  'If the recovery was only interrupted, retry this step.',
+  "Otherwise allow this laptop's address and SSH port in both, and enable the firewall again. Then override this step with a reason.",
+].join(' ');
+
+export async function openRequest(context: TaskContext): Promise<MergeRequest> {
+  const opened = await context.open();
+  return {
+    system: context.system.system,
+    server: serverOf(context.snapshot()),
+    setup: setupOf(opened),
+    stored: opened.files,
+    settings: listSettings(context, opened),
+  };
+}
+
+async function upload(context: TaskContext): Promise<void> {
+  const archive = await programArchive(await openRequest(context));
+  await callMerge(context, ['upload'], { archive });
+}
+
+const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind']): StoredLayer[] =>
+  listStoredLayers(store.images, snapshot()).filter(({ kind }) => kind === wanted);
+
+const attackFlags = ({ records }: TaskContext): string[] => (records?.isAttack() === true ? ['--attack'] : []);
+
+export const removeConflicts: RebuildTask = async (context) => {
+  await upload(context);
+  await callMerge(context, ['remove-conflicts']);
+  return {};
+};
+
+export const applyAccounts: RebuildTask = async (context) => {
+  const archive = await accountsArchive(await openRequest(context));
+  const answer = await callMerge(context, ['apply-accounts', ...attackFlags(context)], { archive });
+  const toMap = (pairs: string[]): string => formatIdMap(parseIdMap(['0=0', ...pairs].join(',')));
+  return { captures: { [USER_MAP]: toMap(answer('account')), [GROUP_MAP]: toMap(answer('group')) } };
+};
+
+export const stageSoftware: RebuildTask = async (context) => {
+  const answer = await callMerge(context, ['plan-software']);
+  const copied = new Set(answer('copy'));
+  const layers = layersOf(context, 'package').filter(({ name }) => copied.has(name));
+  await callMerge(context, ['stage-software'], { layers });
+  return {};
+};
+
+export const applySoftware: RebuildTask = async (context) => {
+  await callMerge(context, ['apply-software']);
+  return {};
+};
+
+export const createFolders: RebuildTask = async (context) => {
+  await upload(context);
+  await callMerge(context, ['create-folders'], { layers: layersOf(context, 'folders') });
+  return {};
+};
+
+export const stageSettings: RebuildTask = async (context) => {
+  const request = await openRequest(context);
+  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
+  const settings = request.settings.map((file) => withNewAddresses(file, addresses));
+  const archive = await settingsArchive({ ...request, settings });
+  await callMerge(context, ['stage-settings'], { layers: layersOf(context, 'files'), archive });
+  return {};
+};
+
+export const applySettings: RebuildTask = async (context) => {
+  if (context.hosts === null) return judgeFirewalls(context, await callMerge(context, ['apply-settings']));
+  // A firewall that also cuts the open connection makes the step start again by itself.
+  const earlierUndo = describeUndo(await callMerge(context, ['prepare-login']));
+  if (earlierUndo !== null) return { problem: earlierUndo };
+  const args = ['apply-settings', '--guard-login', ...attackFlags(context)];
+  const applied = await callMerge(context, args, { isNewLogin: true });
+  const problem = await confirmPolicy(context);
+  if (problem !== null) return { problem };
+  context.print("A new login succeeded under production's firewall and SSH policy.");
+  return judgeFirewalls(context, applied);
+};
+
+function describeUndo(answer: MergeAnswer): string | null {
+  const [undone] = answer('undone');
+  return undone === undefined ? null : `${undone} ${AFTER_UNDO}`;
+}
+
+/** Returns null if the new policy stays. */
+async function confirmPolicy(context: TaskContext): Promise<string | null> {
+  let undo: string | null = null;
+  const failure = await waitUntil(context, LOGIN_SECONDS, async () => {
+    const { ok, stdout, error } = await runMerge(context, ['confirm'], { isNewLogin: true });
+    undo = describeUndo(parseAnswer(stdout));
+    return ok ? null : error;
+  });
+  return failure === null ? undo : `The target accepts no new login. ${failure} Use its console.`;
+}
+
+function judgeFirewalls({ isLive, print }: TaskContext, answer: MergeAnswer): TaskResult {
+  const failed = answer('failed').join(', ');
+  if (failed === '') return {};
+  if (isLive)
+    return {
+      problem: `The firewall ${failed} did not start. Start it on the target, then override this step with a reason.`,
+    };
+  print(`The firewall ${failed} does not start in this sandbox.`);
+  return {};
+}

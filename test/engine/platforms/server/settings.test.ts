@@ -1,0 +1,78 @@
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { actionsOf, StepBlock } from '../../../../electron/contract/step.ts';
+import { script } from '../../../../electron/engine/databases/core/load-target.ts';
+import { type MergeRequest, settingsArchive } from '../../../../electron/engine/platforms/server/merge/request.ts';
+import { CALL_MERGE, withMergeProgram } from '../../../../electron/engine/platforms/server/steps/merge-command.ts';
+import { asRoot, asShellLine } from '../../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
+import { requestOf, TargetFolder, type Texts } from '../../../support/merge-program.ts';
+
+const ROUTES = { '/proc/net/route': 'Iface\tDestination\tGateway\nens4\t0000000A\t0\nens3\t00000000\t0100000A\n' };
+
+async function merge(own: Texts, request: MergeRequest) {
+  const target = await TargetFolder.create(own, request);
+  const staged = target.merge('stage-settings', await settingsArchive(request));
+  return { target, staged, applied: target.merge('apply-settings') };
+}
+
+it('keeps a copy of each file that it replaces or deletes', async () => {
+  const own = {
+    '/etc/motd': 'Provider',
+    '/etc/issue': 'Welcome',
+    '/etc/same': '1',
+    '/etc/web/sites-enabled/default': 'Default',
+  };
+  const production = { '/etc/motd': 'Depot', '/etc/same': '1', '/etc/web/sites-enabled/shop': 'Shop' };
+  const { target } = await merge(own, requestOf(production, { deleted: ['/etc/issue'] }));
+  expect(target.read('/etc/motd')).toBe('Depot');
+  expect(existsSync(target.at('/etc/issue'))).toBe(false);
+  expect(readdirSync(target.at('/etc/web/sites-enabled'))).toEqual(['shop']);
+  const copies = globSync(target.at('/var/lib/blackstart-kept/depot/*/**/{motd,issue,same,default}'));
+  expect(copies.map((path) => readFileSync(path, 'utf8')).toSorted()).toEqual(['Default', 'Provider', 'Welcome']);
+  expect(readdirSync(target.root)).toEqual(['etc', 'usr', 'var']);
+});
+
+it("joins the hosts and debconf's answers, where the target's boot disk counts", async () => {
+  const answers = '/var/cache/debconf/config.dat';
+  const own = { '/etc/hosts': '::1 localhost\n127.0.1.1 new', [answers]: 'Name: grub\nValue: vda\n' };
+  const production = {
+    '/etc/hosts': '::1 localhost\n10.0.0.9 nas\n',
+    [answers]: 'Name: grub\nValue: sda\n\nName: mail\n\n',
+  };
+  const { target } = await merge(own, requestOf(production));
+  expect(target.read('/etc/hosts')).toBe('::1 localhost\n10.0.0.9 nas\n127.0.1.1 new\n');
+  expect(target.read(answers)).toBe('Name: grub\nValue: vda\n\nName: mail\n\n');
+});
+
+it('replaces the main interface with that of the default route', async () => {
+  const production = { '/etc/rules': 'eth0 eth0,veth0 eth01 conf.eth0.forwarding', '/etc/binary': '\0 eth0' };
+  const { target } = await merge(ROUTES, requestOf(production, { interface: 'eth0' }));
+  expect(target.read('/etc/rules')).toBe('ens3 ens3,veth0 eth01 conf.ens3.forwarding');
+  expect(target.read('/etc/binary')).toBe('\0 eth0');
+});
+
+it("holds a package's cron file until its release, which fails if the file is gone", async () => {
+  const request = requestOf(
+    { '/etc/cron.d/mailer': '* * * * * root true' },
+    {},
+    { cron_files: ['/etc/cron.d/mailer'] },
+  );
+  const { target } = await merge({}, request);
+  expect(readdirSync(target.at('/etc/cron.d'))).toEqual(['.blackstart-held-mailer']);
+  target.merge('release package-cron-jobs /etc/cron.d/mailer');
+  expect(readdirSync(target.at('/etc/cron.d'))).toEqual(['mailer']);
+  expect(() => target.merge('release package-cron-jobs /etc/cron.d/gone')).toThrow('no longer exists');
+});
+
+it('replaces the scripts that a stored run has for the merge, and keeps its login', () => {
+  const stored = script(["set -e\numask 022\nexport LC_ALL=C\nmover='use strict'", 'stage "$settings"'], 'web-1');
+  const overSsh = (argv: string[]): string[] => ['ssh', '{{login}}', asShellLine(asRoot({ argv, env: {} }).argv)];
+  const actions = [
+    { title: 'Remote', run: overSsh(stored), task: { name: 'server-copy-settings', args: {} } },
+    { title: 'Local', run: stored, task: { name: 'server-accounts', args: {} } },
+    { title: 'Other', run: stored, task: { name: 'server-support', args: {} } },
+  ];
+  const block = withMergeProgram(StepBlock.parse({ id: 'install', kind: 'run', actions }));
+  const call = script([CALL_MERGE], 'web-1');
+  expect(actionsOf(block).map(({ run }) => run)).toEqual([overSsh(call), call, stored]);
+});
