@@ -310,7 +310,10 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not verified/u);
     await look('earlier');
     expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
-    await page.getByRole('region', { name: RESTORE_TESTS.title }).getByRole('button', { name: '2.db' }).waitFor();
+    await page
+      .getByRole('region', { name: RESTORE_TESTS.title })
+      .getByRole('button', { name: '2.db', exact: true })
+      .waitFor();
     await stopped.getByRole('button', { name: 'slow.sql' }).click();
     await page.getByText(RESULT.unknown).waitFor();
     await look('unknown');
