@@ -10,8 +10,15 @@ if [ "$2" = mariadb ]; then
   mariadb-install-db --user=mysql --datadir="$1" --skip-test-db --skip-name-resolve >&2
 else
   mysqld --initialize-insecure --user=mysql --datadir="$1"
+  install -o mysql -m 600 /dev/null "$1/first.sql"
+  # The package's log rotation and many dump jobs log in with this file. The password never becomes an argument.
+  [ ! -f /etc/mysql/debian.cnf ] || awk -v "q='" '$1 == "password" && $3 ~ /^[A-Za-z0-9]+$/ {
+    print "CREATE USER `debian-sys-maint`@localhost IDENTIFIED BY " q $3 q ";"
+    print "GRANT ALL ON *.* TO `debian-sys-maint`@localhost WITH GRANT OPTION;"
+    exit
+  }' /etc/mysql/debian.cnf >"$1/first.sql"
   printf '%s\n' "INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';" \
-    'ALTER USER root@localhost IDENTIFIED WITH auth_socket;' 'SHUTDOWN;' >"$1/first.sql"
+    'ALTER USER root@localhost IDENTIFIED WITH auth_socket;' 'SHUTDOWN;' >>"$1/first.sql"
   mysqld --user=mysql --datadir="$1" --skip-networking --init-file="$1/first.sql"
   rm "$1/first.sql"
 fi

@@ -109,3 +109,21 @@ it("puts back MySQL's persisted variables, and names those that it leaves out", 
   );
   expect(values.split('\t')).toEqual(['+05:30', '77', 'ANSI_QUOTES', '2', '0']);
 });
+
+it("creates the package's maintenance account in a new MySQL server", { timeout: DOWNLOAD_MS }, async () => {
+  const kit = await folderWithServer('mysql@9.6');
+  onTestFinished(() => kit.remove());
+  // The server's own account must reach its plugins, and the machine's settings must stay as they are.
+  const script = `mount -t tmpfs none /etc/mysql; mount -t tmpfs none /run; mkdir /run/server
+    mount --bind "$0" /run/server; PATH=/run/server/bin:$PATH
+    printf '%s\\n' '[mysqld]' socket=/run/mysqld/socket skip-networking mysqlx=0 >/etc/mysql/my.cnf
+    printf '%s\\n' '[client]' 'user     = debian-sys-maint' 'password = MadeUp7' socket=/run/mysqld/socket >/etc/mysql/debian.cnf
+    sh -ec "$1" sh /run/data mysql
+    mysqld --user=mysql --datadir=/run/data --daemonize >&2
+    mysql --defaults-file=/etc/mysql/debian.cnf -Ne 'FLUSH LOGS; SELECT CURRENT_USER()'`;
+  const args = [join(kit.data, 'servers/mysql-9.6'), mysql.server.packaged?.initialise ?? ''];
+  const shown = execFileSync('unshare', ['--mount', '--pid', '--fork', 'sh', '-ec', script, ...args], {
+    stdio: 'pipe',
+  });
+  expect(shown.toString()).toBe('debian-sys-maint@localhost\n');
+});
