@@ -37,6 +37,9 @@ const DEPENDS = [
   'libx11-xcb1',
   'libstdc++6',
 ];
+/** Ubuntu's AppArmor lets Podman create a rehearsal's user namespaces. A profile for our scripts would let any program. */
+const FOR_REHEARSALS = ['curl', 'dbus-user-session', 'iproute2', 'podman', 'uidmap'];
+const RECOMMENDS = ['age', 'bubblewrap', 'openssh-client', 'openssl', 'postgresql-client', ...FOR_REHEARSALS];
 const RPM_REQUIRES = ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm', 'libXScrnSaver', 'at-spi2-atk', 'libdrm', 'libX11-xcb'];
 const SUMMARY = 'offline recovery console';
 const DESCRIPTION = [
@@ -102,7 +105,7 @@ Architecture: ${architecture}
 Maintainer: The Blackstart authors <maintainers@blackstart.invalid>
 Installed-Size: ${kibibytes}
 Depends: ${DEPENDS.join(', ')}
-Recommends: age, bubblewrap, openssl, postgresql-client
+Recommends: ${RECOMMENDS.join(', ')}
 Section: admin
 Priority: optional
 Description: ${[SUMMARY, ...DESCRIPTION].join('\n ')}

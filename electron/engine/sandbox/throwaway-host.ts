@@ -86,7 +86,7 @@ export async function awaitHost(
     const need = /^needs (.*)$/mu.exec(output)?.[1] ?? `A working sandbox on HERE. Error: ${last}`;
     throw new MissingPrerequisiteError(
       `${need
-        .replace('HERE', () => where)
+        .replaceAll('HERE', () => where)
         .slice(0, 800)
         .replace(/[.:\s]+$/u, '')}.`,
     );

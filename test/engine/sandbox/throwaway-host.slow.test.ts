@@ -191,3 +191,9 @@ it('refuses production, an unidentified server, another processor and a server w
   await expect(other.start()).rejects.toThrow('s390x processor');
   expect(await leftOn(server)).toBe('');
 });
+
+it('names everything that a machine lacks at once', SLOW, async () => {
+  const server = await startServer({ packages: [] }, 'kim');
+  const { start } = await sandboxOn(lab, server, 'kim', 'containers');
+  await expect(start()).rejects.toThrow(/A container engine on kim@.* Program newuidmap on kim@/u);
+});

@@ -45,41 +45,52 @@ fail_with_log() {
   exit 1
 }
 
+# Prints nothing unless AppArmor keeps this user from creating user namespaces.
+describe_apparmor() {
+  grep -qs 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && [ "$(id -u)" != 0 ] || return 0
+  ! unshare --map-root-user true 2>/dev/null || return 0
+  fix='run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0'
+  [ "$kind" = command ] || has podman || fix="install Podman, which AppArmor allows to create them, or $fix"
+  echo "User namespaces on HERE, which AppArmor restricts. To allow them, $fix"
+}
+
 fail_without_namespaces() {
-  if grep -qs 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && [ "$(id -u)" != 0 ] &&
-    ! unshare --map-root-user true 2>/dev/null; then
-    fix='run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0'
-    [ "$kind" = command ] || has podman || fix="install Podman, which AppArmor allows to create them, or $fix"
-    fail "User namespaces on HERE, which AppArmor restricts. To allow them, $fix"
-  fi
+  restriction=$(describe_apparmor)
+  [ -z "$restriction" ] || fail "$restriction"
   fail_with_log 'Permission to create user, mount and network namespaces on HERE.'
+}
+
+# Prints all of them, so that one installation is enough.
+list_needs() {
+  ! runs containers || [ -n "$engines" ] || echo 'A container engine on HERE. Install Docker Engine or Podman.'
+  for need in unshare:util-linux nsenter:util-linux setpriv:util-linux ip:iproute2; do
+    has "${need%:*}" || echo "Program ${need%:*} on HERE. Install ${need#*:}."
+  done
+  has pivot_root || echo 'Program pivot_root on HERE. Install util-linux-extra or util-linux.'
+  if runs systemd; then
+    [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || echo 'Program systemd on HERE.'
+  fi
+  [ "$kind" != command ] && [ "$(id -u)" != 0 ] || return 0
+  has newuidmap || echo 'Program newuidmap on HERE. Install uidmap or shadow-utils.'
+  if [ -z "$(first_id /etc/subuid)" ] || [ -z "$(first_id /etc/subgid)" ]; then
+    echo "65536 subordinate ids for user $(id -un) in /etc/subuid and /etc/subgid on HERE." \
+      'Add them with usermod --add-subuids and --add-subgids.'
+  fi
+  has podman || describe_apparmor
 }
 
 host=
 trap end EXIT
 trap exit HUP INT TERM PIPE
 
-for need in unshare:util-linux nsenter:util-linux setpriv:util-linux ip:iproute2; do
-  has "${need%:*}" || fail "Program ${need%:*} on HERE. Install ${need#*:}."
-done
-has pivot_root || fail 'Program pivot_root on HERE. Install util-linux-extra or util-linux.'
-if [ "$kind" != command ] && [ "$(id -u)" != 0 ]; then
-  has newuidmap || fail 'Program newuidmap on HERE. Install uidmap or shadow-utils.'
-  if [ -z "$(first_id /etc/subuid)" ] || [ -z "$(first_id /etc/subgid)" ]; then
-    fail "65536 subordinate ids for user $(id -un) in /etc/subuid and /etc/subgid on HERE." \
-      'Add them with usermod --add-subuids and --add-subgids.'
-  fi
-fi
 engines=
 if runs containers; then
   has dockerd && has docker && engines=Docker
   has podman && engines="$engines Podman"
-  [ -n "$engines" ] || fail 'A container engine on HERE. Install Docker Engine or Podman.'
 fi
+needs=$(list_needs | tr '\n' ' ')
+[ -z "$needs" ] || fail "${needs% }"
 
-if runs systemd; then
-  [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || fail 'Program systemd on HERE.'
-fi
 scope=
 if boots_systemd; then
   scope='systemd-run --scope --quiet --property=Delegate=yes'
