@@ -310,6 +310,12 @@ export const WholeServer = z.object({
   firewalls: many(Text),
   /** Those of applications' packages. A rebuild pauses them together. */
   cron_files: many(Text),
+  /** The file capabilities in data folders, as setcap takes them, with the SHA-256 of each file. */
+  capabilities: many(z.object({ path: Text, value: Text, digest: Text })).optional(),
+  /** The units of the packages that a new server has its own of, such as a provider's agents. */
+  own_units: many(Text).optional(),
+  /** The programs and libraries that differ from their package. */
+  modified_programs: many(Text).optional(),
   network_mounts: many(NetworkMount),
 });
 export type WholeServer = z.infer<typeof WholeServer>;
@@ -503,6 +509,8 @@ export const SnapshotChange = z.object({
   /** Null if it was added or removed. */
   before: Text.nullable(),
   after: Text.nullable(),
+  /** Set for what an intruder would change on a server. Such changes come first. */
+  risk: z.enum(['access', 'start-file', 'modified-program']).optional(),
 });
 export type SnapshotChange = z.infer<typeof SnapshotChange>;
 

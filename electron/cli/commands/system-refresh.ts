@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { describeChange, describeDrift, describeStopped } from '../../contract/snapshot-changes.ts';
+import { foldChanges, describeDrift, describeStopped } from '../../contract/snapshot-changes.ts';
 import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
@@ -166,8 +166,9 @@ function copyProgress(terminal: Terminal): (progress: CopyProgress) => void {
 }
 
 function printChanges(terminal: Terminal, changes: readonly SnapshotChange[]): void {
-  for (const change of changes.slice(0, MAX_CHANGES_SHOWN)) terminal.line(`  ${describeChange(change)}`);
-  const more = changes.length - MAX_CHANGES_SHOWN;
+  const lines = foldChanges(changes);
+  for (const line of lines.slice(0, MAX_CHANGES_SHOWN)) terminal.line(`  ${line}`);
+  const more = lines.length - MAX_CHANGES_SHOWN;
   if (more > 0) terminal.line(`  ${pluralize(more, 'more change', 'more changes')}; use --json to list all.`);
 }
 

@@ -6,6 +6,7 @@ import type { ProductionState } from './describe-reading.ts';
 import { isClusterWideFile, releasePaths } from './kubernetes-files.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { describeJob } from '../../../contract/host-jobs.ts';
+import { rankServerChanges } from './server-changes.ts';
 import { listDoubtfulPrograms } from './unencrypted-data.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
@@ -50,7 +51,7 @@ function hasOtherLinks(
 }
 
 /** Earlier releases did not read these fields of a runtime. */
-const LATER_FIELDS = ['create_options', 'time_zone', 'cluster_wide'];
+const LATER_FIELDS = ['create_options', 'time_zone', 'cluster_wide', 'capabilities', 'own_units', 'modified_programs'];
 const lackedFields = ({ runtime }: ProductionState): string[] =>
   LATER_FIELDS.filter((field) => !JSON.stringify(runtime).includes(`"${field}":`));
 
@@ -257,9 +258,10 @@ export function compareSnapshots(before: ProductionState, later: ProductionState
   const covered = all.flatMap(({ what, name, before: old, after: now }) =>
     what === 'release' && (old === null || now === null) ? Object.values(releasePaths(name)) : [],
   );
-  const changes = all.filter(
+  const distinct = all.filter(
     ({ what, name }) => !(OF_WORKLOAD.has(what) && whole.has(name)) && !covered.includes(name),
   );
+  const changes = rankServerChanges(distinct, before, after);
   // A routine change needs no review, so it must not hide a change that has no name.
   return changes.every((change) => isRoutine(change, before))
     ? [...changes, ...findUnnamed(before, after, changes)]

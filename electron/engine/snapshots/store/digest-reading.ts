@@ -8,6 +8,7 @@ import { NO_HINT, type SnapshotManifest } from '../../../contract/snapshot.ts';
 import { scryptKey } from '../../base/secrets/seal.ts';
 import type { ConfigFile, Reading } from './source.ts';
 import { isClusterWideFile } from './kubernetes-files.ts';
+import { isStartFileOfAccount } from './start-files.ts';
 
 type Digests = Pick<
   SnapshotManifest,
@@ -63,8 +64,11 @@ export async function digestReading(reading: Reading, salt: Buffer, latest: Dige
   const known = latest?.private_digest === privateDigest && latest.cluster_wide_digest === wideDigest ? latest : null;
   const hintOf = async (value: Uint8Array | string): Promise<string> =>
     value.length < SHORTEST_HINTED ? NO_HINT : (await slowly(hash('sha256', value, 'buffer'))).slice(0, 4);
-  const rank = (file: ConfigFile): number =>
-    ofTls.has(file.path) ? 0 : runsOrRoutes(file) ? 1 : file.path.split('/').length;
+  const rank = (file: ConfigFile): number => {
+    if (ofTls.has(file.path)) return 0;
+    if (runsOrRoutes(file)) return 1;
+    return isStartFileOfAccount(file.path) ? 2 : file.path.split('/').length;
+  };
   const hinted = new Set(
     files
       .filter(({ content }) => content.length >= SHORTEST_HINTED)
