@@ -1,13 +1,15 @@
 /** Compares the owners, modes, attributes and mounts of a rebuilt system's files with production's. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { formatBytes } from '../../../contract/wording.ts';
-import { type Cells, different, matching, notCompared } from '../rows.ts';
+import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
 import { describeAmount, listSome, nameOfItem } from './labels.ts';
 import type { Account, MeasuredMount, MeasuredTree, TreeEntry } from './measured.ts';
 import { isLossy, isRuntimeFile } from './paths.ts';
 import { TreeIndex } from './tree-index.ts';
 
 type Pair = readonly [production: TreeEntry, rebuilt: TreeEntry];
+
+const NOBODY = 65_534;
 
 const ownerOf = ({ uid, gid }: Pick<TreeEntry, 'uid' | 'gid'>): string => `${uid}:${gid}`;
 const modeOf = ({ mode }: Pick<TreeEntry, 'mode'>): string => mode.toString(8).padStart(3, '0');
@@ -25,7 +27,10 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): 
   const account = production.host?.account;
   if (account !== undefined) return compareInClaim(item, pairs, account, rebuilt.host?.account ?? account);
   const ids = rebuilt.host?.ids ?? Infinity;
-  const ownable = pairs.filter(([{ uid, gid }]) => uid < ids && gid < ids);
+  // The copy of a lost server is measured in a sandbox too, where a larger id has become nobody.
+  const measurable = production.host?.ids ?? Infinity;
+  const isKnown = (before: number, now: number): boolean => before < ids && (before !== NOBODY || now < measurable);
+  const ownable = pairs.filter(([before, now]) => isKnown(before.uid, now.uid) && isKnown(before.gid, now.gid));
   const attributed = pairs.filter(([{ attributes = [] }]) => attributes.length > 0);
   const stripped = attributed.filter(([before, now]) =>
     before.attributes?.some((name) => now.attributes?.includes(name) === false),
@@ -40,13 +45,15 @@ export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): 
     part: 'files',
     item: `Permissions in ${nameOfItem(item)}`,
     production: listSome(distinct(pairs.map(([before]) => ownerOf(before)))),
-    found: listSome(distinct(pairs.map(([, now]) => ownerOf(now)))),
+    found: listSome(distinct(pairs.map(([, now]) => now.new_owner ?? ownerOf(now)))),
   };
   if (ownable.length < pairs.length)
-    rows.push(notCompared(cells, `This host only has the user and group ids below ${ids}.`));
+    rows.push(notCompared(cells, `A sandbox only has the user and group ids below ${Math.min(ids, measurable)}.`));
   if (attributed.length > 0 && attributed.every(([, now]) => now.attributes === undefined))
     rows.push(notCompared(cells, 'Extended attributes were not read. Install GNU tar on the host.'));
-  return rows.length === 0 && pairs.length > 0 ? [matching(cells)] : rows;
+  if (rows.length > 0 || pairs.length === 0) return rows;
+  const hasNewIds = pairs.some(([, now]) => now.new_owner !== undefined);
+  return [hasNewIds ? expected(cells, 'the same accounts have other ids here') : matching(cells)];
 }
 
 /** Most programs create their pipes when they start, often with a process id in the name. */

@@ -14,7 +14,7 @@ import { describeAmount, nameOfItem, titleOfItem, listSome } from './labels.ts';
 import { type MeasuredFiles, type MeasuredTree, treesOf, type TreeEntry } from './measured.ts';
 import { rebuildRules } from './rebuild-rules.ts';
 import { TreeIndex } from './tree-index.ts';
-import { isWithin, lineageOf } from './paths.ts';
+import { isCacheOrLog, isWithin, lineageOf } from './paths.ts';
 
 type Entry = MeasuredFiles[number];
 
@@ -124,6 +124,7 @@ function compareTree(
     ...(found.hidden ?? []),
     ...((found.backup ?? expected.backup)?.separate ?? []),
     ...describedCaches(occasion.deployment, expected.item),
+    ...(isBackup ? storedCaches(occasion.deployment, expected.item) : []),
     ...excludedInside(occasion.excluded, expected.item),
   ];
   const top = occasion.deployment.data.find(({ id }) => id === expected.item)?.path ?? '';
@@ -152,6 +153,12 @@ const relativeTo = (folder: string, paths: readonly string[]): string[] =>
 function excludedInside(excluded: readonly string[], item: string): string[] {
   const ofData = excluded.filter((id) => /^(?:folder|file|database):/u.test(id));
   return relativeTo(nameOfItem(item), ofData.map(nameOfItem));
+}
+
+/** A server's snapshot has the caches that a service or a job runs from. */
+function storedCaches({ storage }: Deployment, item: string): string[] {
+  const stored = storage?.parts.flatMap((part) => (part.class === 'settings' ? part.path : [])) ?? [];
+  return relativeTo(nameOfItem(item), stored).filter((folder) => isCacheOrLog(`${folder}/`));
 }
 
 /** Returns the folders in an item that need no backup according to the application's file. */

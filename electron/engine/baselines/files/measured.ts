@@ -30,6 +30,8 @@ export const TreeEntry = z.object({
   /** Only read for the entries that changed last. */
   born: Time.optional(),
   ...owned,
+  /** UID:GID on a rebuilt server whose account has another id. `uid` and `gid` then have production's. */
+  new_owner: Text.optional(),
   digest: z.string().max(64).optional(),
   /** The names of its extended attributes and ACLs, if they were read. */
   attributes: list(Text).optional(),

@@ -19,8 +19,10 @@ export async function measureFiles(host: ProductionHost, request: MeasureRequest
     readIdMap(host, 'groups', new Map(runtime.groups.map(({ name, gid }) => [name, gid]))),
   ]);
   for (const entry of measured.flatMap((tree) => (tree.kind === 'tree' ? tree.named : []))) {
-    entry.uid = userOf(entry.uid);
-    entry.gid = groupOf(entry.gid);
+    const { uid, gid } = entry;
+    entry.uid = userOf(uid);
+    entry.gid = groupOf(gid);
+    if ((entry.uid !== uid || entry.gid !== gid) && !isDynamicId(uid)) entry.new_owner = `${uid}:${gid}`;
   }
   return measured;
 }
