@@ -71,7 +71,7 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   const action_items = [...(await listRenewals(context)), ...listServerWarnings(context), ...ofSite.action_items];
   action_items.push(...(await recordRestoredKeys(context)));
   const paused = await withWalDestination(context, ofSite.paused);
-  const all = { ...ofSite, paused, kept, action_items };
+  const all = { ...ofSite, paused, kept, action_items: [...new Set(action_items)] };
   const handover = shorten(all);
   for (const line of describeHandover(all)) print(line);
   records?.openReturnToNormal(all);

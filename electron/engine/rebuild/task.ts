@@ -135,6 +135,8 @@ export interface RebuildRecords {
   listKnownFindings(): Promise<Finding[]>;
   raiseRotation(examination: Examination): void;
   raiseActionItems(titles: readonly string[]): void;
+  /** Returns those that the run has raised so far, and that are still open. */
+  listActionItems(): string[];
   /** Puts the new site on the list "Return to normal", unless it is there as this run has left it. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
   listOtherSystems(): string[];

@@ -37,6 +37,7 @@ import { valuesInScope, type RunState } from '../../recovery/run/state/state.ts'
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { DataFolderOptions } from './folder-options.ts';
+import { toItemLine } from '../../audit-log/action-items/reduce-action-items.ts';
 import { raiseRotation } from './raise-rotation.ts';
 import { lacksServer } from '../../recovery/run/state/unrestored.ts';
 
@@ -170,8 +171,13 @@ export function createRebuildRecords(
         .findings.filter(
           (item) => item.run === run || (item.runbook === runbook && !item.closed && attempts.includes(item.run ?? '')),
         );
-      for (const title of titles.filter((one) => !raised.some((item) => item.title === one)))
+      for (const title of titles.map(toItemLine).filter((one) => !raised.some((item) => item.title === one)))
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
+    },
+    listActionItems() {
+      const open = folder.actionItems.plan().findings.filter((item) => item.run === run && !item.closed);
+      // Those with an action are for stolen secrets, which have a list of their own.
+      return open.filter(({ action }) => !action).map(({ title }) => title);
     },
     openReturnToNormal({ dns, paused }) {
       const view = folder.runs.view(run);

@@ -43,6 +43,10 @@ list_running_containers() {
   done
 }
 
+list_spools() {
+  grep -hxE '/var/spool/[^/]+' /var/lib/dpkg/info/*.list | sort -u
+}
+
 # A service may have given up before its database was loaded.
 start_again() {
   systemctl list-units --state=failed --plain --no-legend --full | cut -d ' ' -f 1 | while read -r unit; do

@@ -52,6 +52,15 @@ function ownerOf({ recorded, mode }: ListedPath): FileOwner {
   return { ...owner, uid: Math.min(owner.uid, NOBODY), gid: Math.min(owner.gid, NOBODY) };
 }
 
+export function listLargeOwners({ paths }: RestoredRoot): Map<string, { uid: number; gid: number }> {
+  const owners = new Map<string, { uid: number; gid: number }>();
+  for (const [path, { recorded }] of paths) {
+    const { uid = 0, gid = 0 } = recorded ?? {};
+    if (Math.max(uid, gid) > NOBODY) owners.set(`/${path}`, { uid, gid });
+  }
+  return owners;
+}
+
 function receiverOf(host: CopyHost): DataReceiver {
   const run = async (script: string, args: readonly string[], input?: SentData): Promise<void> => {
     await host.run(script, args, input && { stream: input.stream }).catch((thrown: unknown) => {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { listAbsentMounts } from '../../backups/parts/absent-mounts.ts';
 import { call } from './call.ts';
 import type { LoadedDatabase, ServerCopy } from '../../snapshots/sources/source-request.ts';
-import { type RootRequest, type RestoredRoot, restoreRoot } from './restore-root.ts';
+import { listLargeOwners, type RootRequest, type RestoredRoot, restoreRoot } from './restore-root.ts';
 import { CopyHost } from './copy-host.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
@@ -42,6 +42,14 @@ async function findAbsentMounts(host: CopyHost, { paths }: RestoredRoot): Promis
   );
 }
 
+/** Public exclude lists have /var/spool. The packages show what was in it, even if the backup's job is gone too. */
+async function findAbsentSpools(host: CopyHost, { paths }: RestoredRoot): Promise<SnapshotGap[]> {
+  const absent = (await host.run(call('list_spools'))).filter((path) => !paths.has(path.slice(1)));
+  if (absent.length === 0) return [];
+  const text = `The backup lacks ${absent.join(', ')}, so the crontabs, queued jobs or mail in there are lost.`;
+  return [gap('backups', 'warn', `${text} Recreate what you need, then exclude "spools".`, 'spools')];
+}
+
 async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, request: CopyRequest): Promise<ServerCopy> {
   const { copy, onStage } = request;
   const read = (...paths: string[]): Promise<string> => host.read(...paths.map((path) => root.folder + path));
@@ -60,7 +68,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
   const containers = await listRunning(host, daemon['data-root']);
   const emptyServers = await initialiseDatabases(host);
   await host.run(BOOT_BACKUP);
-  const gaps = await findAbsentMounts(host, root);
+  const gaps = [...(await findAbsentMounts(host, root)), ...(await findAbsentSpools(host, root))];
   const loaded: LoadedDatabase[] = [];
   for (const server of emptyServers) {
     const result = await loadDatabases({ folder, host, request }, server, root);
@@ -76,6 +84,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
     shell: { address: lostAddressOf(network.name), start: () => host.startShell() },
     madeAt: Date.parse(copy.made_at),
     idleUnits: [...failed, ...enabled.filter((name) => name.endsWith('.timer'))],
+    largeOwners: listLargeOwners(root),
     loaded,
     gaps,
   };

@@ -4,15 +4,16 @@ import { pluralize } from '../../../contract/wording.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../snapshots/sources/socket-address.ts';
 import { HOST_FILE, isPartOfOs } from '../systemd/read/operating-system.ts';
 import { kindOfUnit, type Unit } from '../systemd/read/units.ts';
-import { type ListedContainer, type Listener, PROVIDED, type ServerListing } from './list-server.ts';
+import { ENGINE_PROGRAM, type ListedContainer, type Listener, PROVIDED, type ServerListing } from './list-server.ts';
 import { ITEM_ID, needsOwner, type ServerItem } from './server-item.ts';
 
-type Judgement = Pick<ServerItem, 'is_os' | 'detail'>;
+type Judgement = Pick<ServerItem, 'is_os' | 'detail' | 'has_user_unit'>;
 
 /** Units in these files are generated at boot, or built in. */
 const GENERATED = /^$|^\/run\/(?!systemd\/transient\/run-)|^\/proc\/|^\/etc\/(?:fstab|crypttab)$/u;
 /** systemd ships these units, but what they start is the administrator's. */
 const LAUNCHER = /^(?:rc-local\.service$|systemd-nspawn@)/u;
+const USER_UNIT = /\/user@\d+\.service\/(?:[^/ ]+\.slice\/)*(?!run-)([^/ ]+\.service)(?= |$)/u;
 const MAX_TEXT = 300;
 
 const ofOs = (detail: string): Judgement => ({ is_os: true, detail });
@@ -123,6 +124,8 @@ function judgeProgram({ process, socketUnit }: Listener, unit: Unit | undefined,
   const isProvided = PROVIDED.test(name) && (name.startsWith('openssh') || !cgroups.includes('/user.slice/'));
   const isOfOsUnit = unit !== undefined && !GENERATED.test(unit.file) && !PROVIDED.test(unit.package ?? '');
   if (isProvided || isOfOsUnit) return ofOs(`It belongs to ${program}.`);
+  const userUnit = ENGINE_PROGRAM.test(posix.basename(program)) ? undefined : USER_UNIT.exec(cgroups)?.[1];
+  if (userUnit !== undefined) return { ...own(`It belongs to the user unit ${userUnit}.`), has_user_unit: true };
   const config = hasConfig ? ` Its config is probably in /etc/${posix.basename(program)}.` : '';
   return own(`${program || 'An unknown program'} listens on it, and has no service.${config}`);
 }

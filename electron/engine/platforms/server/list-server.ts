@@ -48,6 +48,9 @@ export interface ServerListing {
 /** A rebuild starts from a server that has its own logins, network, disks and container engine, however they are configured. */
 export const PROVIDED =
   /^(?:openssh|dropbear|systemd|udev|cloud|netplan|ifupdown|network-manager|NetworkManager|isc-dhcp-client|dhcp-client|dhcpcd|grub|lvm|mdadm|multipath|open-iscsi|apparmor|cron|cronie|anacron|docker|moby|containerd|podman|snapd)(?:$|[-.\d])(?!registry)/u;
+/** These listen on behalf of a container. */
+export const ENGINE_PROGRAM =
+  /^(?:docker-proxy|dockerd|containerd|conmon|rootless(?:kit|port)|slirp4netns|pasta.*|aardvark-dns)$/u;
 const MAX_LINE = 8_192;
 const MAX_PACKAGES = 500;
 /** cron skips the copies that editors and package managers leave. */

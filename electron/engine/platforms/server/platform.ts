@@ -1,5 +1,6 @@
 /** Everything on a server outside its containers: software, accounts, settings, services, databases, jobs and files. */
 import type { WholeServer } from '../../../contract/snapshot.ts';
+import type { TaskContext } from '../../rebuild/task.ts';
 import { onHost } from '../../rebuild/on-host.ts';
 import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
 import { SERVER_MODEL } from './steps/model.ts';
@@ -14,13 +15,27 @@ import { SYSTEMD_PLANNING } from '../systemd/planning.ts';
 import { listServerInstances } from './instances.ts';
 import { serverSource } from './read/server-source.ts';
 import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
+import { isJobsOnly } from './rebuild/jobs-only.ts';
 import { SERVER } from './rebuild/tasks.ts';
 import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { listRestoredFolders } from './rebuild/restored-folders.ts';
 
-const REBUILD = onHost(SERVER);
+const NEW_HOST_KEY =
+  'Announce the new SSH host key to everyone who uses SSH or SFTP. To show it, run on the server: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+/** The hand-over must fit into one event of the audit log. */
+const MAX_ACTION_ITEMS = 8;
+
+/** The cutover repeats what the merge has left to do, because few operators read the output of a step that succeeded. */
+async function listActionItems(context: TaskContext): Promise<string[]> {
+  if (isJobsOnly(context)) return [];
+  const raised = context.records?.listActionItems() ?? [];
+  const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
+  return [...raised.slice(0, MAX_ACTION_ITEMS), ...more, NEW_HOST_KEY];
+}
+
+const REBUILD = onHost(SERVER, listActionItems);
 
 export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
   ...REBUILD,

@@ -10,6 +10,8 @@ export const ServerItem = z.object({
   is_os: z.boolean(),
   /** The item whose fate it shares, such as the project of a container, or the service behind a port. */
   part_of: z.string().nullable(),
+  /** Set for the port of an account's own unit, which only the server system brings back. */
+  has_user_unit: z.literal(true).optional(),
 });
 export type ServerItem = z.infer<typeof ServerItem>;
 
@@ -39,8 +41,8 @@ export function findOwners<Owner>(
 ): Map<string, Owner> {
   const named = new Map([...claims].flatMap(([owner, ids]) => ids.map((id) => [id, owner] as const)));
   const owners = new Map<string, Owner>();
-  for (const { id, part_of: whole, is_os: isOs } of items) {
-    const server = !isOs && OF_WHOLE_SERVER.test(whole ?? id) ? named.get(WHOLE_SERVER) : undefined;
+  for (const { id, part_of: whole, is_os: isOs, has_user_unit: hasUserUnit = false } of items) {
+    const server = !isOs && (hasUserUnit || OF_WHOLE_SERVER.test(whole ?? id)) ? named.get(WHOLE_SERVER) : undefined;
     const owner = named.get(id) ?? named.get(whole ?? id) ?? server;
     if (owner !== undefined) owners.set(id, owner);
   }

@@ -55,6 +55,10 @@ overlay_usr() {
 # The packages have added units for devices and the kernel, which each service would pull in.
 mask_units /run sysinit
 without_priorities
+# Production's kernel settings follow, and may lower this limit again.
+echo 1024 >/proc/sys/net/ipv4/ip_unprivileged_port_start || true
+# An account's own units need these.
+[ ! -d root/var/lib/systemd/linger ] || rm -f /run/systemd/system/systemd-logind.service /run/systemd/system/systemd-user-sessions.service
 if has_program dockerd; then
   configure_docker
 elif has_program podman; then

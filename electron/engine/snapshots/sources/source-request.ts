@@ -16,6 +16,8 @@ export interface LoadedDatabase {
 
 /** A backup of a server's root that runs in a sandbox. */
 export interface ServerCopy {
+  /** The backup's owners, by path, where the sandbox lacks their ids. */
+  largeOwners: ReadonlyMap<string, { uid: number; gid: number }>;
   shell: NonNullable<HostAccess['shell']>;
   madeAt: number;
   /** Production started these units, but the copy does not run them. */

@@ -2,6 +2,8 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { type SnapshotImage, type StoredImage, hasLayers } from '../../../contract/snapshot.ts';
 import type { ArchivePiece } from '../../backups/formats/tar/tar-members.ts';
+import { tarHeaders } from '../../backups/restore/write-tar.ts';
+import { bytesOfName } from '../../backups/transfer/exact-names.ts';
 import { addManifest } from './import-images.ts';
 import type { IncomingBlobs } from './incoming-blobs.ts';
 import { encryptStream } from './key.ts';
@@ -39,17 +41,25 @@ function changedMeanwhile(name: string): EngineError {
   });
 }
 
+const listFetched = ({ files }: PlannedLayer) => files.filter(({ linksTo }) => linksTo === undefined);
+
+/** The owner, mode and time are those of the file that it refers to. */
+function hardLinkHeaders(path: string, linksTo: string): Buffer {
+  const names = { name: bytesOfName(`.${path}`), target: bytesOfName(`.${linksTo}`) };
+  return tarHeaders({ ...names, flag: '1', uid: 0, gid: 0, mode: 0o600, size: 0, mtime: 0 });
+}
+
 /** All layers arrive in one archive, in their order. */
 async function copyLayers(layers: readonly PlannedLayer[], isSealed: boolean, request: LayerRequest) {
   const { fetchFiles, recipient, blobs, signal } = request;
   const copied = new Map<string, BlobRef>();
   if (layers.length === 0) return copied;
-  const files = layers.flatMap((layer) => layer.files);
+  const files = layers.flatMap(listFetched);
   const archive = fetchFiles(files, isSealed ? 'gzip' : 'plain', signal);
   let next: IteratorResult<ArchivePiece> = await archive.next();
 
   async function* contentOf(layer: PlannedLayer): AsyncGenerator<Buffer> {
-    const open = new Map(layer.files.map((file) => [`.${file.path}`, file]));
+    const open = new Map(listFetched(layer).map((file) => [`.${file.path}`, file]));
     for (; next.done !== true; next = await archive.next()) {
       const { member, path, bytes, isHeader } = next.value;
       if (isHeader) {
@@ -63,6 +73,8 @@ async function copyLayers(layers: readonly PlannedLayer[], isSealed: boolean, re
       yield bytes;
     }
     if (!isSealed && open.size > 0) throw changedMeanwhile(`The package ${layer.name}`);
+    for (const { path, linksTo } of layer.files)
+      if (linksTo !== undefined && !open.has(`.${linksTo}`)) yield hardLinkHeaders(path, linksTo);
     yield END_OF_ARCHIVE;
   }
 

@@ -25,6 +25,8 @@ export const ServerSetup = z.object({
   devices: Texts,
   /** The entries of `files` that are also in a layer, because they have an ACL or attributes. */
   attributed: Texts,
+  sparse_files: Texts.optional(),
+  swap_files: z.array(z.object({ path: z.string(), bytes: z.number() })).optional(),
 });
 export type ServerSetup = z.infer<typeof ServerSetup>;
 
@@ -68,6 +70,8 @@ export const LayerLabel = z.object({
 export type LayerLabel = z.infer<typeof LayerLabel>;
 
 export interface PlannedFile {
+  /** Set for a hard link to an earlier file of its layer. */
+  linksTo?: string;
   /** See `nameOfBytes` for a name that is not UTF-8. */
   path: string;
   size: number;

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { chownSync, statSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
 import {
   formatTable,
   listUnmergedLines,
@@ -94,4 +95,38 @@ it('names each line that is not merged, without its content, and keeps the file'
   expect(unmerged[1]?.advice).toContain('vipw -s');
   expect(unmerged[1]?.copy).toMatchObject({ mode: 0o600, content: files[1]?.content });
   expect(formatTable(parseAccounts(files).passwd).toString()).toBe('ida:x:1200:100::/:\n');
+});
+
+it('also locks a password that is not shadowed, or empty', async () => {
+  const passwd = `${PRODUCTION['/etc/passwd']}\nold:$1$old:1200:0::/:\nopen::1201:0::/:`;
+  const { target, merge } = await prepare({ ...PRODUCTION, '/etc/passwd': passwd });
+  merge('--attack');
+  expect(target.read('/etc/passwd')).toMatch(/^jon:x:.*\nold:!blackstart!\$1\$old:.*\nopen:!blackstart!:/mu);
+});
+
+describe.runIf(process.getuid?.() === 0)("the target's personal account", () => {
+  async function mergeWith(file: string) {
+    const { target, merge } = await prepare(PRODUCTION, { ...TARGET, [file]: '' });
+    chownSync(target.at(file), 1000, 1000);
+    merge('--new-login');
+    merge('--new-login');
+    return {
+      accounts: target.read('/etc/passwd').match(/^(?:cloud|mara):x:\d+:\d+/gmu),
+      owner: statSync(target.at(file)),
+    };
+  }
+
+  it("gives way to production's ids, together with its home", async () => {
+    expect(await mergeWith('/home/cloud/line\nbreak')).toMatchObject({
+      accounts: ['cloud:x:1002:1001', 'mara:x:1000:1000'],
+      owner: { uid: 1002, gid: 1001 },
+    });
+  });
+
+  it('keeps its ids if it has files elsewhere', async () => {
+    expect(await mergeWith('/srv/other/file')).toMatchObject({
+      accounts: ['cloud:x:1000:1000', 'mara:x:1002:1001'],
+      owner: { uid: 1000, gid: 1000 },
+    });
+  });
 });

@@ -6,7 +6,11 @@ import { recordOfPackage } from '../../../../electron/engine/snapshots/store/dat
 it('dates packages and settings by their ctime, whatever their modification time', () => {
   const [wiki] = parseStatus('Package: wiki\nStatus: install ok installed\nVersion: 2\n');
   const record = recordOfPackage('wiki');
-  const packages = { ownerOf: (path: string) => (path === record ? wiki : undefined), isUnchanged: () => true };
+  const packages = {
+    ownerOf: (path: string) => (path === record ? wiki : undefined),
+    isModified: () => false,
+    isUnchanged: () => true,
+  };
   const classes = new DiskClasses({
     packages,
     apart: [],
@@ -14,6 +18,7 @@ it('dates packages and settings by their ctime, whatever their modification time
     data: [],
     include: [],
     excludedFiles: [],
+    usedCaches: [],
   });
   for (const path of [record, '/etc/passwd'])
     classes.add({ path, type: 'f', stamp: '644:0:0:900.5', size: 1, modified: 1, diskBytes: 512 });

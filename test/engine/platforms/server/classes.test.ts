@@ -11,7 +11,8 @@ import { parseLayout } from '../../../../electron/engine/platforms/server/read/l
 import { PackageFiles } from '../../../../electron/engine/platforms/server/read/package-files.ts';
 import { planLayers } from '../../../../electron/engine/platforms/server/read/plan-layers.ts';
 import { checkSum } from '../../../../electron/engine/platforms/server/read/read-disks.ts';
-import { selectMounts } from '../../../../electron/engine/platforms/server/read/server-setup.ts';
+import { cacheAround } from '../../../../electron/engine/platforms/server/read/used-caches.ts';
+import { selectMounts, selectSwapFiles } from '../../../../electron/engine/platforms/server/read/server-setup.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
 const LARGE = 2_000_000_000;
@@ -34,6 +35,7 @@ function classify(sizes: Record<string, number>, rules: Partial<DiskRules> = {})
     data: [],
     include: [],
     excludedFiles: [],
+    usedCaches: [],
     ...rules,
   });
   for (const path of new Set(Object.keys(sizes).flatMap((file) => [...ancestorsOf(file), file]))) {
@@ -131,4 +133,20 @@ used 20 /var/www`);
       'UUID=1 / ext4 rw 0 1\n/dev/sdb /data xfs rw\n/swap none swap sw\n# a /b c\n/data/web\t/var/www none bind\n';
     expect(selectMounts(fstab)).toEqual(['/data/web /var/www none bind,nofail 0 0']);
   });
+});
+
+it('stores the part of a cache that something runs from, without dividing the data folder', () => {
+  const used = ['/home/a/.cache/tool/envs/one/bin/python', '/var/cache/dns', '/usr/bin/tool'];
+  const needed = ['/home/a/.cache/tool/envs/one/lib/module', '/var/cache/dns/key'];
+  const all = [...needed, '/home/a/.cache/tool/downloads/wheel', '/home/a/notes', '/var/cache/web/page'];
+  const usedCaches = used.flatMap((path) => cacheAround(path) ?? []);
+  const sizes = Object.fromEntries(all.map((path) => [path, 1]));
+  expect(classify(sizes, { usedCaches, data: ['/home'] })).toMatchObject({ sealed: needed, data: ['/home'] });
+  const large = classify({ '/home/a/.cache/tool/envs/one/lib/model': LARGE }, { usedCaches, data: ['/home'] });
+  expect(large).toMatchObject({ data: ['/home'], gaps: [{ severity: 'unknown' }] });
+});
+
+it("finds fstab's swap files, but not its swap partitions", () => {
+  const fstab = '/dev/vda2 none swap sw\nUUID=1 none swap sw\n#/old none swap sw\n /swap.img\tnone\tswap\tsw\n';
+  expect(selectSwapFiles(fstab)).toEqual(['/swap.img']);
 });

@@ -72,6 +72,7 @@ it.each<[string, Partial<MeasuredServer>, string]>([
   ['Firewall rules', { firewall: [{ name: 'ip filter INPUT', rules: RULES.toReversed() }] }, 'different'],
   ['SSH policy', { ssh: [{ name: 'passwordauthentication', value: 'yes' }] }, 'different'],
   ['Listening ports', { ports: [{ ...DATABASE, address: '' }] }, 'different'],
+  ['Listening ports', { ports: [] }, 'different'],
 ])('reports %s with %j', async (item, change, inRehearsal) => {
   expect(await listOpen('live', change)).toEqual([`${item}: different`]);
   expect(await listOpen('rehearsal', change)).toEqual([`${item}: ${inRehearsal}`]);

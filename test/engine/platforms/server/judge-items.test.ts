@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { judgeItems } from '../../../../electron/engine/platforms/server/judge-items.ts';
 import { type PackageUse, parseListing } from '../../../../electron/engine/platforms/server/list-server.ts';
-import { findOwners, needsOwner } from '../../../../electron/engine/platforms/server/server-item.ts';
+import { findOwners, needsOwner, WHOLE_SERVER } from '../../../../electron/engine/platforms/server/server-item.ts';
 import type { Unit } from '../../../../electron/engine/platforms/systemd/read/units.ts';
 
 interface Sample {
@@ -125,4 +125,14 @@ it('lists the jobs that somebody has added or configured, and a running timer on
 it('says what a login without root could not list', () => {
   const { problems, listeners } = parseListing('user|1000\nunlisted|docker', 'tcp 5 00000000:0016');
   expect([problems.length, listeners]).toEqual([2, []]);
+});
+
+it("gives the port of an account's own unit to the server system, unless a container has it", () => {
+  const ofUser = 'user.slice/user-1000.slice/user@1000.service/app.slice';
+  const ports: Sample['ports'] = [
+    [4100, `${ofUser}/rota.service`, '/usr/bin/node'],
+    [4101, `${ofUser}/run-u7.service`, '/usr/bin/node'],
+    [4102, `${ofUser}/docker.service`, '/usr/bin/rootlesskit'],
+  ];
+  expect([...findOwners(judge({ ports }), [['yard', [WHOLE_SERVER]]]).keys()]).toEqual(['port:4100']);
 });

@@ -140,6 +140,21 @@ describe('installing packages', () => {
     expect(target.read(STATUS)).toBe(complete(['agent 1', 'tool 2']));
   });
 
+  it.each([
+    ['1', []],
+    ['2', [expect.stringContaining("held at 2 instead of production's 1")]],
+  ])("keeps production's hold on a target that has version %s", async (own, todo) => {
+    const held = (entry: string): string => complete([entry]).replace('Status: install', 'Status: hold');
+    const target = await TargetFolder.create(
+      { [STATUS]: complete([`tool ${own}`]) },
+      requestOf({}, { status: held('tool 1') }),
+    );
+    expect(target.merge('plan-software')('todo')).toEqual(todo);
+    target.merge('stage-software', await archiveOf([]));
+    target.merge('apply-software');
+    expect(target.read(STATUS)).toBe(held(`tool ${own}`));
+  });
+
   it('changes nothing if another program has installed a package since the plan', async () => {
     const target = await stage();
     target.write({ [STATUS]: complete(['tool 3']) });

@@ -76,3 +76,19 @@ it('replaces the scripts that a stored run has for the merge, and keeps its logi
   const call = script([CALL_MERGE], 'web-1');
   expect(actionsOf(block).map(({ run }) => run)).toEqual([overSsh(call), call, stored]);
 });
+
+it('only reports an interface whose name is an ordinary word', async () => {
+  const { target, staged } = await merge(ROUTES, requestOf({ '/etc/mounts': 'nas.lan' }, { interface: 'lan' }));
+  expect(target.read('/etc/mounts')).toBe('nas.lan');
+  expect(staged('todo')).toEqual([expect.stringMatching(/ens3: \/etc\/mounts$/u)]);
+});
+
+it('names the settings that refer to an id that has changed', async () => {
+  const production = {
+    '/etc/imap': 'mail_uid = 104\n',
+    '/etc/users': 'info:secret:104:8::/\n',
+    '/etc/web': 'port = 104\nuid = 1040\n',
+  };
+  const { staged } = await merge({ '/var/lib/blackstart-server/moved-ids': '104\n' }, requestOf(production));
+  expect(staged('todo')).toEqual([expect.stringMatching(/104.* in \/etc\/imap, \/etc\/users$/u)]);
+});

@@ -3,6 +3,7 @@ import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
 
 const SET_ID_BITS = 0o6000;
+const NOBODY = 65_534;
 const EXECUTE_BITS = 0o111;
 
 /** `recorded` is undefined if the backup has no owner for the path. */
@@ -14,6 +15,13 @@ interface StagedState {
 }
 
 const idsOf = (owner: FileOwner | undefined): string => (owner === undefined ? '' : `${owner.uid}:${owner.gid}`);
+
+/** The copy of a lost server runs in a sandbox, which shows any larger id as nobody. */
+const asInSandbox = (owner: FileOwner): FileOwner => ({
+  ...owner,
+  uid: Math.min(owner.uid, NOBODY),
+  gid: Math.min(owner.gid, NOBODY),
+});
 
 /** Some file systems and archivers drop these bits. A setuid or setgid file is never opened to more users. */
 function withExecuteBits(recorded: FileOwner, listed: FileOwner | undefined): FileOwner {
@@ -41,7 +49,8 @@ export function matchOwners(production: FileOwners, recordedAt: (path: string) =
   return (path, recorded, staged) => {
     const listed = production.get(path);
     const wanted = listed ?? ofNeighbours(path, recorded) ?? recorded;
-    if (recorded !== undefined && idsOf(wanted) === idsOf(recorded)) return withExecuteBits(recorded, listed);
+    if (recorded !== undefined && [recorded, asInSandbox(recorded)].map(idsOf).includes(idsOf(wanted)))
+      return withExecuteBits(recorded, listed);
     const { uid, gid } = wanted ?? top;
     // A copy that changed the owner has usually changed the mode too.
     const { mode } = listed ?? recorded ?? staged;

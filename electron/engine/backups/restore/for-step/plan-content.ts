@@ -170,7 +170,7 @@ function describeAccess({ reassigned, capable }: Seen, { hasUnreadAttributes }: 
   if (reassigned > 0)
     notes.push(`Production's owners replace the backup's for ${countOf(reassigned, 'path', 'paths')}.`);
   if (capable.length > 0)
-    notes.push(`Warning: file capabilities are not restored. If you trust ${listSome(capable)}, use setcap.`);
+    notes.push(`Warning: file capabilities are not restored from a backup. Check ${listSome(capable)} with getcap.`);
   if (hasUnreadAttributes)
     notes.push(
       'Warning: this laptop could not read extended attributes and ACLs. Any that the backup has may be lost.',

@@ -14,7 +14,7 @@ clean_up() {
   cd / || exit
   save_notes
   {
-    for _socket in "$KEYS"/ssh-*; do [ ! -S "$_socket" ] || ssh -F none -O exit -S "$_socket" server; done
+    close_ssh_connections
     [ ! -e "$KEYS/agent" ] || ssh-add -L | grep -vxFf "$KEYS/agent" | ssh-add -d -
     [ -z "$OWN_AGENT" ] || kill "$OWN_AGENT"
     gpgconf --homedir "$KEYS/gnupg" --kill all
@@ -54,6 +54,10 @@ create_folders() {
   : > "$KEYS/output"
   export GNUPGHOME=$KEYS/gnupg XDG_CACHE_HOME=$COPIES/.cache
   exec > >(exec tee -ia "$KEYS/output" 4>&-) 2>&1
+}
+
+close_ssh_connections() {
+  for _socket in "$KEYS"/ssh-*; do [ ! -S "$_socket" ] || ssh -F none -O exit -S "$_socket" server; done
 }
 
 # One connection serves all commands, because a firewall may limit the rate of logins.

@@ -5,13 +5,12 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';
 import { selectMounts } from '../read/server-setup.ts';
+import { ENGINE_PROGRAM } from '../list-server.ts';
 import { parseFirewall } from './parse-firewall.ts';
 import { isLostAddress } from '../../../../contract/lost-server.ts';
 
 export const LOCAL_DISK = 'local disk';
 
-const ENGINE_PROGRAM =
-  /^(?:docker-proxy|dockerd|containerd|conmon|rootless(?:kit|port)|slirp4netns|pasta.*|aardvark-dns)$/u;
 const CONTAINER_GROUP = /(?:[\da-f]{64}(?:\.scope)?(?:\/container)?|\/(?:docker|containerd)\.service)$/u;
 const TRANSIENT_MOUNT = /^\/(?:dev|proc|run|snap|sys|var\/lib\/(?:docker|containerd|containers|kubelet))\//u;
 const NETWORK_TYPE = /^(?:nfs4?|cifs|smb3|ceph|fuse\.(?!lxcfs).*)$/u;

@@ -24,7 +24,7 @@ function excuseUnit(
     },
   }: Sides,
 ): Excuse | null {
-  if (isOwnUnit(unit)) return TARGETS_OWN;
+  if (isOwnUnit(unit) || (runtime.kind === 'server' && runtime.own_units?.includes(unit) === true)) return TARGETS_OWN;
   const isJob = runtime.kind === 'server' && runtime.jobs.some((job) => job.unit === unit);
   if (isJob || isScheduler(unit) || paused.includes(unit)) return because('jobs and tunnels are paused');
   return excluded.map(stemOf).includes(stemOf(unit)) ? because('some are excluded') : null;
@@ -80,7 +80,10 @@ const hasPort = ({ ports }: MeasuredServer, name: string): boolean =>
 
 function excuseMissing({ name, unit }: BoundPort, sides: Sides): Excuse | null {
   if (isWorkload(unit, sides)) return HAS_OWN_ROW;
-  return sides.history.every((server) => hasPort(server, name)) ? inSandbox(sides) : COMES_AND_GOES;
+  if (!sides.history.every((server) => hasPort(server, name))) return COMES_AND_GOES;
+  // The kernel's ports and a supporting unit may need more than a sandbox has. An account's own unit does not.
+  const isOfAccount = unit.endsWith('.service') && sides.expected.units?.every((one) => one.name !== unit) === true;
+  return isOfAccount ? null : inSandbox(sides);
 }
 
 function excuseAdded({ name, unit, scope }: BoundPort, sides: Sides): Excuse | null {

@@ -8,11 +8,13 @@ use v5.26;
 use warnings;
 use lib __FILE__ =~ s{/[^/]+\z}{}r;
 use Merge::Accounts;
+use Merge::Data;
 use Merge::Login;
 use Merge::Release;
 use Merge::Settings;
 use Merge::Software;
 use Merge::Undo;
+use Merge::UserUnits;
 
 my %VERBS = (
   'remove-conflicts' => \&Merge::Software::remove_conflicts,
@@ -26,6 +28,8 @@ my %VERBS = (
   'apply-settings'   => \&Merge::Settings::apply,
   'confirm'          => \&Merge::Undo::confirm,
   'undo'             => \&Merge::Undo::undo_unless_confirmed,
+  'complete-data'    => \&Merge::Data::complete,
+  'start-user-units' => \&Merge::UserUnits::start,
   'release'          => \&Merge::Release::release,
 );
 

@@ -4,11 +4,14 @@ import { archiveOf, type OwnerNames } from '../../../snapshots/store/files-archi
 import { type ConfigFile, fileOfRoot, type ServerSetup } from '../../../snapshots/store/source.ts';
 import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
 import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
+import { HOME_START_FILES } from '../../../snapshots/store/start-files.ts';
+import { mayHaveUserTimers } from '../schedulers.ts';
 import { PROGRAM } from './program.ts';
 
 export interface MergeRequest {
   system: string;
-  server: Pick<WholeServer, 'accounts' | 'groups' | 'cron_files' | 'firewalls'>;
+  server: Pick<WholeServer, 'accounts' | 'groups' | 'cron_files' | 'firewalls' | 'capabilities'>;
+  dataFolders: readonly string[];
   setup: ServerSetup;
   /** The snapshot's own files, which include the account files. */
   stored: readonly ConfigFile[];
@@ -24,7 +27,14 @@ export function ownerNamesOf({ accounts, groups }: MergeRequest['server']): Owne
   };
 }
 
-function listsOf({ system, server, setup, stored, settings }: MergeRequest): Record<string, readonly string[]> {
+function listsOf({
+  system,
+  server,
+  dataFolders,
+  setup,
+  stored,
+  settings,
+}: MergeRequest): Record<string, readonly string[]> {
   const { users, groups } = ownerNamesOf(server);
   return {
     system: [system],
@@ -36,6 +46,12 @@ function listsOf({ system, server, setup, stored, settings }: MergeRequest): Rec
     deleted: setup.deleted,
     disabled: setup.disabled,
     interface: [setup.interface],
+    'data-folders': dataFolders,
+    'sparse-files': setup.sparse_files ?? [],
+    'swap-files': setup.swap_files?.map(({ path, bytes }) => `${bytes} ${path}`) ?? [],
+    capabilities: server.capabilities?.map(({ digest, value, path }) => [digest, value, path].join('\t')) ?? [],
+    'start-files': HOME_START_FILES,
+    'pauses-user-timers': mayHaveUserTimers(stored) ? ['yes'] : [],
     logs: setup.logs.map(({ uid, gid, mode, path }) =>
       [users.get(uid) ?? uid, groups.get(gid) ?? gid, mode.toString(8), path].join(':'),
     ),

@@ -6,10 +6,11 @@ import { isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
 import { changeTimeOf, type DiskEntry } from './disk-listing.ts';
 import type { PackageFiles } from './package-files.ts';
+import { isStartFileOfAccount } from '../../../snapshots/store/start-files.ts';
 import { PACKAGE_RECORDS } from '../../../snapshots/store/date-changes.ts';
 
 export interface DiskRules {
-  packages: Pick<PackageFiles, 'ownerOf' | 'isUnchanged'>;
+  packages: Pick<PackageFiles, 'ownerOf' | 'isUnchanged' | 'isModified'>;
   /** The paths that the listing leaves out. No data folder may contain one, because a restore replaces it whole. */
   apart: readonly string[];
   /** The files that another system stores. */
@@ -19,6 +20,8 @@ export interface DiskRules {
   /** These paths have the limits of programs. */
   include: readonly string[];
   excludedFiles: readonly string[];
+  /** These folders are needed, although their names say otherwise. */
+  usedCaches: readonly string[];
 }
 
 /** A folder with everything in it that no package has, or else the files directly in a folder that is divided. */
@@ -28,6 +31,8 @@ export interface FileGroup {
   top: DiskEntry | null;
   /** It has programs, or the system's own records. */
   isSettings: boolean;
+  /** It may be inside a data folder, so it never becomes one itself. */
+  isHomeCache: boolean;
   limit: { bytes: number; files: number };
   /** Null once it exceeds its limit, or if it is declared as data. */
   entries: DiskEntry[] | null;
@@ -38,7 +43,7 @@ export interface FileGroup {
 
 /** The standard folders whose children are unrelated to each other. */
 const DIVIDED =
-  /^\/(?:etc|media|mnt|opt|srv|usr(?:\/[^/]+)?|var(?:\/(?:cache|lib|lib\/private|local|opt|snap|spool))?)$/u;
+  /^\/(?:etc|media|mnt|opt|srv|usr(?:\/[^/]+)?|var(?:\/(?:cache|cache\/private|lib|lib\/private|local|opt|snap|spool))?)$/u;
 const REVIEWED = ['/etc', '/var/spool/cron/crontabs', '/{root,home/*}/.ssh'];
 const matchReviewed = pathMatcher(REVIEWED);
 const matchSettings = pathMatcher([
@@ -51,7 +56,9 @@ const matchOwn = pathMatcher(OWN_PATHS);
 const matchNotNeeded = pathMatcher(NOT_NEEDED);
 const EXPECTED_FOLDER = /^\/var\/(?:backups|cache|log(?!\/journal\/)|tmp(?!\/systemd-))(?:\/[^/]+){0,2}$/u;
 const CURRENT_LOG = /^\/var\/log\/(?:[^/]+\/){0,2}[^/]*log$/u;
+const PROGRAM = /^\/(?:s?bin|lib\w*|opt|usr)\//u;
 const MAX_EXPECTED = 2_000;
+const SMALLEST_HOLES = 1_000_000;
 const MAX_GROUPS = 4_000;
 
 export function ancestorsOf(path: string): string[] {
@@ -61,6 +68,8 @@ export function ancestorsOf(path: string): string[] {
 
 /** Its changes are shown before a rebuild. */
 export const isReviewed = (path: string): boolean => matchReviewed(path) !== '' && !path.includes('/known_hosts');
+
+const isHomeCache = (path: string): boolean => /^\/(?:root|home\/[^/]+)\/\.(?:cache|npm)\//u.test(path);
 
 const findAround = (folders: readonly string[], path: string): string =>
   folders.find((folder) => path === folder || path.startsWith(`${folder}/`)) ?? '';
@@ -73,15 +82,21 @@ export class DiskClasses {
   /** Logs come back empty, because a service may not be allowed to create its own. */
   readonly logs: DiskEntry[] = [];
   readonly devices: string[] = [];
+  /** These are reviewed like settings, but keep the class of their folder. */
+  readonly startFiles: DiskEntry[] = [];
+  readonly modifiedPrograms: string[] = [];
+  readonly sparseFiles: string[] = [];
   readonly #packageRecords: DiskEntry[] = [];
   readonly #parts = new Map<string, StoragePart & { files: number }>();
   readonly #rules: DiskRules;
   readonly #divided: ReadonlySet<string>;
   readonly #wanted: readonly string[];
+  readonly #homeCaches: readonly string[];
 
   constructor(rules: DiskRules) {
     this.#rules = rules;
     this.#wanted = [...rules.data, ...rules.include];
+    this.#homeCaches = rules.usedCaches.filter((path) => isHomeCache(path) && !this.#wanted.includes(path));
     this.#divided = new Set([...rules.apart, ...this.#wanted].flatMap(ancestorsOf));
   }
 
@@ -93,23 +108,28 @@ export class DiskClasses {
   /** See `Reading.fileTimes`. */
   times(): Map<string, number> {
     const grouped = [...this.groups.values()].flatMap(({ entries }) => entries ?? []);
-    const all = [...this.folders, ...grouped, ...this.#packageRecords];
+    const all = [...this.folders, ...grouped, ...this.startFiles, ...this.#packageRecords];
     return new Map(all.map((entry) => [entry.path, changeTimeOf(entry)]));
   }
 
   add(entry: DiskEntry): void {
     const { path, type } = entry;
-    const { packages, otherFiles, excludedFiles } = this.#rules;
+    const { packages, otherFiles, excludedFiles, usedCaches } = this.#rules;
     if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const owner = packages.ownerOf(path);
     const isOwnLink = path.startsWith('/etc/systemd/system/') && isOwnUnit(posix.basename(path));
     const isOfOwnPackage = type !== 'd' && owner !== undefined && isOwnPackage(owner.name);
     if (path === '/' || isOwnLink || isOfOwnPackage || matchOwn(path) !== '') return this.#count('own', entry);
     if (owner !== undefined && this.#isSoftware(entry, owner)) return this.#addSoftware(entry, owner);
+    if (packages.isModified(path) && PROGRAM.test(path)) this.modifiedPrograms.push(path);
     if (otherFiles.has(path)) return this.#count('other-system', entry);
     if (!'fdlp'.includes(type)) return this.#addSpecial(entry);
     // The more specific rule wins.
-    const kept = Math.max(matchSettings(path).length, findAround(this.#wanted, path).length);
+    const kept = Math.max(
+      matchSettings(path).length,
+      findAround(this.#wanted, path).length,
+      findAround(usedCaches, path).length,
+    );
     if (matchNotNeeded(path).length > kept) return this.#addNotNeeded(entry);
     if (findAround(excludedFiles, path) !== '') return this.#count('not-needed', entry);
     if (type !== 'd' || !this.#isDivided(path)) return this.#addToGroup(entry);
@@ -152,6 +172,10 @@ export class DiskClasses {
 
   #addToGroup(entry: DiskEntry): void {
     const group = this.#groupOf(entry);
+    if (entry.type !== 'd' && isStartFileOfAccount(entry.path) && this.startFiles.length < MAX_EXPECTED)
+      this.startFiles.push(entry);
+    const hasHoles = entry.size - entry.diskBytes > SMALLEST_HOLES && entry.inode === undefined;
+    if (hasHoles && this.sparseFiles.length < MAX_EXPECTED) this.sparseFiles.push(entry.path);
     group.bytes += entry.size;
     group.diskBytes += entry.diskBytes;
     if (entry.type !== 'd') group.files += 1;
@@ -163,6 +187,9 @@ export class DiskClasses {
     // SSH keys are settings, also inside a data folder.
     const reviewed = matchReviewed(path);
     if (reviewed.endsWith('/.ssh')) return reviewed;
+    // So is a program in a cache, which backups usually exclude.
+    const cache = findAround(this.#homeCaches, path);
+    if (cache !== '') return cache;
     for (let end = path.indexOf('/', 1); end !== -1; end = path.indexOf('/', end + 1))
       if (!this.#isDivided(path.slice(0, end))) return path.slice(0, end);
     // One large file must not take the others out of the snapshot.
@@ -177,9 +204,11 @@ export class DiskClasses {
     const path = isSurplus ? posix.dirname(own) : own;
     const known = this.groups.get(path);
     if (known !== undefined) return known;
-    const isSettings = matchSettings(path) !== '' || findAround(include, path) !== '';
+    const isSettings =
+      matchSettings(path) !== '' || findAround(include, path) !== '' || this.#homeCaches.includes(path);
     const group: FileGroup = {
       path,
+      isHomeCache: this.#homeCaches.includes(path),
       top: entry.type === 'd' && entry.path === path && path.isWellFormed() ? entry : null,
       isSettings,
       limit: isSettings || path.startsWith('/opt/') ? SERVER_LIMITS.programs : SERVER_LIMITS.state,

@@ -14,11 +14,13 @@ export interface DiskEntry extends PlannedFile {
   stamp: string;
   /** Hard links share their space. */
   diskBytes: number;
+  /** Only set for a file with several names. The read script of version 0.3.0 may not print it. */
+  inode?: string;
 }
 
 export const SLOW_ANSWER = { timeoutMs: 1_800_000 };
 const MAX_RECORD = 65_536;
-const RECORD = /^(\S) ([0-7]+:\d+:\d+:\S*) (\d+) (\d+) (\d+) (-?\d+)\S* (\/.*)$/su;
+const RECORD = /^(\S) ([0-7]+:\d+:\d+:\S*) (\d+)(\/\S+)? (\d+) (\d+) (-?\d+)\S* (\/.*)$/su;
 const PARENT_FOLDER = /\/\.\.(?:\/|$)/u;
 
 export function ownerOfEntry({ stamp }: DiskEntry): { mode: number; uid: number; gid: number } {
@@ -30,7 +32,7 @@ export function ownerOfEntry({ stamp }: DiskEntry): { mode: number; uid: number;
 export const changeTimeOf = ({ stamp }: DiskEntry): number => Number(stamp.split(':')[3]) * 1000;
 
 function parseEntry(record: string): DiskEntry | null {
-  const [, type = '', stamp = '', links, size, blocks, modified, path] = RECORD.exec(record) ?? [];
+  const [, type = '', stamp = '', links, inode, size, blocks, modified, path] = RECORD.exec(record) ?? [];
   if (path === undefined || PARENT_FOLDER.test(path)) return null;
   return {
     path,
@@ -38,6 +40,7 @@ function parseEntry(record: string): DiskEntry | null {
     stamp,
     size: type === 'f' ? Number(size) : 0,
     modified: Number(modified),
+    ...(type === 'f' && links !== '1' && inode !== undefined && { inode }),
     diskBytes: Math.round((512 * Number(blocks)) / (type === 'd' ? 1 : Number(links) || 1)),
   };
 }

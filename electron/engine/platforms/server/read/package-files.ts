@@ -24,6 +24,7 @@ export class PackageFiles {
   readonly #byId: Map<string, Package>;
   readonly #owners = new Map<string, Package>();
   readonly #verified = new Set<string>();
+  readonly #modified = new Set<string>();
 
   constructor({ status, diversions, lists, changed, merged }: PackageAnswers) {
     this.packages = parseStatus(status).filter(({ isInstalled }) => isInstalled);
@@ -42,10 +43,8 @@ export class PackageFiles {
       if (section[2] === 'list') for (const path of paths) this.#claim(locate(path, owner), owner);
       else for (const path of [...paths, ...owner.conffiles]) this.#verified.add(locate(path, owner));
     }
-    for (const path of changed.match(/\/.*/gu) ?? []) {
-      this.#verified.delete(real(path));
-      this.#verified.delete(locate(path));
-    }
+    const differing = (changed.match(/\/.*/gu) ?? []).flatMap((path) => [real(path), locate(path)]);
+    for (const path of differing) if (this.#verified.delete(path)) this.#modified.add(path);
   }
 
   /** Many packages list the same folder. Its owner must not depend on the order of the lists. */
@@ -59,6 +58,10 @@ export class PackageFiles {
   ownerOf(path: string): Package | undefined {
     if (path.startsWith(INFO)) return this.#byId.get(path.slice(INFO.length, path.lastIndexOf('.')));
     return this.#owners.get(path);
+  }
+
+  isModified(path: string): boolean {
+    return this.#modified.has(path);
   }
 
   /** A file may have been replaced with a link, or the reverse. */

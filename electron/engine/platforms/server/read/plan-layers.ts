@@ -33,28 +33,39 @@ function digestOf(entries: readonly DiskEntry[], describe: (entry: DiskEntry) =>
   return digest.digest('hex').slice(0, 32);
 }
 
+/** A layer must be complete by itself, so only the names within it share their content. */
+function withHardLinks(entries: readonly DiskEntry[]): DiskEntry[] {
+  const firstNames = new Map<string, string>();
+  return entries.map((entry) => {
+    if (entry.inode === undefined) return entry;
+    const linksTo = firstNames.get(entry.inode);
+    if (linksTo !== undefined) return { ...entry, size: 0, linksTo };
+    firstNames.set(entry.inode, entry.path);
+    return entry;
+  });
+}
+
 function toLayer(kind: PlannedLayer['kind'], name: string, entries: readonly DiskEntry[]): PlannedLayer[] {
-  const files = sortedByPath(entries);
+  const files = withHardLinks(sortedByPath(entries));
   // The ctime of a folder also changes with its content, which would make every night's snapshot a new one.
   const describe = ({ type, stamp, size, modified }: DiskEntry): string =>
     type === 'd' && name === '' ? stamp.replace(/[^:]*$/u, '') : `${stamp} ${size} ${modified}`;
   return files.length === 0 ? [] : [{ kind, name: name.toWellFormed(), id: digestOf(files, describe), files }];
 }
 
-/** Selects the settings that a snapshot lists one by one: those in /etc, SSH keys, crontabs and changed package files. */
+/** Selects the settings that a snapshot lists one by one: those in /etc, SSH keys, start files, crontabs and changed package files. */
 export function selectReviewed(classes: DiskClasses, isPackaged: (path: string) => boolean): DiskEntry[] {
   const isListed = ({ path, type, size }: DiskEntry): boolean =>
-    'fl'.includes(type) &&
-    size <= REVIEW_LIMITS.fileBytes &&
-    path.isWellFormed() &&
-    !path.includes('/.git/') &&
-    (isReviewed(path) || isPackaged(path));
+    'fl'.includes(type) && size <= REVIEW_LIMITS.fileBytes && path.isWellFormed() && !path.includes('/.git/');
+  const isSetting = (entry: DiskEntry): boolean =>
+    isListed(entry) && (isReviewed(entry.path) || isPackaged(entry.path));
   const lists = sortedByPath([...classes.groups.values()])
     .filter(({ isSettings }) => isSettings)
-    .map(({ entries }) => sortedByPath(entries?.filter(isListed) ?? []).slice(0, REVIEW_LIMITS.groupFiles));
+    .map(({ entries }) => sortedByPath(entries?.filter(isSetting) ?? []).slice(0, REVIEW_LIMITS.groupFiles));
   const selected: DiskEntry[] = [];
   let bytes = 0;
-  for (const entry of lists.flat().toSorted((a, b) => a.size - b.size)) {
+  const settings = lists.flat().toSorted((a, b) => a.size - b.size);
+  for (const entry of new Set([...settings, ...sortedByPath(classes.startFiles.filter(isListed))])) {
     bytes += entry.size;
     if (bytes <= REVIEW_LIMITS.bytes && selected.length < REVIEW_LIMITS.files) selected.push(entry);
   }
@@ -78,8 +89,17 @@ function toDataItem({ path, top, bytes }: FileGroup): DataItem {
   return { id: `folder:${path}`, kind: 'folder', name: path, path, workloads: [], owner, size: bytes, files_of: null };
 }
 
-function toGap({ path, limit, files }: FileGroup): SnapshotGap {
+function toGap({ path, limit, files, isHomeCache }: FileGroup): SnapshotGap {
   const name = path.toWellFormed();
+  if (isHomeCache) {
+    const text = `A service or job runs from ${name}, which exceeds the snapshot's limit.`;
+    return gap(
+      'backups',
+      'unknown',
+      `${text} Check that a backup has it, then exclude "files:${name}".`,
+      `files:${name}`,
+    );
+  }
   const subject = files === 1 ? `The file ${name} exceeds` : `The files directly in ${name} exceed`;
   const text = `${subject} the snapshot's limit of ${formatBytes(limit.bytes)} or ${limit.files} files, and would be lost.`;
   const fix = `Use a folder that is backed up, or exclude "files:${name}".`;
@@ -109,7 +129,7 @@ export function planLayers(classes: DiskClasses, listed: ReadonlySet<string>): D
   for (const group of sortedByPath(groups)) {
     const { path, top, entries } = group;
     const part = { path: path.toWellFormed(), bytes: group.diskBytes, files: group.files };
-    if (entries === null && top === null) {
+    if (entries === null && (top === null || group.isHomeCache)) {
       plan.parts.push({ ...part, class: 'unstored' });
       plan.gaps.push(toGap(group));
       continue;
@@ -136,6 +156,10 @@ export function planLayers(classes: DiskClasses, listed: ReadonlySet<string>): D
       plan.parts.push({ ...part, class: 'settings' });
     }
   }
+  // The folders above a start file need their owners too. Those come from the disk, and the stamp only dates the layer.
+  for (const file of classes.startFiles)
+    for (const above of ancestorsOf(file.path).filter((one) => !folders.has(one)))
+      folders.set(above, { path: above, type: 'd', stamp: file.stamp, size: 0, diskBytes: 0, modified: 0 });
   plan.layers.push(...toLayer('folders', '', [...folders.values()]), ...toLayer('folders', '/', ofSettings));
   plan.layers.sort((a, b) => compareCodeUnits(a.name, b.name));
   return plan;

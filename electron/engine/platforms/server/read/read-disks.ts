@@ -25,6 +25,9 @@ interface DiskRequest {
   neighbours: readonly OtherSystem[];
   /** Dumps replace the first. The second can also come back as files. */
   databaseFolders: { dumped: readonly string[]; copied: readonly string[] };
+  usedCaches: readonly string[];
+  /** Those of fstab. The copy of a lost server does not use them. */
+  swapFiles: readonly string[];
   fetchFiles: FetchFiles;
   signal: AbortSignal;
 }
@@ -42,7 +45,7 @@ const TOLERANCE = { bytes: 1_000_000_000, share: 0.05 };
 
 const normalise = (paths: readonly string[] = []): string[] => paths.map((path) => posix.resolve('/', path));
 
-function listApart({ layout, neighbours, databaseFolders }: DiskRequest): [string, StorageClass][] {
+function listApart({ layout, neighbours, databaseFolders, swapFiles }: DiskRequest): [string, StorageClass][] {
   const items = neighbours.flatMap(({ data }) => data);
   const ofOthers = items.map((item) => (item.kind === 'folder' ? (item.path ?? '') : deviceOf(item)));
   // A container may mount a system folder, which the server needs itself.
@@ -50,7 +53,7 @@ function listApart({ layout, neighbours, databaseFolders }: DiskRequest): [strin
   const classes = new Map<string, StorageClass>();
   for (const path of [...layout.engineFolders, ...ofOthers]) classes.set(path, 'other-system');
   for (const path of databaseFolders.dumped) classes.set(path, 'databases');
-  for (const path of layout.notNeeded) classes.set(path, 'not-needed');
+  for (const path of [...layout.notNeeded, ...swapFiles]) classes.set(path, 'not-needed');
   const paths = [...classes.keys()].filter((path) => !isOwn(path));
   const isCovered = (path: string): boolean =>
     layout.unlisted.some((mount) => isInside(path, mount)) ||
@@ -98,6 +101,7 @@ export async function readDisks(host: ProductionHost, request: DiskRequest): Pro
     apart: paths,
     otherFiles: new Set(ofOthers.map(({ path }) => path).filter((path) => !/^\/(?:etc|usr)\//u.test(path))),
     data: normalise([...(settings.data ?? []), ...excluded('folder:'), ...request.databaseFolders.copied]),
+    usedCaches: request.usedCaches,
     include: normalise(settings.include),
     excludedFiles: normalise(excluded('file:')),
   });

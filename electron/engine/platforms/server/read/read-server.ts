@@ -1,6 +1,6 @@
 /** Reads everything on a server that is outside its containers. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { DataItem, WholeServer, Workload } from '../../../../contract/snapshot.ts';
+import { type DataItem, SNAPSHOT_LIMITS, type WholeServer, type Workload } from '../../../../contract/snapshot.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import type { SettingsOf } from '../../../runbooks/system-file/platforms/platform-model.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
@@ -27,7 +27,9 @@ import { findOwnCertificates } from './own-certificates.ts';
 import { parseLayout } from './layout.ts';
 import { PackageFiles, readPackageAnswers } from './package-files.ts';
 import { readDisks } from './read-disks.ts';
-import { describeSetup } from './server-setup.ts';
+import { readCapabilities } from './capabilities.ts';
+import { findUsedCaches } from './used-caches.ts';
+import { describeSetup, selectSwapFiles } from './server-setup.ts';
 import { readServerUnits } from './server-units.ts';
 import { listTexts } from './settings-files.ts';
 import { timeZoneOf } from '../../../rebuild/time-zone.ts';
@@ -128,20 +130,25 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
   const layout = parseLayout((await host.ask('layout', destinations)).stdout.toString());
   const answers = await readPackageAnswers(host, layout.merged);
   const packages = new PackageFiles(answers);
+  const fstab = (await host.ask('read', ['/etc/fstab'])).stdout.toString();
   const disks = await readDisks(host, {
     ...request,
     layout,
     packages,
+    usedCaches: await findUsedCaches(host, services, jobs),
+    swapFiles: selectSwapFiles(fstab),
     neighbours: request.others.filter((other) => isSameHost(other.host, facts)),
     databaseFolders: { dumped: foldersOf(true), copied: foldersOf(false) },
   });
 
-  const files = distinct([...disks.files, ...ofJobs.files]);
+  const files = distinct([...disks.files, ...ofJobs.files]).map((file) => ({
+    ...file,
+    ...request.copy?.largeOwners.get(file.path),
+  }));
   const texts = listTexts(files);
   const tls = findOwnCertificates(texts, portsAmong(services.flatMap(({ endpoints }) => endpoints)));
   const values = describeValues(services, texts, (path) => texts.find((file) => file.path === path)?.text ?? null);
   const variables = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
-  const fstab = (await host.ask('read', ['/etc/fstab'])).stdout.toString();
   const folders = disks.data.map((item) => ({
     ...item,
     workloads: servers.filter(({ data_directory: folder }) => folder === item.path).map(({ id }) => id),
@@ -161,6 +168,9 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     })),
     firewalls: units.firewalls,
     cron_files: cronFiles,
+    capabilities: await readCapabilities(host, disks.data),
+    own_units: units.own,
+    modified_programs: disks.classes.modifiedPrograms.toSorted().slice(0, SNAPSHOT_LIMITS.items),
     ...describeAccounts(files),
     packages: listPackages(packages.packages),
     programs: disks.programs,

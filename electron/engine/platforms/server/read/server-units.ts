@@ -6,19 +6,23 @@ import { isOsUnit, isScheduled, roleOf } from '../../systemd/read/related-units.
 import { type Endpoint, parseListeners, portsAmong } from '../../systemd/read/sockets.ts';
 import { kindOfUnit, type Unit } from '../../systemd/read/units.ts';
 import { PROVIDED } from '../list-server.ts';
-import { isOwnUnit } from '../name-patterns.ts';
+import { isOwnPackage, isOwnUnit } from '../name-patterns.ts';
 import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
 
 export interface ServerUnits {
   /** They are paused until their data is back, and compared one by one. */
   services: Service[];
   firewalls: string[];
+  /** A unit has the class of its package. */
+  own: string[];
   /** The rest of what starts at boot, such as cron, the container engine and setup units. */
   supporting: { name: string; is_daemon: boolean }[];
 }
 
 /** By systemd's convention, a firewall pulls in this target. */
 const isFirewall = ({ wants, name }: Unit): boolean => wants.includes('network-pre.target') || name === 'ufw.service';
+
+const isOfOwnPackage = (unit: Unit): boolean => unit.package !== null && isOwnPackage(unit.package);
 
 /** The others only run on demand, so they would come and go between snapshots. */
 function startsAtBoot(unit: Unit, all: readonly Unit[]): boolean {
@@ -68,6 +72,7 @@ export async function readServerUnits(
     (unit) =>
       kindOfUnit(unit.name) !== 'target' &&
       !isOwnUnit(unit.name) &&
+      !isOfOwnPackage(unit) &&
       !without.includes(unit.name) &&
       startsAtBoot(unit, all),
   );
@@ -84,6 +89,7 @@ export async function readServerUnits(
   const taken = [...services, ...read.filter(startsContainers)].map(({ name }) => name);
   return {
     services,
+    own: all.flatMap((unit) => (unit.isEnabled && isOfOwnPackage(unit) ? unit.name : [])).sort(),
     firewalls: used.filter((unit) => !others.includes(unit) && unit.isActive).map(({ name }) => name),
     supporting: others
       .filter(({ name, isActive }) => isActive && !taken.includes(name))

@@ -72,10 +72,22 @@ do_disk_listing() {
     set -- "$@" -o -path "$pattern"
   done
   {
-    nice find / -ignore_readdir_race \( -false "$@" \) -prune -o -printf '%y %m:%U:%G:%C@ %n %s %b %T@ %p\0'
+    nice find / -ignore_readdir_race \( -false "$@" \) -prune -o -printf '%y %m:%U:%G:%C@ %n/%D:%i %s %b %T@ %p\0'
     # A listing that was cut off must not look like a smaller server.
     [ $? -gt 1 ] || printf 'end\0'
   } | gzip -1
+}
+
+# Prints the SHA-256, the capabilities and the path of each program in these folders that has any.
+do_file_capabilities() {
+  for folder; do allow "$folder"; done
+  command -v getcap >/dev/null || return 0
+  # A name can look like a line of getcap, so each file is asked for again.
+  nice find "$@" -xdev -type f -perm /111 -exec getcap {} + | sed -E 's/( [a-z_,0-9]*[=+-][eip=+-]*)+$//' |
+    while IFS= read -r path; do
+      case $path in /*) line=$(getcap "$path") ;; *) line= ;; esac
+      [ -z "$line" ] || printf '%.64s\t%s\t%s\n' "$(sha256sum <"$path")" "${line#"$path "}" "$path"
+    done
 }
 
 do_disk_usage() {

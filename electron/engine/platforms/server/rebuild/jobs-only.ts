@@ -50,9 +50,13 @@ export const extractJobPrograms: RebuildTask = async (context) => {
   const programs = pathsOfJobs(snapshot).filter((path) => !snapshot.files.some((file) => file.path === path));
   const layers = listStoredLayers(context.store.images, snapshot).filter(({ kind }) => kind === 'files');
   if (programs.length === 0) return {};
+  const readMembers = () => splitMembers(new ByteSource(readLayers(context, layers)));
+  const isWanted = (path: string): boolean => programs.some((program) => isInside(path.slice(1), program));
+  // A hard link needs the file that it refers to.
+  for await (const { path, member } of readMembers())
+    if (member.type === 'link' && isWanted(path)) programs.push(member.target.slice(1));
   const input = async function* (): AsyncGenerator<Uint8Array> {
-    for await (const { path, bytes } of splitMembers(new ByteSource(readLayers(context, layers))))
-      if (programs.some((program) => isInside(path.slice(1), program))) yield bytes;
+    for await (const { path, bytes } of readMembers()) if (isWanted(path)) yield bytes;
     yield END_OF_ARCHIVE;
   };
   return resultOf(await context.run({ stream: input() }));

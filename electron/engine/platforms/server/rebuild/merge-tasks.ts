@@ -10,6 +10,9 @@ import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/lay
 import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
 import { accountsArchive, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
 import { callMerge, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
+import { dataFolders } from '../../../rebuild/host-facts.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { isJobsOnly } from './jobs-only.ts';
 import { listSettings } from './settings-files.ts';
 import { serverOf, setupOf } from './server-snapshot.ts';
 
@@ -25,6 +28,7 @@ export async function openRequest(context: TaskContext): Promise<MergeRequest> {
   return {
     system: context.system.system,
     server: serverOf(context.snapshot()),
+    dataFolders: dataFolders(context.snapshot()).map(({ name }) => name),
     setup: setupOf(opened),
     stored: opened.files,
     settings: listSettings(context, opened),
@@ -49,13 +53,15 @@ export const removeConflicts: RebuildTask = async (context) => {
 
 export const applyAccounts: RebuildTask = async (context) => {
   const archive = await accountsArchive(await openRequest(context));
-  const answer = await callMerge(context, ['apply-accounts', ...attackFlags(context)], { archive });
+  const loginFlags = context.hosts === null ? [] : ['--new-login'];
+  const answer = await callMerge(context, ['apply-accounts', ...loginFlags, ...attackFlags(context)], { archive });
   const toMap = (pairs: string[]): string => formatIdMap(parseIdMap(['0=0', ...pairs].join(',')));
   return { captures: { [USER_MAP]: toMap(answer('account')), [GROUP_MAP]: toMap(answer('group')) } };
 };
 
 export const stageSoftware: RebuildTask = async (context) => {
-  const answer = await callMerge(context, ['plan-software']);
+  // The open connection may have an id that belongs to one of production's accounts by now.
+  const answer = await callMerge(context, ['plan-software'], { isNewLogin: true });
   const copied = new Set(answer('copy'));
   const layers = layersOf(context, 'package').filter(({ name }) => copied.has(name));
   await callMerge(context, ['stage-software'], { layers });
@@ -93,6 +99,27 @@ export const applySettings: RebuildTask = async (context) => {
   if (problem !== null) return { problem };
   context.print("A new login succeeded under production's firewall and SSH policy.");
   return judgeFirewalls(context, applied);
+};
+
+/** A restore replaces its folder entirely, including what these layers have put there. */
+export function selectLayersInData(layers: readonly StoredLayer[], snapshot: Snapshot): StoredLayer[] {
+  const folders = dataFolders(snapshot).map(({ name }) => `${name}/`);
+  const inData = layers.filter(({ kind, name }) => kind === 'files' && folders.some((one) => name.startsWith(one)));
+  return [...layers.filter(({ kind }) => kind === 'folders'), ...inData];
+}
+
+export const completeData: RebuildTask = async (context) => {
+  if (isJobsOnly(context)) return {};
+  const snapshot = context.snapshot();
+  const layers = selectLayersInData(listStoredLayers(context.store.images, snapshot), snapshot);
+  await upload(context);
+  await callMerge(context, ['complete-data'], { layers });
+  return {};
+};
+
+export const startUserUnits: RebuildTask = async (context) => {
+  if (!isJobsOnly(context)) await callMerge(context, ['start-user-units', ...attackFlags(context)]);
+  return {};
 };
 
 function describeUndo(answer: MergeAnswer): string | null {

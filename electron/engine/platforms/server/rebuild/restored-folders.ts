@@ -9,6 +9,6 @@ export async function listRestoredFolders(context: TaskContext): Promise<string[
     .filter((part) => ['data', 'settings'].includes(part.class) && part.files !== 0)
     .map(({ path }) => path);
   const isWhole = (folder: string): boolean =>
-    !parts.some(({ path }) => path.startsWith(`${folder}/`) && !path.endsWith('/.ssh'));
+    !parts.some(({ path }) => path.startsWith(`${folder}/`) && !/\/\.(?:ssh$|cache\/|npm\/)/u.test(path));
   return paths.filter((path) => !/^\/(?:$|etc|usr\/(?!local))/u.test(path) && isWhole(path));
 }

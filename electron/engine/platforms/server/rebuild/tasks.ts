@@ -12,10 +12,12 @@ import {
   applyAccounts,
   applySettings,
   applySoftware,
+  completeData,
   createFolders,
   removeConflicts,
   stageSettings,
   stageSoftware,
+  startUserUnits,
 } from './merge-tasks.ts';
 import { PATIENCE_MS } from './call-merge.ts';
 import { withNewOwners } from '../../systemd/rebuild/accounts.ts';
@@ -80,6 +82,8 @@ const TASKS: Runners<'server'> = {
   'server-copy-settings': stageSettings,
   'server-settings': applySettings,
   'server-databases': initialiseDatabases,
+  'server-complete-data': completeData,
+  'server-user-units': startUserUnits,
   'server-support': startSupport,
 };
 

@@ -52,7 +52,9 @@ merge_software() (
   _attack=$(_attack_flag)
   _decrypt "$R"/merge.tar.age | _merge upload
   _merge remove-conflicts < /dev/null
-  _decrypt "$R"/accounts.tar.age | _merge apply-accounts "$_attack"
+  _decrypt "$R"/accounts.tar.age | _merge apply-accounts --new-login "$_attack"
+  # The open connection may have an id that belongs to one of production's accounts by now.
+  close_ssh_connections 2> /dev/null || true
   _merge plan-software < /dev/null
   _copied=$(_answered copy | tr '\n' ' ')
   _print_layers package "$_copied" | _merge stage-software
@@ -97,6 +99,17 @@ merge_settings() (
     echo "The firewall $_firewalls did not start. Start it on the server, and answer ignore." >&2
     exit 1
   fi
+)
+
+complete_data() (
+  set -e -o pipefail
+  _print_layers in-data | _merge complete-data
+)
+
+start_user_units() (
+  set -e
+  _attack=$(_attack_flag)
+  _merge start-user-units "$_attack" < /dev/null
 )
 
 # Prints production's ids that differ on the target, as tar's --owner-map takes them. Takes passwd or group.

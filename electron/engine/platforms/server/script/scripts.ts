@@ -1,7 +1,7 @@
 /** The kit's files for the merge of a whole server. What depends on the target is computed there. */
 import { accountsArchive, type MergeRequest, ownerNamesOf, programArchive, settingsArchive } from '../merge/request.ts';
 import { MAX_PEOPLE } from '../rebuild/inspect-server.ts';
-import { openRequest } from '../rebuild/merge-tasks.ts';
+import { openRequest, selectLayersInData } from '../rebuild/merge-tasks.ts';
 import { serverOf } from '../rebuild/server-snapshot.ts';
 import { SERVER } from '../rebuild/tasks.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
@@ -59,8 +59,11 @@ export function addMergeFiles(rebuild: Rebuild): void {
     toLines([...ids].map(([id, name]) => `${name}:${id}`));
   procedure.file('layers.txt', () => {
     const layers = listStoredLayers(procedure.facts.store.images, snapshot);
+    const inData = selectLayersInData(layers, snapshot).map((layer) => ({ ...layer, kind: 'in-data' }));
     return toLines(
-      layers.map(({ kind, name, blob }) => `${kind} ${KIT_PATHS.images}/${blobName(blob.digest)} ${name}`),
+      [...layers, ...inData].map(
+        ({ kind, name, blob }) => `${kind} ${KIT_PATHS.images}/${blobName(blob.digest)} ${name}`,
+      ),
     );
   });
   procedure.file('passwd.txt', () => formatIds(names.users));

@@ -45,7 +45,8 @@ export class ServerSteps extends SystemdSteps {
     const { procedure } = this.rebuild;
     const print = procedure.secretFile('start.sh', (open) => startScript(this.rebuild, this.scripts, open));
     list.say('Jobs, tunnels and outgoing mail stay paused.');
-    list.run(this.addresses(), procedure.line({ pipe: [print, this.on('sh', '-s', variable(ADDRESSES))] }));
+    const start = procedure.line({ pipe: [print, this.on('sh', '-s', variable(ADDRESSES))] });
+    list.run(this.addresses(), 'complete_data', start, 'start_user_units');
   }
 
   /** Only the script knows whether the incident is an attack. The operator's login is released last. */

@@ -22,7 +22,7 @@ export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
     Software: [`${describeRelease(release)}, with an SSH login`],
     'Network storage': mounts.map(describeMount),
   }),
-  factsOf: ({ accounts, groups, jobs, packages, programs, release, units }) => ({
+  factsOf: ({ accounts, capabilities = [], groups, jobs, packages, programs, release, units }) => ({
     serverSoftware: { release: describeRelease(release) },
     accounts,
     groups,
@@ -33,6 +33,10 @@ export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
       ...accounts.map(({ name, uid, groups: others, shell }) => ({
         name: `The account ${name}`,
         shown: [uid === 0 ? 'superuser' : [], shell, others].flat().join(', '),
+      })),
+      ...capabilities.map(({ path, value, digest }) => ({
+        name: `The privileged program ${path}`,
+        shown: `${value}, ${digest.slice(0, 12)}`,
       })),
       ...programs.map(({ path, digest }) => ({ name: `The software in ${path}`, shown: digest.slice(0, 12) })),
     ],

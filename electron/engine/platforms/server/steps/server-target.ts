@@ -85,6 +85,11 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
     ],
     startDatabase: () => [initialise, units.startDatabases],
     start: () => [
+      merge(
+        'Add what the backups lack: home folders, holes, capabilities and swap',
+        'server-complete-data',
+        'upload, complete-data',
+      ),
       ...reinstallFiles(site, 'all'),
       // A server without a restored database has not been started yet.
       initialise,
@@ -96,6 +101,7 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
       ),
       units.release,
       units.start,
+      merge('Start the units of the accounts that linger', 'server-user-units', 'start-user-units'),
       units.verify,
     ],
   };

@@ -9,7 +9,7 @@ irqbalance iscsi iscsid kdump kerneloops keyboard kmod libvirtd lightdm linux lo
 ModemManager motd multipathd netplan networkd networking NetworkManager nfs nftables nscd ntp ntpd ntpsec open-iscsi open-vm-tools
 openssh packagekit podman polkit postfix qemu rc-local resolvconf rngd rpc rpcbind rsyslog rtkit sendmail serial-getty shim
 smartd smartmontools snap snapd ssh sshd sssd sudo sysstat systemd tailscaled thermald tuned ubuntu udev udisks ufw
-unattended-upgrades upower user uuidd vgauth waagent walinuxagent wg-quick wpa_supplicant zfs`;
+unattended-upgrades update-notifier upower user uuidd vgauth waagent walinuxagent wg-quick wpa_supplicant zfs`;
 const OF_OS = new RegExp(`^(?:${NAMES.split(/\s+/u).join('|')})(?:$|[-.@\\d])`, 'u');
 
 /** @param name A package, or a unit that a package owns. */

@@ -14,7 +14,9 @@ export const isProxy = ({ name }: Unit): boolean => PROXY.test(name);
 /** Files in /run are generated at boot, and a unit without a file is built in. */
 export function isOsUnit({ name, file, package: owner }: Unit): boolean {
   const isInstalled = owner !== null || /^$|^\/run\/|^\/proc\/|^\/etc\/(?:fstab|crypttab)$/u.test(file);
-  return isInstalled ? owner === null || isPartOfOs(name) || kindOfUnit(name) === 'target' : /^snap\./u.test(name);
+  return isInstalled
+    ? owner === null || isPartOfOs(name) || isPartOfOs(owner) || kindOfUnit(name) === 'target'
+    : /^snap\./u.test(name);
 }
 
 const isScheduler = ({ name }: Unit): boolean => ['timer', 'path'].includes(kindOfUnit(name));

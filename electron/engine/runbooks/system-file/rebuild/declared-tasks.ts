@@ -163,6 +163,8 @@ const SERVER = {
   'server-folders': { args: None, printed: 'steps' },
   'server-copy-settings': { args: None, printed: 'steps' },
   'server-settings': { args: None, printed: 'steps' },
+  'server-complete-data': { args: None, printed: 'steps' },
+  'server-user-units': { args: None, printed: 'steps' },
   'server-databases': { args: None, printed: 'recorded' },
   'server-support': { args: None, printed: 'recorded' },
 } satisfies Declarations;

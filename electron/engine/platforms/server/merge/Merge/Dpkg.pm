@@ -35,6 +35,7 @@ sub parse_package($paragraph) {
     version      => $field{Version},
     source       => ($field{Source} // $field{Package}) =~ s/ .*//r,
     is_installed => scalar($field{Status} !~ / (?:config-files|not-installed)$/),
+    is_held      => scalar($field{Status} =~ /^hold /),
     is_essential => scalar($paragraph =~ /^(?:Essential|Protected): yes$/m),
     depends      => [parse_relations(@field{qw(Pre-Depends Depends)})],
     conflicts    => [map { @$_ } parse_relations(@field{qw(Conflicts Breaks)})],

@@ -9,9 +9,11 @@ use Merge::Files qw(is_present matching move remove write_lines);
 use Merge::Login;
 use Merge::Programs qw(run);
 use Merge::Record qw($COMMAND $STATE);
+use Merge::UserUnits;
 
 my %RELEASES = (
   'package-cron-jobs'  => \&release_cron_files,
+  'user-timers'        => \&Merge::UserUnits::release_timers,
   'outgoing-mail'      => \&release_mail,
   'passwords-and-keys' => \&release_locks,
   'recovery-login'     => \&Merge::Login::release,

@@ -7,14 +7,16 @@ no warnings 'experimental::signatures';
 use File::Basename qw(basename dirname);
 use List::Util qw(any);
 use Merge::Accounts;
+use Merge::Adapt;
 use Merge::Dpkg qw(lock_dpkg);
-use Merge::Files qw(at is_booted is_present is_sandbox matching read_file read_lines remove write_file);
+use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file remove write_file);
 use Merge::Login;
 use Merge::Programs qw(run succeeds try_run);
-use Merge::Record qw(answer list_some requested set_aside);
+use Merge::Record qw(answer requested set_aside);
 use Merge::Release;
 use Merge::Stage qw(extract_input hold_cron_files move_into_root stage_input);
 use Merge::Undo;
+use Merge::UserUnits;
 
 # Settings have secrets, and this folder is in memory in a sandbox.
 my $STAGE = '/settings.blackstart-stage';
@@ -24,10 +26,9 @@ sub create_folders() { extract_input('/') }
 
 sub stage() {
   stage_input($STAGE);
-  # Replacing such a file would lose the ACL that it has in its layer, so its content arrives separately.
-  write_file("$ROOT$_", read_file("$ROOT/.content$_")) for grep { -f at("$ROOT/.content$_") } requested('settings');
+  fill_content($_) for grep { -f at("$ROOT/.content$_") } requested('settings');
   remove("$ROOT/.content", map { "$ROOT/etc/$_" } @Merge::Accounts::FILES);
-  replace_interface();
+  Merge::Adapt::adapt($ROOT);
 }
 
 # With --guard-login, the firewall and the SSH policy are undone unless `confirm` follows.
@@ -41,6 +42,7 @@ sub apply(@options) {
   my $undo_lock = $is_guarded && Merge::Undo::arm();
   Merge::Login::keep($ROOT, $has{'--attack'}) if $is_guarded;
   Merge::Release::write_scripts();
+  Merge::UserUnits::pause_timers();
   remove_unwanted();
   adapt_to_sandbox() if is_sandbox();
   Merge::Undo::include_firewalls(requested('firewalls'));
@@ -55,29 +57,10 @@ sub apply(@options) {
   start_firewall($_) for requested('firewalls');
 }
 
-# The interface of the default route comes first.
-sub list_interfaces() {
-  my (undef, @routes) = read_lines('/proc/net/route');
-  my @routed = map { /^(\S+)/ } (grep { /^\S+\s00000000\s/ } @routes), @routes;
-  return @routed, map { basename($_) } matching('/sys/class/net/*');
-}
-
-sub list_texts_with($pattern) {
-  return grep {
-    my $text = !-l at("$ROOT$_") && -f _ ? read_file("$ROOT$_") : '';
-    $text !~ /\0/ && $text =~ $pattern;
-  } requested('settings');
-}
-
-sub replace_interface() {
-  my ($old) = requested('interface') or return;
-  my @present = list_interfaces() or return;
-  return if any { $_ eq $old } @present;
-  my $new   = $present[0];
-  my $word  = qr/(?<![\w+-])\Q$old\E(?![\w+-])/a;
-  my @paths = list_texts_with($word) or return;
-  write_file("$ROOT$_", read_file("$ROOT$_") =~ s/$word/$new/gr) for @paths;
-  answer(note => "The network interface $old is replaced with $new in " . list_some(@paths) . '.');
+# Replacing such a file would lose the ACL that it has in its layer, so its content arrives separately.
+sub fill_content($path) {
+  return move("$ROOT/.content$path", "$ROOT$path") unless -f at("$ROOT$path");
+  write_file("$ROOT$path", read_file("$ROOT/.content$path"));
 }
 
 # Adds the target's own records to the staged files.
@@ -135,6 +118,7 @@ sub reload_system() {
   # The comparison reports whatever of this fails, as it does in a container or with another kernel.
   succeeds(qw(hostname -F /etc/hostname));
   succeeds(qw(systemctl try-reload-or-restart dbus.service));
+  succeeds(qw(systemctl try-reload-or-restart apparmor.service));
   succeeds(qw(systemd-tmpfiles --create));
   succeeds('/lib/systemd/systemd-modules-load');
   succeeds('/lib/systemd/systemd-sysctl');

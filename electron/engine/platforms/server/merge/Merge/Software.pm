@@ -7,6 +7,7 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use Cwd qw(realpath);
 use File::Basename qw(basename dirname);
+use List::Util qw(any);
 use POSIX ();
 use Merge::Dpkg qw($DPKG lock_dpkg read_diversions read_packages);
 use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file read_lines remove write_file write_lines);
@@ -21,9 +22,11 @@ my $ROOT  = "$STAGE/root";
 my $PLAN  = "$STATE/software-plan";
 # This list outlives an interruption, unlike the lists of the replaced packages.
 my $REPLACED_FILES = "$STATE/replaced-files";
+my $WAIT_SECONDS   = 600;
 my @IN_TARGET      = is_booted() ? () : ('--root', at(''));
 
 sub remove_conflicts() {
+  wait_for_first_boot() if is_booted() && !is_sandbox();
   my @removed = ids_of(compare_with_target()->{removed}->@*) or return;
   answer(note => 'Removing ' . join(', ', @removed) . '. Their settings stay.');
   local $ENV{DEBIAN_FRONTEND} = 'noninteractive';
@@ -38,6 +41,7 @@ sub plan() {
   my @replaced = ids_of($plan->{replaced}->@*);
   my %copied   = by_id(@copied);
   my @merged   = ((grep { !$copied{ $_->{id} } } read_packages($DPKG)), @copied);
+  carry_holds(@merged);
   write_file("$PLAN/old-status", read_file("$DPKG/status"));
   write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @merged]);
   write_lines("$PLAN/replaced", \@replaced);
@@ -69,6 +73,25 @@ sub apply() {
   remove($REPLACED_FILES, $PLAN);
 }
 
+# A new server updates itself, which would outdate the plan. The timers start again with production's supporting units.
+sub wait_for_first_boot() {
+  succeeds(qw(systemctl stop apt-daily.timer apt-daily-upgrade.timer));
+  my @list_jobs = qw(systemctl list-jobs --no-legend cloud-config.service cloud-final.service apt-daily*.service);
+  sleep 1 while time - $^T < $WAIT_SECONDS && any { /\.service/ } try_output_of(@list_jobs);
+  lock_dpkg();
+}
+
+sub carry_holds(@merged) {
+  my $own  = own_pattern();
+  my %held = by_id(grep { $_->{is_held} && $_->{name} !~ $own } list_installed($REQUEST));
+  for my $one (grep { $held{ $_->{id} } && $_->{is_installed} } @merged) {
+    my $wanted = $held{ $one->{id} }{version};
+    $one->{paragraph} =~ s/^Status: \S+/Status: hold/m;
+    answer(todo => "Check the package $one->{id}, which is held at $one->{version} instead of production's $wanted")
+      if $one->{version} ne $wanted;
+  }
+}
+
 sub own_pattern() {
   my ($pattern) = requested('own-packages');
   return qr/$pattern/;
@@ -85,6 +108,8 @@ sub report_remaining_work($plan) {
   my $broken  = list_some(ids_of($plan->{broken}->@*));
   answer(todo => "Once the server is online, install the packages that conflict with its own: $skipped") if $skipped;
   answer(todo => qq(Once the server is online, run "apt --fix-broken install" for $broken)) if $broken;
+  my $modules = list_some(grep { /-dkms$/ } ids_of($plan->{copied}->@*));
+  answer(todo => qq(Install the headers of the new kernel, and run "dkms autoinstall" for $modules)) if $modules;
 }
 
 # Writes to disk while the input still arrives. That shortens the sync before the renames.

@@ -34,8 +34,9 @@ sub hold_cron_files($stage) {
 }
 
 # Keeps a copy of each replaced file whose path starts with the prefix. The caller holds dpkg's lock.
+# The function `together` makes a change that only fits the new files.
 # One process does all the renames, because no new one can start while the C library is half replaced.
-sub move_into_root($stage, $kept_prefix) {
+sub move_into_root($stage, $kept_prefix, $together = undef) {
   my %is_mount = map { $_ => 1 } list_mounts();
   my $plan     = { is_mount => \%is_mount, kept_prefix => $kept_prefix, renames => [], copies => [] };
   # /usr has nearly all the bytes, and the stage may be on its mount.
@@ -46,6 +47,7 @@ sub move_into_root($stage, $kept_prefix) {
 
   uninterrupted 'Moving the files into place' => sub {
     run('sync', '-f', $stage, $plan->{copies}->@*) if is_booted() && !is_sandbox();
+    $together->() if $together;
     move(@$_) for $plan->{renames}->@*;
     remove($plan->{copies}->@*, $stage);
   };

@@ -1,0 +1,90 @@
+# Gives the restored data what production had and its backups do not bring. It runs before the services start.
+package Merge::Data;
+use v5.26;
+use warnings;
+use feature 'signatures';
+no warnings 'experimental::signatures';
+use Cwd qw(realpath);
+use List::Util qw(any);
+use Merge::Files qw(at is_booted is_folder is_present is_sandbox matching names_in read_file read_lines remove write_file);
+use Merge::OwnAccounts;
+use Merge::Programs qw(output_of run try_run);
+use Merge::Record qw(answer requested);
+use Merge::Stage qw(stage_input);
+
+my $STAGE = '/settings.blackstart-stage';
+
+# The input has the layers of the folders, and of the settings that are inside a data folder.
+sub complete() {
+  stage_input($STAGE);
+  Merge::OwnAccounts::bring_back_homes();
+  add_missing("$STAGE/root$_", $_) for grep { is_folder("$STAGE/root$_") } requested('data-folders');
+  remove($STAGE);
+  # Writing to a file removes its capabilities, so they come after the holes.
+  dig_holes();
+  set_capabilities();
+  add_swap_files() unless is_sandbox();
+}
+
+sub add_missing($from, $to) {
+  return run('mv', '-T', '--', at($from), at($to)) unless is_present($to);
+  return unless is_folder($from) && is_folder($to);
+  add_missing("$from/$_", "$to/$_") for names_in($from);
+}
+
+# A link from a backup must not direct a change to another file.
+sub is_plain_file($path) { return -f at($path) && realpath(at($path)) eq at($path) }
+
+# Only zeros are removed, but a program that has the file open might just be replacing them.
+sub dig_holes() {
+  my @paths   = grep { is_plain_file($_) } requested('sparse-files') or return;
+  my %is_open = map  { (readlink(at($_)) // '') => 1 } matching('/proc/[0-9]*/fd/*');
+  for my $path (grep { !$is_open{$_} } @paths) {
+    my @times = (stat at($path))[8, 9];
+    answer(note => "Warning: $path uses more disk space than in production.") unless try_run(qw(fallocate --dig-holes), at($path));
+    utime @times, at($path);
+  }
+}
+
+# A backup is untrusted, so only the content that had them in production gets them.
+sub set_capabilities() {
+  for my $line (requested('capabilities')) {
+    my ($digest, $value, $path) = split /\t/, $line, 3;
+    next unless is_plain_file($path);
+    my $is_same = any { /^\\?$digest / } output_of('sha256sum', at($path));
+    if ($is_same && try_run('setcap', $value, at($path))) {
+      answer(note => "$path has production's capabilities: $value.");
+    } else {
+      my $cause = $is_same ? 'did not accept its capabilities' : "differs from production's";
+      answer(todo => "$path $cause. If you trust it, give it $value with setcap");
+    }
+  }
+}
+
+# A target that has swap keeps its own.
+sub add_swap_files() {
+  return if any { m{^/} } read_lines('/proc/swaps');
+  for my $line (requested('swap-files')) {
+    my ($bytes, $path) = split / /, $line, 2;
+    next if any { /^\s*\Q$path\E\s/ } read_lines('/etc/fstab');
+    if (create_swap_file($path, $bytes)) {
+      my $fstab = is_present('/etc/fstab') ? read_file('/etc/fstab') : '';
+      write_file('/etc/fstab', "$fstab\n$path none swap sw,nofail 0 0\n");
+    } else {
+      answer(todo => sprintf 'Add %d MB of swap, because the swap file %s could not be created', $bytes / 1e6, $path);
+    }
+  }
+}
+
+# The data needs the disk more, so the file takes at most half of the free space.
+sub create_swap_file($path, $bytes) {
+  return 0 if is_present($path);
+  write_file($path, '', 0600);
+  my (undef, $free) = output_of(qw(df --block-size=1 --output=avail), at($path));
+  my @commands = ([qw(fallocate --length), $bytes], ['mkswap'], is_booted() ? ['swapon'] : ());
+  my $has_failed = $bytes > $free / 2 || any { !try_run(@$_, at($path)) } @commands;
+  remove($path) if $has_failed;
+  return !$has_failed;
+}
+
+1;

@@ -1,0 +1,60 @@
+import { existsSync, statSync, symlinkSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { archiveOf } from '../../../../electron/engine/snapshots/store/files-archive.ts';
+import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/merge-program.ts';
+
+const PASSWD = { '/etc/passwd': 'ida:x:1000:1000::/home/ida:\ncloud:x:1001:1001::/home/cloud:/bin/sh\n' };
+
+const complete = async (target: TargetFolder, layers: Texts = {}) =>
+  target.merge('complete-data', await archiveOf(toFiles(layers)));
+
+it('brings back only the home folders that the backup lacks', async () => {
+  const aside = '/home.blackstart-before_1';
+  const own = { [`${aside}/cloud/key`]: 'Key', [`${aside}/ida/notes`]: 'Old', '/home/ida/notes': 'Restored' };
+  const target = await TargetFolder.create({ ...PASSWD, ...own }, requestOf({}));
+  await complete(target);
+  expect([target.read('/home/cloud/key'), target.read('/home/ida/notes')]).toEqual(['Key', 'Restored']);
+});
+
+it("adds what the backup lacks, but neither replaces the backup's files nor follows its links", async () => {
+  const target = await TargetFolder.create({ ...PASSWD, '/home/ida/.ssh/known_hosts': 'Newer' }, requestOf({}));
+  symlinkSync('../../etc', target.at('/home/ida/.npm'));
+  await complete(target, {
+    '/home/ida/.ssh/known_hosts': 'Older',
+    '/home/ida/.cache/run': 'Code',
+    '/home/ida/.npm/run': '',
+  });
+  expect([target.read('/home/ida/.ssh/known_hosts'), target.read('/home/ida/.cache/run')]).toEqual(['Newer', 'Code']);
+  expect(existsSync(target.at('/etc/run'))).toBe(false);
+});
+
+it('gives no capability to a program with other content than in production', async () => {
+  const capabilities = [{ path: '/srv/app/probe', value: 'cap_net_raw=ep', digest: '0'.repeat(64) }];
+  const target = await TargetFolder.create({ '/srv/app/probe': 'Replaced' }, requestOf({}, {}, { capabilities }));
+  expect((await complete(target))('todo')).toEqual([expect.stringMatching(/probe differs.*cap_net_raw=ep/u)]);
+});
+
+it('creates a swap file once, and names one that does not fit', async () => {
+  const swap_files = [
+    { path: '/swapfile', bytes: 1_048_576 },
+    { path: '/huge', bytes: 1e15 },
+  ];
+  const target = await TargetFolder.create({ '/etc/fstab': 'LABEL=root / ext4' }, requestOf({}, { swap_files }));
+  await complete(target);
+  expect((await complete(target))('todo')).toEqual([expect.stringContaining('/huge')]);
+  expect(target.read('/etc/fstab')).toBe('LABEL=root / ext4\n/swapfile none swap sw,nofail 0 0\n');
+  expect(statSync(target.at('/swapfile'))).toMatchObject({ size: 1_048_576, mode: 0o100_600 });
+  expect(target.read('/swapfile')).toContain('SWAPSPACE2');
+  expect(existsSync(target.at('/huge'))).toBe(false);
+});
+
+it('starts no user units after an attack if the backup has one that the review has not shown', async () => {
+  const reviewed = { '/var/lib/systemd/linger/ida': '', '/home/ida/.config/systemd/user/rota.service': '' };
+  const target = await TargetFolder.create({ ...PASSWD, ...reviewed }, requestOf(reviewed));
+  expect(target.merge('start-user-units --attack')('note')).toHaveLength(1);
+  target.write({ '/home/ida/.config/systemd/user/new.service': '' });
+  const answer = target.merge('start-user-units --attack');
+  expect(answer('note')).toEqual([]);
+  expect(answer('todo')).toEqual([expect.stringContaining('/new.service')]);
+  expect(target.merge('start-user-units')('note')).toHaveLength(1);
+});

@@ -1,0 +1,126 @@
+// @needs hosts
+/** What works after extracting a backup over a new server must also work after a rebuild. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
+import { retried, runProgram } from '../support/hosts/shell.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const IMAGE = {
+  debian: 13,
+  systemd: 'bare',
+  packages: ['libpam-systemd', 'dbus-user-session', 'libcap2-bin'],
+} as const;
+const USER_UNITS = '/home/ida/.config/systemd/user';
+const ENVIRONMENT = '/home/ida/.cache/environments/payroll';
+const OF_IDA = 'systemctl --user --machine ida@';
+
+const service = (...lines: string[]): string =>
+  ['[Service]', ...lines, '[Install]', 'WantedBy=default.target\n'].join('\n');
+const TIMER = '[Timer]\nOnCalendar=2099-01-01\n[Install]\nWantedBy=timers.target\n';
+const FILES = {
+  '/usr/local/lib/listen.pl':
+    'use IO::Socket::INET; my $s = IO::Socket::INET->new(LocalAddr => $ARGV[0], Listen => 5) or die; 1 while $s->accept;',
+  [`${USER_UNITS}/rota.service`]: service('ExecStart=/usr/bin/perl /usr/local/lib/listen.pl 127.0.0.1:4100'),
+  [`${USER_UNITS}/remind.service`]: service('ExecStart=/bin/true'),
+  [`${USER_UNITS}/remind.timer`]: TIMER,
+  [`${ENVIRONMENT}/bin/pay`]: '#!/bin/sh\ncd "${0%/*}/../lib" && cmp token "$CREDENTIALS_DIRECTORY/bank"\n',
+  [`${ENVIRONMENT}/lib/token`]: 'made-up-token\n',
+  '/etc/systemd/system/payroll.service': service(
+    'Type=oneshot',
+    'LoadCredentialEncrypted=bank:/etc/bank.cred',
+    `ExecStart=${ENVIRONMENT}/bin/pay`,
+  ),
+  '/etc/systemd/system/payroll.timer': TIMER,
+  '/etc/systemd/system/gate.service': service(
+    'User=nobody',
+    'WorkingDirectory=/var/cache/gate',
+    'ExecStart=/srv/gate/perl /usr/local/lib/listen.pl 127.0.0.1:83',
+  ),
+  '/var/cache/gate/signing-key': 'made-up-key\n',
+  '/srv/gate/disk.img': 'start\n',
+};
+/** The swap file is empty, so it cannot be created again. No test may give the machine swap. */
+const SETUP = `chmod +x ${ENVIRONMENT}/bin/pay; chown -R ida: /home/ida
+cp /usr/bin/perl /srv/gate; setcap cap_net_bind_service+ep /srv/gate/perl
+truncate --size 64M /srv/gate/disk.img
+cp /bin/cat /usr/local/bin/one; ln /usr/local/bin/one /usr/local/bin/two
+apt-mark hold sed
+truncate --size 0 /swapfile; echo '/swapfile none swap sw 0 0' >>/etc/fstab
+systemd-creds encrypt --with-key=host --name=bank ${ENVIRONMENT}/lib/token /etc/bank.cred
+systemctl enable --now gate.service payroll.timer; systemctl start payroll.service
+loginctl enable-linger ida; systemctl start user@1000; ${OF_IDA} enable --now rota.service remind.timer`;
+
+describe('a server with user units, capabilities and credentials', { timeout: FIRST_START_MS }, () => {
+  let lab: HostLab;
+  let laptop: Laptop;
+  let old: Host;
+  let fresh: Host;
+
+  beforeAll(async () => {
+    lab = await startHostLab();
+    laptop = laptopFor(lab, 'yard');
+    return async () => {
+      await lab.close();
+      laptop.remove();
+    };
+  });
+
+  it('becomes Ready', async () => {
+    old = await lab.startHost({ ...IMAGE, name: 'yard' });
+    await old.run('useradd --create-home --uid 1000 ida');
+    for (const [path, text] of Object.entries(FILES)) await old.write(path, text);
+    await old.run(`${SETUP}\n${retried('ss -ltn | grep :4100')}`);
+    mkdirSync(laptop.nas);
+    await old.run('tar -C / --exclude=.cache -cz home srv', { outputFile: join(laptop.nas, 'yard-files.tar.gz') });
+    const { stdout } = await laptop.add(old, '--project', 'yard');
+    expect(await laptop.status(), stdout).toMatchObject({ verdict: 'ready' });
+    expect(stdout).not.toContain('does not need them');
+    expect((await laptop.run('status')).stdout).not.toContain('Not protected');
+  });
+
+  it('reports a modified program and a start file before other changes', async () => {
+    await old.run('echo 1 >/etc/a.conf; echo : | tee -a /home/ida/.bashrc /usr/bin/zless');
+    const { stdout } = await laptop.run('system', 'refresh', 'yard', '--check');
+    expect(stdout).toMatch(/zless no longer matches its package.*ida\/\.bashrc changed.*a\.conf was added/su);
+  });
+
+  it("is rebuilt without a difference on a host whose login has production's id", async () => {
+    await old.destroy();
+    fresh = await lab.startHost({ ...IMAGE, sudoUser: 'cloud' });
+    expect(await fresh.run('id -u cloud')).toBe('1000\n');
+    const run = await laptop.rebuildOn(fresh);
+    expect(run.state, troubleOf(run)).toBe('succeeded');
+    expect(run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different')).toEqual([]);
+    expect(run.rebuild?.handover?.action_items).toEqual([
+      expect.stringContaining('/swapfile'),
+      expect.stringContaining('host key'),
+    ]);
+  });
+
+  it.each([
+    ["production's ids", 'id -u ida; stat -c %u:%g ~ida ~ida/.cache', '1000\n1000:1000\n1000:1000\n'],
+    ['a user unit, and a capability', "ss -ltn | grep -cE ':(83|4100) '", '2\n'],
+    ['a job in a cache, and its credential', 'systemctl start payroll.service && echo paid', 'paid\n'],
+    ['the working folder of a service', 'cat /var/cache/gate/signing-key', 'made-up-key\n'],
+    ['holes', 'cd /srv/gate; du -m disk.img; du -m --apparent-size disk.img', '1\tdisk.img\n64\tdisk.img\n'],
+    ['hard links', 'stat -c %h:%a /usr/local/bin/two', '2:755\n'],
+    ['holds', 'apt-mark showhold', 'sed\n'],
+  ])('has %s', async (_, command, output) => {
+    expect(await fresh.run(command)).toBe(output);
+  });
+
+  it('starts the user timers with their release, and leaves the login its home', async () => {
+    const showTimer = `${OF_IDA} is-active remind.timer || true`;
+    expect(await fresh.run(showTimer)).toBe('inactive\n');
+    const { stdout, stderr } = await laptop.run('normal', 'release', '--all', '--yes');
+    expect(await fresh.run(showTimer), stdout + stderr).toBe('active\n');
+    const command = 'sudo stat -c %U . .ssh/authorized_keys';
+    expect(await runProgram(['ssh', '-F', lab.sshConfig, `cloud@${fresh.address}`, command])).toBe('cloud\ncloud\n');
+  });
+});
