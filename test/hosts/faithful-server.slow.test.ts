@@ -45,13 +45,13 @@ const FILES = {
   '/var/cache/gate/signing-key': 'made-up-key\n',
   '/srv/gate/disk.img': 'start\n',
 };
-/** The swap file is empty, so it cannot be created again. No test may give the machine swap. */
+/** A test host is a container, so its rebuild only names the swap file. */
 const SETUP = `chmod +x ${ENVIRONMENT}/bin/pay; chown -R ida: /home/ida
 cp /usr/bin/perl /srv/gate; setcap cap_net_bind_service+ep /srv/gate/perl
 truncate --size 64M /srv/gate/disk.img
 cp /bin/cat /usr/local/bin/one; ln /usr/local/bin/one /usr/local/bin/two
 apt-mark hold sed
-truncate --size 0 /swapfile; echo '/swapfile none swap sw 0 0' >>/etc/fstab
+truncate --size 1M /swapfile; echo '/swapfile none swap sw 0 0' >>/etc/fstab
 systemd-creds encrypt --with-key=host --name=bank ${ENVIRONMENT}/lib/token /etc/bank.cred
 systemctl enable --now gate.service payroll.timer; systemctl start payroll.service
 loginctl enable-linger ida; systemctl start user@1000; ${OF_IDA} enable --now rota.service remind.timer`;

@@ -78,7 +78,8 @@ sub add_swap_files() {
 
 # The data needs the disk more, so the file takes at most half of the free space.
 sub create_swap_file($path, $bytes) {
-  return 0 if is_present($path);
+  # A container shares the kernel, and with it the swap, of another machine.
+  return 0 if is_present($path) || is_present('/run/systemd/container');
   write_file($path, '', 0600);
   my (undef, $free) = output_of(qw(df --block-size=1 --output=avail), at($path));
   my @commands = ([qw(fallocate --length), $bytes], ['mkswap'], is_booted() ? ['swapon'] : ());
