@@ -46,6 +46,7 @@ export const NEEDS = {
   rclone: need('rclone'),
   registry: need('docker-registry skopeo'),
   restic: need('restic'),
+  setcap: need('setcap', 'libcap2-bin'),
   shellcheck: need('shellcheck'),
   skopeo: need('skopeo'),
   ssh: need('ssh', 'openssh-client'),

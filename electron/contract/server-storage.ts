@@ -35,6 +35,8 @@ export const StoragePart = z.object({
   files: Count.nullable(),
   /** It is small enough for the snapshot, so it only counts as data if a backup has it. */
   is_small: z.literal(true).optional(),
+  /** A swap file of fstab, which a rebuild creates again. */
+  is_swap: z.literal(true).optional(),
 });
 export type StoragePart = z.infer<typeof StoragePart>;
 

@@ -56,6 +56,17 @@ systemd-creds encrypt --with-key=host --name=bank ${ENVIRONMENT}/lib/token /etc/
 systemctl enable --now gate.service payroll.timer; systemctl start payroll.service
 loginctl enable-linger ida; systemctl start user@1000; ${OF_IDA} enable --now rota.service remind.timer`;
 
+/** Stand-ins for the packages of a provider and of Ubuntu, whose timers have unrelated names. */
+const PACKAGE_STAND_INS = `for pair in droplet-agent:watch-host ubuntu-pro-client:ua-timer; do
+  cd "$(mktemp -d)"; chmod 755 .; units=usr/lib/systemd/system; mkdir -p DEBIAN $units
+  printf '%s\\n' "Package: \${pair%:*}" 'Version: 1' 'Architecture: all' 'Maintainer: Example' 'Description: Example' >DEBIAN/control
+  for kind in service timer; do cp ${USER_UNITS}/remind.$kind $units/\${pair#*:}.$kind; done
+  dpkg-deb -Znone --build . /tmp/one.deb; dpkg --install /tmp/one.deb; systemctl enable --now \${pair#*:}.timer
+done`;
+/** It is still at work when the merge begins. */
+const FIRST_BOOT_STAND_IN = `systemd-run --no-block --unit cloud-final --service-type oneshot sh -c '
+  until [ -d /var/lib/blackstart-server ]; do sleep 1; done; sleep 5; id ida || echo undisturbed >/run/first-boot'`;
+
 describe('a server with user units, capabilities and credentials', { timeout: FIRST_START_MS }, () => {
   let lab: HostLab;
   let laptop: Laptop;
@@ -75,7 +86,7 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
     old = await lab.startHost({ ...IMAGE, name: 'yard' });
     await old.run('useradd --create-home --uid 1000 ida');
     for (const [path, text] of Object.entries(FILES)) await old.write(path, text);
-    await old.run(`${SETUP}\n${retried('ss -ltn | grep :4100')}`);
+    await old.run(`${SETUP}\n${PACKAGE_STAND_INS}\n${retried('ss -ltn | grep :4100')}`);
     mkdirSync(laptop.nas);
     await old.run('tar -C / --exclude=.cache -cz home srv', { outputFile: join(laptop.nas, 'yard-files.tar.gz') });
     const { stdout } = await laptop.add(old, '--project', 'yard');
@@ -94,6 +105,7 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
     await old.destroy();
     fresh = await lab.startHost({ ...IMAGE, sudoUser: 'cloud' });
     expect(await fresh.run('id -u cloud')).toBe('1000\n');
+    await fresh.run(FIRST_BOOT_STAND_IN);
     const run = await laptop.rebuildOn(fresh);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect(run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different')).toEqual([]);
@@ -110,6 +122,8 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
     ['the working folder of a service', 'cat /var/cache/gate/signing-key', 'made-up-key\n'],
     ['holes', 'cd /srv/gate; du -m disk.img; du -m --apparent-size disk.img', '1\tdisk.img\n64\tdisk.img\n'],
     ['hard links', 'stat -c %h:%a /usr/local/bin/two', '2:755\n'],
+    ['waited for the first boot', 'cat /run/first-boot', 'undisturbed\n'],
+    ["the distribution's timers running", 'systemctl is-active ua-timer.timer', 'active\n'],
     ['holds', 'apt-mark showhold', 'sed\n'],
   ])('has %s', async (_, command, output) => {
     expect(await fresh.run(command)).toBe(output);

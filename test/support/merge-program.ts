@@ -23,6 +23,7 @@ export function requestOf(
   const lists = { deleted: [], disabled: [], supporting: [], mounts: [], logs: [], devices: [], attributed: [] };
   return {
     system: 'depot',
+    swapFiles: [],
     dataFolders: ['/home', '/srv/app'],
     server: { accounts: [], groups: [], cron_files: [], firewalls: [], ...server },
     setup: { status: '', diversions: '', interface: '', ...lists, ...setup },

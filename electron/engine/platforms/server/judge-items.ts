@@ -13,7 +13,7 @@ type Judgement = Pick<ServerItem, 'is_os' | 'detail' | 'has_user_unit'>;
 const GENERATED = /^$|^\/run\/(?!systemd\/transient\/run-)|^\/proc\/|^\/etc\/(?:fstab|crypttab)$/u;
 /** systemd ships these units, but what they start is the administrator's. */
 const LAUNCHER = /^(?:rc-local\.service$|systemd-nspawn@)/u;
-const USER_UNIT = /\/user@\d+\.service\/(?:[^/ ]+\.slice\/)*(?!run-)([^/ ]+\.service)(?= |$)/u;
+const USER_UNIT = /\/user@(\d+)\.service\/(?:[^/ ]+\.slice\/)*(?!run-)([^/ ]+\.service)(?= |$)/u;
 const MAX_TEXT = 300;
 
 const ofOs = (detail: string): Judgement => ({ is_os: true, detail });
@@ -124,8 +124,9 @@ function judgeProgram({ process, socketUnit }: Listener, unit: Unit | undefined,
   const isProvided = PROVIDED.test(name) && (name.startsWith('openssh') || !cgroups.includes('/user.slice/'));
   const isOfOsUnit = unit !== undefined && !GENERATED.test(unit.file) && !PROVIDED.test(unit.package ?? '');
   if (isProvided || isOfOsUnit) return ofOs(`It belongs to ${program}.`);
-  const userUnit = ENGINE_PROGRAM.test(posix.basename(program)) ? undefined : USER_UNIT.exec(cgroups)?.[1];
-  if (userUnit !== undefined) return { ...own(`It belongs to the user unit ${userUnit}.`), has_user_unit: true };
+  const [, uid = '', userUnit] = USER_UNIT.exec(cgroups) ?? [];
+  if (listing.lingering.includes(uid) && !ENGINE_PROGRAM.test(posix.basename(program)))
+    return { ...own(`It belongs to the user unit ${userUnit}.`), has_user_unit: true };
   const config = hasConfig ? ` Its config is probably in /etc/${posix.basename(program)}.` : '';
   return own(`${program || 'An unknown program'} listens on it, and has no service.${config}`);
 }

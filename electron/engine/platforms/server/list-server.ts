@@ -37,6 +37,8 @@ export interface ServerListing {
   /** The services, timers and sockets that are enabled or running. */
   units: Unit[];
   dropIns: string[];
+  /** The ids of the accounts whose own units start at boot. */
+  lingering: string[];
   cron: { path: string; jobs: number }[];
   /** The package of each program, drop-in and cron file that has one. */
   owners: ReadonlyMap<string, string>;
@@ -120,6 +122,7 @@ export function parseListing(output: string, sockets: string): Omit<ServerListin
   return {
     containers,
     listeners: parseProcesses(output, sockets).filter(({ process }) => isRoot || process !== null),
+    lingering: valuesOf(output, 'linger').filter(Boolean),
     dropIns: valuesOf(output, 'drop-in'),
     cron: rowsOf(output, 'cron', 2)
       .map(([jobs, path = '']) => ({ path, jobs: Number(jobs) }))

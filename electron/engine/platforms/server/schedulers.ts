@@ -1,6 +1,5 @@
 /** The schedulers whose jobs are not listed one by one. A rebuild pauses each as a whole. No side effects. */
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { isStartFileOfAccount, LINGER_FOLDER } from '../../snapshots/store/start-files.ts';
 
 interface Scheduler {
   /** Its name among the paused jobs. */
@@ -17,10 +16,6 @@ const SCHEDULERS: readonly Scheduler[] = [
 ];
 
 export const isScheduler = (name: string): boolean => SCHEDULERS.some(({ unit }) => unit === name);
-
-/** The backup of an account that lingers may have a timer that is newer than the snapshot. */
-export const mayHaveUserTimers = (files: readonly { path: string }[]): boolean =>
-  files.some(({ path }) => path.startsWith(LINGER_FOLDER) || (path.endsWith('.timer') && isStartFileOfAccount(path)));
 
 export function listSchedulers({ runtime, files }: Pick<Snapshot, 'runtime' | 'files'>): Scheduler[] {
   const packages = runtime.kind === 'server' ? runtime.packages.map(({ name }) => name) : [];

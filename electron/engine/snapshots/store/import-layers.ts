@@ -73,8 +73,11 @@ async function copyLayers(layers: readonly PlannedLayer[], isSealed: boolean, re
       yield bytes;
     }
     if (!isSealed && open.size > 0) throw changedMeanwhile(`The package ${layer.name}`);
-    for (const { path, linksTo } of layer.files)
-      if (linksTo !== undefined && !open.has(`.${linksTo}`)) yield hardLinkHeaders(path, linksTo);
+    for (const { path, linksTo } of layer.files) {
+      if (linksTo === undefined) continue;
+      if (open.has(`.${linksTo}`)) throw changedMeanwhile(linksTo);
+      yield hardLinkHeaders(path, linksTo);
+    }
     yield END_OF_ARCHIVE;
   }
 

@@ -26,7 +26,6 @@ export const ServerSetup = z.object({
   /** The entries of `files` that are also in a layer, because they have an ACL or attributes. */
   attributed: Texts,
   sparse_files: Texts.optional(),
-  swap_files: z.array(z.object({ path: z.string(), bytes: z.number() })).optional(),
 });
 export type ServerSetup = z.infer<typeof ServerSetup>;
 

@@ -1,4 +1,4 @@
-import { chownSync, statSync } from 'node:fs';
+import { chownSync, statSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
   formatTable,
@@ -121,6 +121,13 @@ describe.runIf(process.getuid?.() === 0)("the target's personal account", () => 
       accounts: ['cloud:x:1002:1001', 'mara:x:1000:1000'],
       owner: { uid: 1002, gid: 1001 },
     });
+  });
+
+  it('keeps its ids if its home is a link, which may lead to another disk', async () => {
+    const { target, merge } = await prepare(PRODUCTION, { ...TARGET, '/home/other': '', '/mnt/cloud/key': '' });
+    symlinkSync('../mnt/cloud', target.at('/home/cloud'));
+    merge('--new-login');
+    expect(target.read('/etc/passwd')).toContain('cloud:x:1000:1000');
   });
 
   it('keeps its ids if it has files elsewhere', async () => {

@@ -8,12 +8,14 @@ const PASSWD = { '/etc/passwd': 'ida:x:1000:1000::/home/ida:\ncloud:x:1001:1001:
 const complete = async (target: TargetFolder, layers: Texts = {}) =>
   target.merge('complete-data', await archiveOf(toFiles(layers)));
 
-it('brings back only the home folders that the backup lacks', async () => {
+it("brings back the target's own home folder, but not one of production's that the backup lacks", async () => {
   const aside = '/home.blackstart-before_1';
-  const own = { [`${aside}/cloud/key`]: 'Key', [`${aside}/ida/notes`]: 'Old', '/home/ida/notes': 'Restored' };
-  const target = await TargetFolder.create({ ...PASSWD, ...own }, requestOf({}));
+  const kept = { [`${aside}/cloud/key`]: 'Key', [`${aside}/ida/notes`]: 'Rejected' };
+  const accounts = [{ name: 'ida', uid: 1000, group: '', groups: [], home: '/home/ida', shell: '' }];
+  const target = await TargetFolder.create({ ...PASSWD, ...kept }, requestOf({}, {}, { accounts }));
   await complete(target);
-  expect([target.read('/home/cloud/key'), target.read('/home/ida/notes')]).toEqual(['Key', 'Restored']);
+  expect(target.read('/home/cloud/key')).toBe('Key');
+  expect(existsSync(target.at('/home/ida'))).toBe(false);
 });
 
 it("adds what the backup lacks, but neither replaces the backup's files nor follows its links", async () => {
@@ -35,11 +37,11 @@ it('gives no capability to a program with other content than in production', asy
 });
 
 it('creates a swap file once, and names one that does not fit', async () => {
-  const swap_files = [
+  const swapFiles = [
     { path: '/swapfile', bytes: 1_048_576 },
     { path: '/huge', bytes: 1e15 },
   ];
-  const target = await TargetFolder.create({ '/etc/fstab': 'LABEL=root / ext4' }, requestOf({}, { swap_files }));
+  const target = await TargetFolder.create({ '/etc/fstab': 'LABEL=root / ext4' }, { ...requestOf({}), swapFiles });
   await complete(target);
   expect((await complete(target))('todo')).toEqual([expect.stringContaining('/huge')]);
   expect(target.read('/etc/fstab')).toBe('LABEL=root / ext4\n/swapfile none swap sw,nofail 0 0\n');
@@ -57,4 +59,13 @@ it('starts no user units after an attack if the backup has one that the review h
   expect(answer('note')).toEqual([]);
   expect(answer('todo')).toEqual([expect.stringContaining('/new.service')]);
   expect(target.merge('start-user-units')('note')).toHaveLength(1);
+});
+
+it("renames a link from the backup that would lead an account's settings out of its folder", async () => {
+  const settings = { '/home/ida/.config/systemd/user/rota.service': '', '/home/ida/.ssh/config': '' };
+  const target = await TargetFolder.create({ ...PASSWD, '/home/ida/dotfiles/ssh/config': '' }, requestOf(settings));
+  symlinkSync('../../etc', target.at('/home/ida/.config'));
+  symlinkSync('dotfiles/ssh', target.at('/home/ida/.ssh'));
+  expect((await complete(target))('todo')).toEqual([expect.stringContaining('/home/ida/.config,')]);
+  expect(['.config', '.ssh'].filter((name) => existsSync(target.at(`/home/ida/${name}`)))).toEqual(['.ssh']);
 });

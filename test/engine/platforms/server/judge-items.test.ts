@@ -127,12 +127,15 @@ it('says what a login without root could not list', () => {
   expect([problems.length, listeners]).toEqual([2, []]);
 });
 
-it("gives the port of an account's own unit to the server system, unless a container has it", () => {
+it("gives the port of a lingering account's unit to the server system, unless a container has it", () => {
   const ofUser = 'user.slice/user-1000.slice/user@1000.service/app.slice';
   const ports: Sample['ports'] = [
     [4100, `${ofUser}/rota.service`, '/usr/bin/node'],
+    [4103, `${ofUser.replaceAll('1000', '1001')}/rota.service`, '/usr/bin/node'],
     [4101, `${ofUser}/run-u7.service`, '/usr/bin/node'],
     [4102, `${ofUser}/docker.service`, '/usr/bin/rootlesskit'],
   ];
-  expect([...findOwners(judge({ ports }), [['yard', [WHOLE_SERVER]]]).keys()]).toEqual(['port:4100']);
+  expect([...findOwners(judge({ ports, lines: ['linger|1000'] }), [['yard', [WHOLE_SERVER]]]).keys()]).toEqual([
+    'port:4100',
+  ]);
 });

@@ -92,3 +92,20 @@ it('names the settings that refer to an id that has changed', async () => {
   const { staged } = await merge({ '/var/lib/blackstart-server/moved-ids': '104\n' }, requestOf(production));
   expect(staged('todo')).toEqual([expect.stringMatching(/104.* in \/etc\/imap, \/etc\/users$/u)]);
 });
+
+it("pauses an account's timers, tunnels and containers until their release", async () => {
+  const units = '/home/ida/.config/systemd/user';
+  const production = {
+    '/var/lib/systemd/linger/ida': '',
+    [`${units}/rota.service`]: 'ExecStart=/usr/bin/rota',
+    [`${units}/cloudflared.service`]: 'ExecStart=/usr/bin/cloudflared',
+    [`${units}/stack.service`]: 'ExecStart=/usr/bin/podman-compose \\\n up',
+    '/home/ida/.config/containers/systemd/wiki.container': '',
+  };
+  const { target, applied } = await merge({}, requestOf(production));
+  const listPaused = () => globSync('*/*', { cwd: target.at('/etc/systemd/user') }).map((path) => path.split('.')[0]);
+  expect(new Set(listPaused())).toEqual(new Set(['cloudflared', 'stack', 'timer', 'wiki']));
+  expect(applied('todo')).toEqual([expect.stringContaining('cloudflared')]);
+  target.merge('release user-jobs');
+  expect(listPaused()).toEqual([]);
+});

@@ -1,11 +1,13 @@
 /** Judges the units and the listening ports of a rebuilt server. No side effects. */
 import type { HostPort, MeasuredServer, UnitState } from '../../../baselines/host/measured.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
 import { isOwnUnit } from '../name-patterns.ts';
 import { isScheduler } from '../schedulers.ts';
 import { because, type Excuse, inSandbox, type Section, type Sides, TARGETS_OWN, unknown } from './section.ts';
 
 const HAS_OWN_ROW = because('services are compared in their own rows');
+const PAUSED = because('jobs and tunnels are paused');
 const COMES_AND_GOES = because('some come and go in production');
 
 const stemOf = (id: string): string => id.replace(/^\w+:|\.(?:service|socket|timer|path)$/gu, '');
@@ -26,7 +28,7 @@ function excuseUnit(
 ): Excuse | null {
   if (isOwnUnit(unit) || (runtime.kind === 'server' && runtime.own_units?.includes(unit) === true)) return TARGETS_OWN;
   const isJob = runtime.kind === 'server' && runtime.jobs.some((job) => job.unit === unit);
-  if (isJob || isScheduler(unit) || paused.includes(unit)) return because('jobs and tunnels are paused');
+  if (isJob || isScheduler(unit) || paused.includes(unit)) return PAUSED;
   return excluded.map(stemOf).includes(stemOf(unit)) ? because('some are excluded') : null;
 }
 
@@ -83,7 +85,8 @@ function excuseMissing({ name, unit }: BoundPort, sides: Sides): Excuse | null {
   if (!sides.history.every((server) => hasPort(server, name))) return COMES_AND_GOES;
   // The kernel's ports and a supporting unit may need more than a sandbox has. An account's own unit does not.
   const isOfAccount = unit.endsWith('.service') && sides.expected.units?.every((one) => one.name !== unit) === true;
-  return isOfAccount ? null : inSandbox(sides);
+  if (!isOfAccount) return inSandbox(sides);
+  return isTunnelUnit(unit) ? PAUSED : null;
 }
 
 function excuseAdded({ name, unit, scope }: BoundPort, sides: Sides): Excuse | null {

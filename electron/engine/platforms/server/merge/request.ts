@@ -5,13 +5,14 @@ import { type ConfigFile, fileOfRoot, type ServerSetup } from '../../../snapshot
 import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
 import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
 import { HOME_START_FILES } from '../../../snapshots/store/start-files.ts';
-import { mayHaveUserTimers } from '../schedulers.ts';
+import { listHeldUserUnits, mayHaveUserJobs } from '../user-units.ts';
 import { PROGRAM } from './program.ts';
 
 export interface MergeRequest {
   system: string;
   server: Pick<WholeServer, 'accounts' | 'groups' | 'cron_files' | 'firewalls' | 'capabilities'>;
   dataFolders: readonly string[];
+  swapFiles: readonly { path: string; bytes: number }[];
   setup: ServerSetup;
   /** The snapshot's own files, which include the account files. */
   stored: readonly ConfigFile[];
@@ -27,17 +28,13 @@ export function ownerNamesOf({ accounts, groups }: MergeRequest['server']): Owne
   };
 }
 
-function listsOf({
-  system,
-  server,
-  dataFolders,
-  setup,
-  stored,
-  settings,
-}: MergeRequest): Record<string, readonly string[]> {
+function listsOf(request: MergeRequest): Record<string, readonly string[]> {
+  const { system, server, dataFolders, swapFiles, setup, stored, settings } = request;
   const { users, groups } = ownerNamesOf(server);
+  const held = listHeldUserUnits(stored);
   return {
     system: [system],
+    accounts: server.accounts.map(({ name }) => name),
     'own-packages': [OWN_PACKAGE_PATTERN],
     'account-warnings': listUnmergedLines(stored).map(({ summary, advice }) => `Production's ${summary} ${advice}`),
     'cron-files': server.cron_files,
@@ -48,10 +45,12 @@ function listsOf({
     interface: [setup.interface],
     'data-folders': dataFolders,
     'sparse-files': setup.sparse_files ?? [],
-    'swap-files': setup.swap_files?.map(({ path, bytes }) => `${bytes} ${path}`) ?? [],
+    'swap-files': swapFiles.map(({ path, bytes }) => `${bytes} ${path}`),
     capabilities: server.capabilities?.map(({ digest, value, path }) => [digest, value, path].join('\t')) ?? [],
     'start-files': HOME_START_FILES,
-    'pauses-user-timers': mayHaveUserTimers(stored) ? ['yes'] : [],
+    // A drop-in for "timer" applies to all timers.
+    'paused-user-units': mayHaveUserJobs(stored) ? ['timer', ...held.tunnels, ...held.containers] : [],
+    'user-tunnels': held.tunnels,
     logs: setup.logs.map(({ uid, gid, mode, path }) =>
       [users.get(uid) ?? uid, groups.get(gid) ?? gid, mode.toString(8), path].join(':'),
     ),
@@ -59,8 +58,7 @@ function listsOf({
 }
 
 function toListFile([name, entries]: [string, readonly string[]]): ConfigFile {
-  const lines = entries.filter((entry) => !entry.includes('\n'));
-  return fileOfRoot(`/request/${name}`, lines.map((line) => `${line}\n`).join(''));
+  return fileOfRoot(`/request/${name}`, entries.join('\0'));
 }
 
 /** The input of `upload`. It stays on the target, so it has no secret. */

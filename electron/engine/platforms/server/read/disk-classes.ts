@@ -58,7 +58,6 @@ const EXPECTED_FOLDER = /^\/var\/(?:backups|cache|log(?!\/journal\/)|tmp(?!\/sys
 const CURRENT_LOG = /^\/var\/log\/(?:[^/]+\/){0,2}[^/]*log$/u;
 const PROGRAM = /^\/(?:s?bin|lib\w*|opt|usr)\//u;
 const MAX_EXPECTED = 2_000;
-const SMALLEST_HOLES = 1_000_000;
 const MAX_GROUPS = 4_000;
 
 export function ancestorsOf(path: string): string[] {
@@ -174,8 +173,7 @@ export class DiskClasses {
     const group = this.#groupOf(entry);
     if (entry.type !== 'd' && isStartFileOfAccount(entry.path) && this.startFiles.length < MAX_EXPECTED)
       this.startFiles.push(entry);
-    const hasHoles = entry.size - entry.diskBytes > SMALLEST_HOLES && entry.inode === undefined;
-    if (hasHoles && this.sparseFiles.length < MAX_EXPECTED) this.sparseFiles.push(entry.path);
+    if (entry.isSparse === true && this.sparseFiles.length < MAX_EXPECTED) this.sparseFiles.push(entry.path);
     group.bytes += entry.size;
     group.diskBytes += entry.diskBytes;
     if (entry.type !== 'd') group.files += 1;

@@ -16,9 +16,11 @@ export interface DiskEntry extends PlannedFile {
   diskBytes: number;
   /** Only set for a file with several names. The read script of version 0.3.0 may not print it. */
   inode?: string;
+  isSparse?: true;
 }
 
 export const SLOW_ANSWER = { timeoutMs: 1_800_000 };
+const SMALLEST_HOLES = 1_000_000;
 const MAX_RECORD = 65_536;
 const RECORD = /^(\S) ([0-7]+:\d+:\d+:\S*) (\d+)(\/\S+)? (\d+) (\d+) (-?\d+)\S* (\/.*)$/su;
 const PARENT_FOLDER = /\/\.\.(?:\/|$)/u;
@@ -41,6 +43,7 @@ function parseEntry(record: string): DiskEntry | null {
     size: type === 'f' ? Number(size) : 0,
     modified: Number(modified),
     ...(type === 'f' && links !== '1' && inode !== undefined && { inode }),
+    ...(type === 'f' && Number(size) - 512 * Number(blocks) > SMALLEST_HOLES && { isSparse: true }),
     diskBytes: Math.round((512 * Number(blocks)) / (type === 'd' ? 1 : Number(links) || 1)),
   };
 }

@@ -112,7 +112,9 @@ export async function readDisks(host: ProductionHost, request: DiskRequest): Pro
     Promise.all(apart.map((one) => measure(host, one))),
   ]);
   const { parts, ...plan } = planLayers(classes, plain);
-  const storage = { parts: [...parts, ...measured.flat()], used_bytes: layout.usedBytes };
+  const markSwap = (part: StoragePart): StoragePart =>
+    request.swapFiles.includes(part.path) ? { ...part, is_swap: true } : part;
+  const storage = { parts: [...parts, ...measured.flat().map(markSwap)], used_bytes: layout.usedBytes };
   const unlisted = errors.map((error) =>
     gap('backups', 'unknown', `Some files could not be listed (${error}). Fix this, then refresh the snapshot.`),
   );

@@ -1,7 +1,6 @@
 /** Collects what a rebuild merges with the target's own instead of copying it. No side effects. */
 import { posix } from 'node:path';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
-import type { ServerStorage } from '../../../../contract/server-storage.ts';
 import type { ServerSetup } from '../../../snapshots/store/source.ts';
 import { isPartOfOs } from '../../systemd/read/operating-system.ts';
 import { isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
@@ -21,7 +20,6 @@ interface Evidence {
   jobs: readonly HostJob[];
   fstab: string;
   attributed: string[];
-  storage: ServerStorage;
 }
 
 /** cron ignores a name with a dot. */
@@ -55,7 +53,6 @@ export function describeSetup({
   jobs,
   fstab,
   attributed,
-  storage,
 }: Evidence): ServerSetup & { cronFiles: string[] } {
   const lists = [...classes.software.values(), ...[...classes.groups.values()].map(({ entries }) => entries ?? [])];
   const inEtc = lists.flatMap((entries) => entries.filter(({ path }) => path.startsWith('/etc/')));
@@ -67,7 +64,6 @@ export function describeSetup({
     return CRON_SCRIPT.test(path) && !isRoutine && !jobs.some(({ file }) => file === path);
   };
   const conffiles = packages.packages.filter(({ name }) => !isOwnPackage(name)).flatMap((one) => one.conffiles);
-  const swapFiles = selectSwapFiles(fstab);
   return {
     status: answers.status,
     diversions: answers.diversions,
@@ -78,7 +74,6 @@ export function describeSetup({
     cronFiles: [...present].filter(isHeld).sort(),
     mounts: selectMounts(fstab),
     sparse_files: classes.sparseFiles.map((path) => path.toWellFormed()),
-    swap_files: storage.parts.flatMap(({ path, bytes }) => (swapFiles.includes(path) ? { path, bytes } : [])),
     interface: layout.interfaces[0] ?? '',
     logs: classes.logs.map((entry) => ({ path: entry.path.toWellFormed(), ...ownerOfEntry(entry) })),
     devices: classes.devices.map((path) => path.toWellFormed()),

@@ -5,6 +5,7 @@ import { type Member, readService, type Service } from '../../systemd/read/read-
 import { isOsUnit, isScheduled, roleOf } from '../../systemd/read/related-units.ts';
 import { type Endpoint, parseListeners, portsAmong } from '../../systemd/read/sockets.ts';
 import { kindOfUnit, type Unit } from '../../systemd/read/units.ts';
+import { STARTS_CONTAINERS } from '../user-units.ts';
 import { PROVIDED } from '../list-server.ts';
 import { isOwnPackage, isOwnUnit } from '../name-patterns.ts';
 import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
@@ -53,7 +54,7 @@ async function readWithSockets(
 
 /** It would start the containers of another system before that is restored. */
 const startsContainers = ({ commands, package: owner }: Service): boolean =>
-  owner === null && /\b(?:docker|podman)\b.*\b(?:run|start|up)\b/u.test(commands[0]?.join(' ') ?? '');
+  owner === null && STARTS_CONTAINERS.test(commands[0]?.join(' ') ?? '');
 
 function isWorkload(service: Service): boolean {
   if (isTunnelUnit(service.name)) return true;

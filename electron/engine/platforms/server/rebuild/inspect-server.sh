@@ -10,6 +10,7 @@
 [ -z "$(ls /var/lib/docker/containers)" ] || echo containers
 ! grep -qs '"id"' /var/lib/containers/storage/*-containers/containers.json || echo containers
 awk -F: '$3 >= 1000 && $3 < 60000 { print "person", $1 }' /etc/passwd
+grep -qs ^/ /proc/swaps || [ -e /run/systemd/container ] || echo lacks-swap
 disk software /usr
 
 # Every new server has a few files in folders such as /root. More may be a disk that has survived.

@@ -8,7 +8,7 @@ import { describeRelease } from '../steps/model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
 import { unitsOf } from '../../systemd/rebuild/units.ts';
 import { SMTP } from './releases.ts';
-import { serverOf, STATE_FOLDER } from './server-snapshot.ts';
+import { serverOf, STATE_FOLDER, swapFilesOf } from './server-snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import type { RebuildTask } from '../../../rebuild/task.ts';
@@ -116,6 +116,8 @@ export function judgeServer(inspected: Inspected): PlatformReport {
     .flatMap(([index]) => dataFolders(snapshot)[Number(index)] ?? [])
     // Even an empty server's directory is large, and loading dumps does not replace it.
     .filter((item) => !isPackagedDirectory(snapshot, item) || copied.some(({ id }) => id === item.files_of));
+  const swapFiles = facts.all('lacks-swap').length > 0 ? swapFilesOf(snapshot) : [];
+  const sizes = [...snapshot.images.map(({ size }) => size), ...swapFiles.map(({ bytes }) => bytes)];
   return {
     ...units,
     findings: [...judgeSystemd(inspected), judgeDpkg(inspected)],
@@ -127,6 +129,6 @@ export function judgeServer(inspected: Inspected): PlatformReport {
     hasOwnFiles: true,
     // Mail servers conflict with each other, so the target's is removed.
     ownPorts: [...units.ownPorts, SMTP],
-    diskNeeds: { ...units.diskNeeds, software: snapshot.images.reduce((sum, { size }) => sum + size, 0) },
+    diskNeeds: { ...units.diskNeeds, software: sizes.reduce((sum, size) => sum + size, 0) },
   };
 }

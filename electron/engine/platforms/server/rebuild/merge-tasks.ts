@@ -14,7 +14,7 @@ import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { listSettings } from './settings-files.ts';
-import { serverOf, setupOf } from './server-snapshot.ts';
+import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
 
 /** The target undoes the policy well before this. */
 const LOGIN_SECONDS = 150;
@@ -29,6 +29,7 @@ export async function openRequest(context: TaskContext): Promise<MergeRequest> {
     system: context.system.system,
     server: serverOf(context.snapshot()),
     dataFolders: dataFolders(context.snapshot()).map(({ name }) => name),
+    swapFiles: swapFilesOf(context.snapshot()),
     setup: setupOf(opened),
     stored: opened.files,
     settings: listSettings(context, opened),

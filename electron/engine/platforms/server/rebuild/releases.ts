@@ -4,7 +4,8 @@ import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { pauseFile } from '../../systemd/steps/systemd-target.ts';
-import { listSchedulers, mayHaveUserTimers } from '../schedulers.ts';
+import { mayHaveUserJobs } from '../user-units.ts';
+import { listSchedulers } from '../schedulers.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
 import { serverOf, STATE_FOLDER } from './server-snapshot.ts';
@@ -13,7 +14,7 @@ import { isJobsOnly } from './jobs-only.ts';
 export const SMTP = 25;
 
 /** The merge program writes a script for each. */
-type Release = 'package-cron-jobs' | 'user-timers' | 'outgoing-mail' | 'passwords-and-keys' | 'recovery-login';
+type Release = 'package-cron-jobs' | 'user-jobs' | 'outgoing-mail' | 'passwords-and-keys' | 'recovery-login';
 
 export const releaseScriptPath = (name: Release): string => `${STATE_FOLDER}/${name}.sh`;
 const toPaused = (name: Release, args: readonly string[] = []): PausedJob => ({
@@ -35,7 +36,7 @@ export function listPaused(context: TaskContext): PausedJob[] {
     paused.push({ name, schedule: 'overdue jobs start with the release', release: releaseScheduler(unit) });
   const { cron_files: cronFiles } = serverOf(snapshot);
   if (cronFiles.length > 0) paused.push(toPaused('package-cron-jobs', cronFiles));
-  if (mayHaveUserTimers(snapshot.files)) paused.push(toPaused('user-timers'));
+  if (mayHaveUserJobs(snapshot.files)) paused.push(toPaused('user-jobs'));
   if (hasMailServer(snapshot)) paused.push({ ...toPaused('outgoing-mail'), effect: 'mail' });
   if (context.records?.isAttack() === true) paused.push({ ...toPaused('passwords-and-keys'), effect: 'accounts' });
   return [...paused, { ...toPaused('recovery-login'), effect: 'login' }];

@@ -1,5 +1,6 @@
 /** Selects the parts of a snapshot that only a whole server has. */
 import { EngineError } from '../../../../contract/errors.ts';
+import type { StoragePart } from '../../../../contract/server-storage.ts';
 import type { Snapshot, WholeServer } from '../../../../contract/snapshot.ts';
 import type { OpenedSnapshot, ServerSetup } from '../../../snapshots/store/source.ts';
 
@@ -12,6 +13,9 @@ export function serverOf({ runtime }: Pick<Snapshot, 'runtime'>): WholeServer {
   if (runtime.kind === 'server') return runtime;
   throw otherKind();
 }
+
+export const swapFilesOf = ({ storage }: Snapshot): StoragePart[] =>
+  storage?.parts.filter((part) => part.is_swap) ?? [];
 
 export function setupOf({ values: { server } }: OpenedSnapshot): ServerSetup {
   if (server !== undefined) return server;

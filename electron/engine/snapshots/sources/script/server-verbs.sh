@@ -82,6 +82,7 @@ inventory_cron() {
 }
 
 do_inventory() {
+  find /var/lib/systemd/linger -type f 2>/dev/null | while read -r file; do echo "linger|$(id -u -- "${file##*/}")"; done
   set +f
   echo "user|${BLACKSTART_LOGIN_UID:-$(id -u)}"
   inventory_containers docker

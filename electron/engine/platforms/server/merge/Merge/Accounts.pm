@@ -6,7 +6,7 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use List::Util qw(first uniq);
 use Merge::Dpkg qw(lock_dpkg);
-use Merge::Files qw(at is_booted is_sandbox read_file write_lines);
+use Merge::Files qw(at is_booted is_present is_sandbox read_file write_lines);
 use Merge::OwnAccounts;
 use Merge::Policy;
 use Merge::Programs qw(run succeeds);
@@ -96,13 +96,13 @@ sub make_way($production, $target) {
   my $groups = assign_own_ids($production->{group}, $target->{group});
   return unless %$users || %$groups;
   my @accounts   = grep { $users->{ id_of($_) } || $groups->{ $_->[GROUP] } } rows_of($target->{passwd});
-  my @homes      = grep { m{^/home/.} } map { $_->[HOME] // () } @accounts;
+  my @homes      = grep { is_present($_) } map { $_->[HOME] // () } @accounts;
   my $set_owners = Merge::OwnAccounts::plan_new_owners($users, $groups, @homes) or return;
   $_->[ID] = $groups->{ id_of($_) } // $_->[ID] for rows_of($target->{group});
   for my $row (@accounts) {
     $row->[ID]    = $users->{ id_of($row) }    // $row->[ID];
     $row->[GROUP] = $groups->{ $row->[GROUP] } // $row->[GROUP];
-    answer(note => "The target's account $row->[NAME] now has the ids $row->[ID]:$row->[GROUP]. Its open sessions must log in again.");
+    answer(note => "The target's account $row->[NAME] is now $row->[ID]:$row->[GROUP], and must log in again.");
   }
   return $set_owners;
 }

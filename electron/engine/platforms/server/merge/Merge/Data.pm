@@ -5,10 +5,12 @@ use warnings;
 use feature 'signatures';
 no warnings 'experimental::signatures';
 use Cwd qw(realpath);
+use File::Basename qw(dirname);
 use List::Util qw(any);
-use Merge::Files qw(at is_booted is_folder is_present is_sandbox matching names_in read_file read_lines remove write_file);
+use Merge::Files qw(at is_booted is_folder is_present is_real is_sandbox matching move names_in read_file read_lines
+  remove write_file);
 use Merge::OwnAccounts;
-use Merge::Programs qw(output_of run try_run);
+use Merge::Programs qw(output_of run try_output_of try_run uninterrupted);
 use Merge::Record qw(answer requested);
 use Merge::Stage qw(stage_input);
 
@@ -18,12 +20,26 @@ my $STAGE = '/settings.blackstart-stage';
 sub complete() {
   stage_input($STAGE);
   Merge::OwnAccounts::bring_back_homes();
+  set_links_aside($_) for requested('data-folders');
   add_missing("$STAGE/root$_", $_) for grep { is_folder("$STAGE/root$_") } requested('data-folders');
   remove($STAGE);
-  # Writing to a file removes its capabilities, so they come after the holes.
   dig_holes();
   set_capabilities();
-  add_swap_files() unless is_sandbox();
+  uninterrupted('Adding swap' => \&add_swap_files) unless is_sandbox();
+}
+
+# The settings in a data folder are put back as root. A link from the backup must not direct them elsewhere.
+sub set_links_aside($folder) {
+  for my $setting (grep { index($_, "$folder/") == 0 } requested('settings')) {
+    my $path = $folder;
+    for my $name (grep { length } split m{/}, substr dirname($setting), length $folder) {
+      my $parent = realpath(at($path)) // last;
+      $path .= "/$name";
+      next if !-l at($path) || index(realpath(at($path)) // '', "$parent/") == 0;
+      move($path, "$path.blackstart-before_$^T");
+      answer(todo => "Check $path, which was a folder in production. The backup's link has been renamed");
+    }
+  }
 }
 
 sub add_missing($from, $to) {
@@ -33,17 +49,23 @@ sub add_missing($from, $to) {
 }
 
 # A link from a backup must not direct a change to another file.
-sub is_plain_file($path) { return -f at($path) && realpath(at($path)) eq at($path) }
+sub is_plain_file($path) { return -f at($path) && is_real($path) }
 
 # Only zeros are removed, but a program that has the file open might just be replacing them.
 sub dig_holes() {
   my @paths   = grep { is_plain_file($_) } requested('sparse-files') or return;
   my %is_open = map  { (readlink(at($_)) // '') => 1 } matching('/proc/[0-9]*/fd/*');
-  for my $path (grep { !$is_open{$_} } @paths) {
-    my @times = (stat at($path))[8, 9];
-    answer(note => "Warning: $path uses more disk space than in production.") unless try_run(qw(fallocate --dig-holes), at($path));
-    utime @times, at($path);
-  }
+  dig_holes_in($_) for grep { !$is_open{$_} } @paths;
+}
+
+# The kernel counts this as a write, which changes the time and removes the capabilities.
+sub dig_holes_in($path) {
+  my $file           = at($path);
+  my @times          = (stat $file)[8, 9];
+  my ($capabilities) = join("\n", try_output_of('getcap', $file)) =~ /\A\Q$file\E (.+)/;
+  answer(note => "Warning: $path uses more disk space than in production.") unless try_run(qw(fallocate -d), $file);
+  run('setcap', $capabilities, $file) if $capabilities;
+  utime @times, $file;
 }
 
 # A backup is untrusted, so only the content that had them in production gets them.
@@ -69,7 +91,9 @@ sub add_swap_files() {
     next if any { /^\s*\Q$path\E\s/ } read_lines('/etc/fstab');
     if (create_swap_file($path, $bytes)) {
       my $fstab = is_present('/etc/fstab') ? read_file('/etc/fstab') : '';
-      write_file('/etc/fstab', "$fstab\n$path none swap sw,nofail 0 0\n");
+      write_file('/etc/fstab.blackstart-stage', "$fstab\n$path none swap sw,nofail 0 0\n");
+      run('sync', at('/etc/fstab.blackstart-stage'));
+      move('/etc/fstab.blackstart-stage', '/etc/fstab');
     } else {
       answer(todo => sprintf 'Add %d MB of swap, because the swap file %s could not be created', $bytes / 1e6, $path);
     }

@@ -11,8 +11,8 @@ use File::Basename qw(dirname);
 use File::Glob qw(bsd_glob);
 use File::Path ();
 
-our @EXPORT_OK = qw(at is_booted is_sandbox is_present is_folder has_content matching names_in read_file read_lines
-  write_file write_lines make_folder move remove);
+our @EXPORT_OK = qw(at is_booted is_sandbox is_present is_folder is_real has_content matching names_in read_file
+  read_lines write_file write_lines make_folder move remove);
 
 my ($ROOT) = realpath(__FILE__) =~ m{\A(.*)/var/lib/blackstart-server/}s or die "The merge program is not installed.\n";
 
@@ -27,6 +27,9 @@ sub is_sandbox() { return is_present('/run/blackstart-sandbox') }
 sub is_present($path) { return !!lstat at($path) }
 
 sub is_folder($path) { return is_present($path) && -d _ }
+
+# Returns whether the path exists, and leads through no link.
+sub is_real($path) { return -e at($path) && realpath(at($path)) eq at($path) }
 
 sub has_content($path) { return !!-s at($path) }
 

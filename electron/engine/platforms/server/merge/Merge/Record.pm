@@ -7,7 +7,7 @@ no warnings 'experimental::signatures';
 use Exporter 'import';
 use File::Basename qw(dirname);
 use POSIX qw(strftime);
-use Merge::Files qw(at is_present make_folder read_file read_lines remove write_file);
+use Merge::Files qw(at is_present make_folder read_file remove write_file);
 
 our @EXPORT_OK = qw($STATE $REQUEST $COMMAND requested answer list_some content_of keep_copy set_aside);
 
@@ -19,7 +19,7 @@ my $MAX_NAMED = 5;
 my $ATTEMPT   = strftime("before_%Y%m%d_%H%M%S_$$", gmtime);
 
 # Returns a list of request.ts.
-sub requested($name) { return read_lines("$REQUEST/$name") }
+sub requested($name) { return split /\0/, read_file("$REQUEST/$name") }
 
 sub answer($kind, @texts) {
   say "$kind ", s/[[:cntrl:]]/?/agr for @texts;

@@ -13,7 +13,7 @@ use Merge::UserUnits;
 
 my %RELEASES = (
   'package-cron-jobs'  => \&release_cron_files,
-  'user-timers'        => \&Merge::UserUnits::release_timers,
+  'user-jobs'          => \&Merge::UserUnits::release_jobs,
   'outgoing-mail'      => \&release_mail,
   'passwords-and-keys' => \&release_locks,
   'recovery-login'     => \&Merge::Login::release,

@@ -42,7 +42,7 @@ sub apply(@options) {
   my $undo_lock = $is_guarded && Merge::Undo::arm();
   Merge::Login::keep($ROOT, $has{'--attack'}) if $is_guarded;
   Merge::Release::write_scripts();
-  Merge::UserUnits::pause_timers();
+  Merge::UserUnits::pause_jobs();
   remove_unwanted();
   adapt_to_sandbox() if is_sandbox();
   Merge::Undo::include_firewalls(requested('firewalls'));

@@ -46,7 +46,8 @@ sub plan() {
   write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @merged]);
   write_lines("$PLAN/replaced", \@replaced);
   answer(copy => ids_of(@copied));
-  answer(note => sprintf "Packages: adding %d, and replacing %d with production's version.", @copied - @replaced, scalar @replaced);
+  my $added = @copied - @replaced;
+  answer(note => "Packages: adding $added, and replacing " . @replaced . " with production's version.");
   # A sandbox lacks the kernel and the other packages that every real server has.
   report_remaining_work($plan) unless is_sandbox();
 }

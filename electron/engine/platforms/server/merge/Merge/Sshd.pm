@@ -7,7 +7,7 @@ no warnings 'experimental::signatures';
 use Exporter 'import';
 use List::Util qw(any);
 use Merge::Files qw(at make_folder read_lines);
-use Merge::Programs qw(run succeeds uninterrupted);
+use Merge::Programs qw(run succeeds try_run uninterrupted);
 
 our @EXPORT_OK = qw($LOGIN $SOCKET_FOLDER $SOCKET_EXCEPTION $SSHD_CONFIG include_exceptions listening_unit restart_sshd
   listen_with);
@@ -43,7 +43,8 @@ sub restart_sshd() {
 # Applies changed ports too, and makes this unit the one that listens, also after a reboot.
 sub listen_with($unit) {
   my $enabled = succeeds(qw(systemctl is-enabled ssh.socket)) ? 'ssh.socket' : 'ssh.service';
-  run(qw(systemctl daemon-reload));
+  # The undo must restart sshd even if this fails.
+  try_run(qw(systemctl daemon-reload));
   reset_start_limit();
   # A socket does not start while its service runs, and systemd 257 loses track of an sshd that is enabled while it
   # runs. So both stop first.

@@ -81,8 +81,11 @@ sub undo_unless_confirmed() {
 }
 
 sub report_undo() {
-  answer(undone => "No new login succeeded in time under production's firewall and SSH policy, so the target has undone both."
-      . " All other settings are installed, and production's login policy is in $STATE/production-policy.tar.");
+  my @sentences = (
+    "No new login succeeded in time under production's firewall and SSH policy, so the target has undone both.",
+    "All other settings are installed, and production's login policy is in $STATE/production-policy.tar.",
+  );
+  answer(undone => "@sentences");
 }
 
 sub take_lock() {

@@ -1,4 +1,4 @@
-# Starts the units of the accounts that linger, and keeps the timers of all accounts paused until their release.
+# Starts the units of the accounts that linger. Timers, tunnels and what starts containers wait for their release.
 package Merge::UserUnits;
 use v5.26;
 use warnings;
@@ -10,10 +10,11 @@ use Merge::Files qw(at is_booted is_present matching read_lines remove write_lin
 use Merge::Programs qw(run succeeds try_output_of try_run);
 use Merge::Record qw(answer list_some requested);
 
-my $PAUSE = '/etc/systemd/user/timer.d/blackstart-paused.conf';
+sub pause_file($unit) { return "/etc/systemd/user/$unit.d/blackstart-paused.conf" }
 
-sub pause_timers() {
-  write_lines($PAUSE, ['[Unit]', "ConditionPathExists=!$PAUSE"]) if requested('pauses-user-timers');
+sub pause_jobs() {
+  write_lines($_, ['[Unit]', "ConditionPathExists=!$_"]) for map { pause_file($_) } requested('paused-user-units');
+  answer(todo => "At the cutover, release user-jobs, which starts the tunnel $_") for requested('user-tunnels');
 }
 
 # After an attack, nothing starts for an account whose backup has start files that the review has not shown.
@@ -33,13 +34,16 @@ sub start(@options) {
   }
 }
 
-sub release_timers() {
-  remove($PAUSE);
+# The containers run already, so their units only start again at the next boot.
+sub release_jobs() {
+  my %is_tunnel = map { $_ => 1 } requested('user-tunnels');
+  remove(matching(pause_file('*')));
   for my $account (grep { is_present("/run/user/$_->{uid}/systemd/private") } list_accounts()) {
     my @as_account = ('runuser', '-u', $account->{name}, '--', 'env', "XDG_RUNTIME_DIR=/run/user/$account->{uid}");
-    my @enabled    = grep { -e at($_) } matching(quotemeta($account->{home}) . '/.config/systemd/user/*.wants/*.timer');
+    my @links      = matching(quotemeta($account->{home}) . '/.config/systemd/user/*.wants/*');
+    my @jobs       = grep { /\.timer$/ || $is_tunnel{$_} } map { basename($_) } grep { -e at($_) } @links;
     run(@as_account, qw(systemctl --user daemon-reload));
-    run(@as_account, qw(systemctl --user start -- timers.target), map { basename($_) } @enabled);
+    run(@as_account, qw(systemctl --user start -- timers.target), @jobs);
   }
 }
 
