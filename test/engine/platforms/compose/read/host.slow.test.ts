@@ -128,9 +128,7 @@ it('keeps the running image, and reports files that are not applied', SLOW, asyn
   expect(gapsOf(await open('shop').read(signal))).toContainEqual(
     expect.stringMatching(/^keys warn The service web .*\(APP_KEY\)/u),
   );
-  await host.run(
-    "cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: /retries: 1/' compose.yaml",
-  );
+  await host.run("cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: /retries: 1/' compose.yaml");
   expect(gapsOf(await open('shop').read(signal))).toEqual([expect.stringMatching(/^config warn The service db /u)]);
   await host.run('cp /tmp/compose.yaml /srv/shop');
   expect(gapsOf(await open('shop').read(signal))).toEqual([]);
