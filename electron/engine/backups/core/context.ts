@@ -16,6 +16,7 @@ import type { ContentOrigin } from './content-origin.ts';
 import type { DataReceiver } from './data-receiver.ts';
 import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
+import type { JointRead } from './joint-read.ts';
 import type { HostStay } from '../names/host-stays.ts';
 import type { NamespaceIds } from '../../../contract/snapshot.ts';
 import type { StreamIn } from './backup-stream.ts';
@@ -102,6 +103,8 @@ export interface BackupContext {
   hosts?: (() => readonly HostStay[]) | undefined;
   /** Set if other tests may need the same repository. */
   reads?: SharedReads | undefined;
+  /** Set if other steps of a run restore from the same backup. */
+  joint?: JointRead | undefined;
   /** In a restore, takes the data while it is being read. */
   receiver?: DataReceiver | undefined;
   /** The operator allows the receiver's host to fetch the backup itself. */

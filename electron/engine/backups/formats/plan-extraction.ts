@@ -1,11 +1,12 @@
 /** Decides which paths a restore step extracts from a repository that may hold a whole server. No side effects. */
-import { posix } from 'node:path';
 import type { PassedEntry } from '../core/file-pass.ts';
 import { commonFolder, type RestoredFile } from '../core/restored-files.ts';
+import type { PathFilter } from '../core/restore-scope.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { mayBeInChain } from '../names/chain-names.ts';
 import { leadsInto, pathPattern } from '../names/selection.ts';
 import { LEVEL_WORD, seriesPattern } from '../names/series.ts';
+import { foldersAround, parentOf } from '../streamed/entry-tree.ts';
 
 /** Each root may need its own run of a program. */
 const MAX_ROOTS = 200;
@@ -34,10 +35,20 @@ export function planExtraction(entries: readonly ListedEntry[], only: string): E
   const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: [] };
   for (const { name, type, size } of entries) {
     if (type !== 'file') continue;
-    if (pathsTo(name).some((path) => roots.has(path))) extraction.bytes += size;
+    if (isInRoots(name, extraction)) extraction.bytes += size;
     else extraction.omitted.push({ name, size, mtimeMs: 0 });
   }
   return extraction.omitted.length === 0 ? null : extraction;
+}
+
+const isInRoots = (name: string, { roots }: Extraction): boolean =>
+  roots.some((root) => name.startsWith(root) && (name.length === root.length || name[root.length] === '/'));
+
+/** The selection includes the folders that lead to it. */
+export function selectorOf(extraction: Extraction | null): PathFilter {
+  if (extraction === null) return () => true;
+  const above = foldersAround([extraction.roots]);
+  return (name) => isInRoots(name, extraction) || above.has(name);
 }
 
 /** Returns the folders above a path, outermost first, and then the path. */
@@ -69,8 +80,8 @@ function findMatches(entries: readonly ListedEntry[], only: string): Set<string>
 
 /** A dump needs its checksums, journal and other pieces, and the earlier links of its chain. */
 function findCompanions(entries: readonly ListedEntry[], matches: ReadonlySet<string>): string[] {
-  const folders = new Set([...matches].map((name) => posix.dirname(name)));
-  const siblings = entries.filter(({ name }) => folders.has(posix.dirname(name)));
+  const folders = new Set([...matches].map(parentOf));
+  const siblings = entries.filter(({ name }) => folders.has(parentOf(name)));
   const files = siblings.filter(({ name, type }) => type === 'file' && matches.has(name));
   const stems = files.map(({ name }) => name.replace(/(?<=[^/])\.[^./]*$/u, ''));
   const series = new Set([...matches].map(seriesPattern));

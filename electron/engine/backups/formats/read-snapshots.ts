@@ -45,7 +45,7 @@ export interface OpenedSnapshot {
   /** Set if the tool can stream files without extracting them. Without `check`, it must verify them. */
   pass?: FilePass;
   /** Set if the tool can stream selected files, and authenticates what it outputs. */
-  selectable?(needsAttributes: boolean): Promise<SelectableSnapshot>;
+  selectable?: SelectableSnapshot;
   restore(target: string, context: BackupContext): Promise<void>;
 }
 
@@ -145,7 +145,7 @@ async function readLatest(
   reading.set('listed', levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
   if (!reading.wants('intact')) return;
   const intact = levelVerified(reader.program, reader.intact);
-  const selectable = isStreamedRestore(task) ? await opened.selectable?.(task.tap !== undefined) : undefined;
+  const selectable = isStreamedRestore(task) ? opened.selectable : undefined;
   if (selectable !== undefined && (await streamSelection(task, selectable, reader.program))) return;
   if (reader.check !== undefined) {
     reading.begin('intact');

@@ -3,21 +3,21 @@ import type { EntryVisitor, FilePass } from '../core/file-pass.ts';
 import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
+import type { FileOwners } from '../core/restored-files.ts';
 import { predictPart } from '../names/part-names.ts';
 import { matchesPath } from '../names/selection.ts';
-import { foldersAround, NotStreamable } from '../streamed/entry-tree.ts';
+import { NotStreamable, plainPath } from '../streamed/entry-tree.ts';
 import { useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
-import { type ListedEntry, NOT_LITERAL, pathsTo, planExtraction } from './plan-extraction.ts';
+import { joinPass, type PassSource } from './joint-pass.ts';
+import { type ListedEntry, NOT_LITERAL, planExtraction, selectorOf } from './plan-extraction.ts';
 
 /** The start of a deferred file is read twice, which only pays for a large one. */
 const MIN_DEFERRED_BYTES = 16 * 1024 ** 2;
 const MAX_DEFERRED = 50;
 
-export interface SelectableSnapshot {
-  entries: readonly ListedEntry[];
-  /** @param isComplete If false, attributes may be missing, and a hard link may be a file. */
-  pass(isWanted: PathFilter, isComplete: boolean): FilePass;
-  hasUnreadAttributes?: boolean;
+export interface SelectableSnapshot extends PassSource {
+  /** Set if a pass lacks the attributes. Resolves to null if they cannot be read. */
+  readOwners?: () => Promise<FileOwners | null>;
 }
 
 /**
@@ -28,7 +28,7 @@ export async function streamSelection(task: ReadTask, snapshot: SelectableSnapsh
   const { reading } = task;
   reading.begin('restored');
   try {
-    return await withStreamedFiles(planPass(task, snapshot), task, (files) => {
+    return await withStreamedFiles(await planPass(task, snapshot), task, (files) => {
       reading.set('intact', levelVerified(by, 'all data is authenticated as it is read'));
       return useStreamed(task, files, by);
     });
@@ -38,28 +38,44 @@ export async function streamSelection(task: ReadTask, snapshot: SelectableSnapsh
   }
 }
 
-function planPass(task: ReadTask, snapshot: SelectableSnapshot): FilePass {
+async function planPass(task: ReadTask, snapshot: SelectableSnapshot): Promise<FilePass> {
+  const isSent = task.tap !== undefined;
+  const [passOf, owners] = await Promise.all([
+    joinPass(snapshot, task.only, task.context),
+    isSent ? snapshot.readOwners?.() : undefined,
+  ]);
   const extraction = task.only === undefined ? null : planExtraction(snapshot.entries, task.only);
-  const roots = new Set(extraction?.roots);
-  const above = foldersAround([roots]);
-  const isSelected: PathFilter = (name) =>
-    extraction === null || above.has(name) || pathsTo(name).some((path) => roots.has(path));
+  const isSelected = selectorOf(extraction);
   const selected = snapshot.entries.filter(({ name }) => isSelected(name));
   const deferred = chooseDeferred(selected, task);
   const passed = selected.filter(({ name }) => !deferred.has(name));
-  const pass = snapshot.pass((name) => isSelected(name) && !deferred.has(name), task.tap !== undefined);
+  const isPassed: PathFilter = (name) => isSelected(name) && !deferred.has(name);
   const select = (names: readonly string[]): FilePass => {
     const wanted = new Set(names);
     const hasOddNames = names.some((name) => NOT_LITERAL.test(name));
-    return snapshot.pass((name) => wanted.has(name) || (hasOddNames && NOT_LITERAL.test(name)), false);
+    const isNamed: PathFilter = (name) => wanted.has(name) || (hasOddNames && NOT_LITERAL.test(name));
+    return withOwners(passOf(isNamed, false), owners);
   };
-  return Object.assign(withProgress(pass, passed), {
+  return Object.assign(withProgress(withOwners(passOf(isPassed, isSent), owners), passed), {
     select,
     deferred: [...deferred],
     omitted: extraction?.omitted,
-    listing: () => passed,
-    hasUnreadAttributes: snapshot.hasUnreadAttributes === true,
+    listing: () => passed.map((entry) => withOwner(entry, owners)),
+    hasUnreadAttributes: owners === null,
   });
+}
+
+function withOwner<Entry extends ListedEntry>(entry: Entry, owners: FileOwners | null | undefined): Entry {
+  const owner = owners?.get(plainPath(entry.name) ?? '');
+  return owner === undefined ? entry : { ...entry, owner: { ...owner, ...entry.owner } };
+}
+
+function withOwners(pass: FilePass, owners: FileOwners | null | undefined): FilePass {
+  return (visit, context, isRepeated) => {
+    const completing: EntryVisitor = (entry) => visit(withOwner(entry, owners));
+    completing.ready = visit.ready;
+    return pass(completing, context, isRepeated);
+  };
 }
 
 /** Returns the large dumps and archives that the restore may open, but does not send as files. */

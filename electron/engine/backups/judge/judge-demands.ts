@@ -5,6 +5,8 @@ import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../contents/list-some.ts';
 import { isTable, matchesPath, pathPattern } from '../names/selection.ts';
 
+import { foldersAround } from '../streamed/entry-tree.ts';
+
 type Demands = Pick<ProbeOf<'backup'>, 'rows' | 'only' | 'database'>;
 
 /** Tracks required paths that have not yet been found at any level of the backup. */
@@ -17,7 +19,11 @@ export class WantedPaths {
 
   /** @param above path of the enclosing archive, with a trailing slash */
   see(files: readonly { name: string }[], above = ''): void {
+    if (this.#left.length === 0) return;
+    // Most paths are folders, and a server's backup has too many files to match each with each.
+    const folders = foldersAround([files.map(({ name }) => `${above}${name}`)]);
     this.#left = this.#left.filter((path) => {
+      if (folders.has(path)) return false;
       const pattern = pathPattern(path);
       return !files.some(({ name }) => pattern.test(`${above}${name}`));
     });

@@ -61,6 +61,8 @@ export async function findParts(
   const pieces = possiblePieces(names);
   const readsPieces = mayReadAgain || pieces.every((name) => isAvailable(files, name));
   const root = toSlashes(await files.onDisk(readsPieces ? pieces : []));
+  // The roles depend on the whole backup, which takes long to examine for each folder of a server.
+  if (files.omitted !== undefined && !mayHaveParts(files, root, layouts)) return [];
   const omittedPieces = possiblePieces(files.omitted?.map(({ name }) => name) ?? []);
   const found = chooseParts(files, root, layouts, new Set(omittedPieces.concat(readsPieces ? [] : pieces)));
   const isExtracted = (part: UndatedPart): boolean => names.some((name) => `${name}/`.startsWith(`${part.name}/`));
@@ -78,6 +80,34 @@ export function filesOfParts(parts: readonly FoundPart[], names: readonly string
   return names.filter((name) => belongs(name) || (isChecksumList(name) && folders.has(posix.dirname(name))));
 }
 
+function listItems(list: readonly RestoredFile[], root: string): JoinedItem[] {
+  const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
+  return joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
+}
+
+function sniffItems(
+  all: readonly JoinedItem[],
+  common: string,
+  { restored, root, layouts }: { restored: RestoredFiles; root: string; layouts: readonly FoundLayout[] },
+): Item[] {
+  return all.flatMap((item, rank): Item[] => {
+    const name = item.at.slice(root.length + 1) || '.';
+    const mayBePart = rank < MAX_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
+    if ((!mayBePart && layoutOfPart(layouts, name) === undefined) || isRebuilt(layouts, name)) return [];
+    const sniffed = sniffPart(item, name, restored);
+    if (isVolumeIndex(name, restored)) return [];
+    return [{ ...item, name, sniffed, named: nameSays({ ...item, name, sniffed }) }];
+  });
+}
+
+const isOrdinary = ({ name, sniffed, named }: Item, layouts: readonly FoundLayout[]): boolean =>
+  named === null && (sniffed === 'text' || sniffed === 'other') && layoutOfPart(layouts, name) === undefined;
+
+function mayHaveParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): boolean {
+  const items = sniffItems(listItems(restored.list, root), '', { restored, root, layouts });
+  return items.some((item) => item.folder !== undefined || item.split !== undefined || !isOrdinary(item, layouts));
+}
+
 function chooseParts(
   restored: RestoredFiles,
   root: string,
@@ -87,16 +117,8 @@ function chooseParts(
   // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
   const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);
-  const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
-  const all = joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
-  const items = all.flatMap((item, rank): Item[] => {
-    const name = item.at.slice(root.length + 1) || '.';
-    const mayBePart = rank < MAX_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
-    if ((!mayBePart && layoutOfPart(layouts, name) === undefined) || isRebuilt(layouts, name)) return [];
-    const sniffed = sniffPart(item, name, restored);
-    if (isVolumeIndex(name, restored)) return [];
-    return [{ ...item, name, sniffed, named: nameSays({ ...item, name, sniffed }) }];
-  });
+  const all = listItems(list, root);
+  const items = sniffItems(all, common, { restored, root, layouts });
   const bytes = list.reduce((sum, { size }) => sum + size, 0);
   const shareOf = (size: number): number => (bytes === 0 ? 1 : size / bytes);
   const atTop = all.filter(({ at }) => !at.includes('/', root.length + 1 + common.length)).length;
@@ -109,7 +131,7 @@ function chooseParts(
     const { name, sniffed, named } = item;
     const layout = layoutOfPart(layouts, name);
     const isAlone = all.length === 1 && (hasBackupName(name) || !posix.basename(name).includes('.'));
-    if (named === null && (sniffed === 'text' || sniffed === 'other') && layout === undefined && !isAlone) return [];
+    if (isOrdinary(item, layouts) && !isAlone) return [];
     sourceTrees ??= findSourceTrees(list);
     const signs: PartSigns = {
       sniffed,

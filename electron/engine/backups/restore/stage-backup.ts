@@ -8,7 +8,7 @@ import { isFolder } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
-import { listWholeBackup, type RestoredFiles, type FileOwner } from '../core/restored-files.ts';
+import type { RestoredFiles, FileOwner } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
@@ -229,7 +229,7 @@ async function stageFiles(
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   work.isPartial ||= files.omitted !== undefined;
   const parts = await listParts(files, way, order, context);
-  order.step?.wanted.see(listWholeBackup(files), above);
+  order.step?.wanted.see(files.list.concat(files.omitted ?? []), above);
   work.archivesLeft += parts.filter(mayBeArchive).length;
   work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;
   if (way.length > 1) work.archivesLeft -= 1;

@@ -170,16 +170,18 @@ class ParamExposer {
 }
 
 /** The start of a recovery asks many times, and exposing compiles every step. */
-const fullyExposed = new WeakMap<Runbook, Runbook>();
+const exposures = new WeakMap<Runbook, Map<string | undefined, Runbook>>();
 
 /**
  * Idempotent. The result is shared and must not be changed.
  * @param only The parameters to expose. Defaults to all.
  */
 export function withExposedParams(runbook: Runbook, only?: readonly string[]): Runbook {
-  if (only !== undefined) return exposeParams(runbook, only);
-  const exposed = fullyExposed.get(runbook) ?? exposeParams(runbook);
-  fullyExposed.set(runbook, exposed);
+  const known = exposures.get(runbook) ?? new Map<string | undefined, Runbook>();
+  exposures.set(runbook, known);
+  const key = only?.toSorted().join();
+  const exposed = known.get(key) ?? exposeParams(runbook, only);
+  known.set(key, exposed);
   return exposed;
 }
 

@@ -9,6 +9,7 @@ import {
   removeAfter,
 } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
+import type { JointRead } from '../../core/joint-read.ts';
 import { FILES } from '../../contents/content.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
@@ -77,7 +78,14 @@ export async function listArchive(
   return listing;
 }
 
+interface ArchiveList {
+  archives: RepositoryRestorePoint[];
+  /** By name. An id is a digest of the archive's content. */
+  ids: ReadonlyMap<string, string>;
+}
+
 const listings = new RecentResult<BorgListing>();
+const ARCHIVE_LISTS = new WeakMap<JointRead, Map<string, Promise<ArchiveList>>>();
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive',
@@ -131,15 +139,24 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
       if (address === null) return work({ ...spec, at }, await localReader(at, { home, hidden }, context));
       return withBackend(spec, address, context, (backend) => {
         const run = borgRunner(spec.at, { home, hidden }, context, backend);
-        return work(spec, archiveReader(run, spec.at, home, context));
+        return work(
+          spec,
+          archiveReader(run, spec.at, home, context, () => listArchives(run, context)),
+        );
       });
     }),
   );
 }
 
 /** It has no `check`, because `borg check` locks out every other process and writes to the repository. */
-function archiveReader(run: BorgRunner, at: string, home: string, { hosts }: BackupContext): SnapshotReader {
-  const ids = new Map<string, string>();
+function archiveReader(
+  run: BorgRunner,
+  at: string,
+  home: string,
+  { hosts, joint, passwordSecret }: BackupContext,
+  list: () => Promise<ArchiveList>,
+): SnapshotReader {
+  let ids: ArchiveList['ids'] = new Map();
   return {
     program: 'borg',
     noun: 'archive',
@@ -147,9 +164,14 @@ function archiveReader(run: BorgRunner, at: string, home: string, { hosts }: Bac
     hosts,
     list: async () => {
       await run.importPaperKey();
-      const archives = await listArchives(run, ids);
-      const stays = hosts?.() ?? [];
-      return stays.length < 2 ? archives : withHosts(archives, run, stays);
+      const lists = joint?.shelf(ARCHIVE_LISTS);
+      const key = `${passwordSecret} ${at}`;
+      // The step that began the listing may have been cancelled.
+      const listing = lists?.get(key)?.catch(list) ?? list();
+      lists?.set(key, listing);
+      const listed = await listing;
+      ids = listed.ids;
+      return listed.archives;
     },
     open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home, `${at} ${ids.get(name)}`),
   };
@@ -159,34 +181,36 @@ async function localReader(at: string, folders: BorgFolders, context: BackupCont
   const shadow = join(folders.home, 'repository');
   const run = borgRunner(shadow, folders, context);
   await makeShadowRepository(at, shadow);
-  const reader = archiveReader(run, at, folders.home, context);
+  const indexed = lastTransaction(shadow);
+  const listIfComplete = async (): Promise<ArchiveList> => {
+    const listed = await listArchives(run, context);
+    // If the last segments are missing, Borg silently rolls back to an earlier state.
+    if (lastTransaction(shadow) >= indexed) return listed;
+    throw new FaultError(
+      'the repository is truncated: the last segments in its index are missing or incomplete',
+      'cut-off',
+    );
+  };
   return {
-    ...reader,
+    ...archiveReader(run, at, folders.home, context, listIfComplete),
     intact: 'borg check read all segments and found no missing chunks in any archive',
-    list: async () => {
-      const indexed = lastTransaction(shadow);
-      const archives = await reader.list();
-      // If the last segments are missing, Borg silently rolls back to an earlier state.
-      if (lastTransaction(shadow) >= indexed) return archives;
-      throw new FaultError(
-        'the repository is truncated: the last segments in its index are missing or incomplete',
-        'cut-off',
-      );
-    },
     check: async () => void (await run(['check'])),
   };
 }
 
-/** @param ids Receives the id of each archive, which is a digest of its content. */
-async function listArchives(run: BorgRunner, ids: Map<string, string>): Promise<RepositoryRestorePoint[]> {
+async function listArchives(run: BorgRunner, { hosts }: BackupContext): Promise<ArchiveList> {
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
-  for (const { name, id } of archives) ids.set(name, id);
-  return archives.map(({ name, start }) => ({
+  const points = archives.map(({ name, start }) => ({
     name,
     size: 0,
     madeMs: Date.parse(/(?:Z|[+-]\d\d:\d\d)$/u.test(start) ? start : `${start}Z`),
     series: [isDated(name) ? seriesPattern(name) : name.replace(/\d+$/u, '*')],
   }));
+  const stays = hosts?.() ?? [];
+  return {
+    archives: stays.length < 2 ? points : await withHosts(points, run, stays),
+    ids: new Map(archives.map(({ name, id }) => [name, id])),
+  };
 }
 
 /** Borg in a container records the container's host name, and the index of a remote repository has none. Then the archive's name decides. */
@@ -212,7 +236,7 @@ async function openArchive(run: BorgRunner, archive: string, home: string, key: 
   return {
     size,
     pass: run.passOver(archive),
-    selectable: (needsAttributes) => openSelectable({ run, archive, key, home, entries }, needsAttributes),
+    selectable: openSelectable({ run, archive, key, home, entries }),
     async restore(target, context) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.map((path) => `pf:${path}\n`).join(''));

@@ -25,27 +25,19 @@ const recentOwners = new RecentResult<Awaited<ReturnType<typeof readArchiveOwner
 const isExcludable = ({ name, type }: ListedEntry): boolean =>
   type !== 'folder' && !/\p{Cc}/u.test(name) && name === name.trim();
 
-export async function openSelectable(
-  { run, archive, key, home, entries }: ListedArchive,
-  needsAttributes: boolean,
-): Promise<SelectableSnapshot> {
+export function openSelectable({ run, archive, key, home, entries }: ListedArchive): SelectableSnapshot {
   // Borg does not promise that its debug commands are stable.
-  const readOwners = () => readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-']));
-  const owners = needsAttributes ? await recentOwners.of(key, readOwners).catch(() => null) : null;
-  const withOwner = <Entry extends ListedEntry>(entry: Entry): Entry => {
-    const owner = owners?.get(plainPath(entry.name) ?? '');
-    return owner === undefined ? entry : { ...entry, owner: { ...owner, ...entry.owner } };
-  };
+  const dumpOwners = () => readArchiveOwners(run.print(['debug', 'dump-archive', archive, '-']));
   return {
-    entries: entries.map(withOwner),
-    hasUnreadAttributes: owners === null,
+    id: key,
+    entries,
+    readOwners: () => recentOwners.of(key, dumpOwners).catch(() => null),
     pass: (isWanted) => async (visit, context, isRepeated) => {
       // A name that the listing did not preserve could not be included by a pattern, so the others are excluded.
       const unwanted = entries.filter((entry) => isExcludable(entry) && !isWanted(entry.name));
       const patterns = join(home, randomUUID());
       writeFileSync(patterns, unwanted.map(({ name }) => `pf:${name}\n`).join(''));
-      const selecting: EntryVisitor = (entry) =>
-        isWanted(plainPath(entry.name) ?? entry.name) ? visit(withOwner(entry)) : null;
+      const selecting: EntryVisitor = (entry) => (isWanted(plainPath(entry.name) ?? entry.name) ? visit(entry) : null);
       selecting.ready = visit.ready;
       try {
         await run.passOver(archive, ['--exclude-from', patterns])(selecting, context, isRepeated);

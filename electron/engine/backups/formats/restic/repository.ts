@@ -169,8 +169,9 @@ async function withUnlocked<T>(
       runProgram(host, { argv: [program, ...always, ...args], cwd: scratch, env });
     const callOnce: Repository['callOnce'] = async (state, ...args) => {
       const key = JSON.stringify([program, place.repository, digestSecret(secret.bytes()), state, args]);
-      const outcome = context.reads?.outputs.get(key) ?? (await call(context, ...args));
-      if (outcome.ok) context.reads?.outputs.set(key, outcome);
+      const { outputs } = context.reads ?? context.joint ?? {};
+      const outcome = outputs?.get(key) ?? (await call(context, ...args));
+      if (outcome.ok) outputs?.set(key, outcome);
       return outcome;
     };
     const printer = (...args: string[]) => ({

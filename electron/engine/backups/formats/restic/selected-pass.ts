@@ -26,6 +26,7 @@ export function openSelectable(
 ): SelectableSnapshot {
   const open = { repository, id: snapshot.id, nodes, tree: new SnapshotTree(repository, snapshot, nodes) };
   return {
+    id: snapshot.id,
     entries: nodes,
     pass: (isWanted, isComplete) => async (visit, context, isRepeated) => {
       const linkable = isComplete ? nodes.filter(({ name }) => isWanted(name)) : [];

@@ -39,6 +39,7 @@ import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.t
 import type { ResultData } from '../rules/common-events.ts';
 import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
+import { jointReadOf } from './joint-reads.ts';
 import { recordCaveats } from './record-findings.ts';
 
 /**
@@ -101,6 +102,7 @@ export async function readBackup(
   const staged = await stagePinned(context, step, order, {
     ...probing,
     receiver: receiverFor(ofStep),
+    joint: jointReadOf(context, step, attempt),
     onOpened,
     beforeLoading,
     productionOwners: () => production?.owners() ?? null,
