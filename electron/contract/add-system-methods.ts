@@ -41,6 +41,8 @@ export const ADD_SYSTEM_METHODS = {
     params: z.strictObject({ kubeconfig: z.string().max(1000) }),
     result: z.object({ contexts: z.array(z.object({ name: z.string(), namespace: z.string() })) }),
   },
+  /** What this laptop lacks to rehearse a server. */
+  'add.sandbox-lacks': { params: none, result: z.object({ text: z.string().nullable() }) },
   'add.view': { params: none, result: AddView },
   /** Scanning the same source again keeps the settings and the tested backups. */
   'add.scan': {

@@ -2,6 +2,7 @@
 import { type ScanRequest, SOURCE_LABELS, type RootBackup } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { splitList } from '../../contract/system-answers.ts';
+import { describeSandboxLacks } from '../../engine/features/add-system/sandbox-lacks.ts';
 import { ServerAddition } from '../../engine/features/add-system/server-addition.ts';
 import type { Candidate } from '../../engine/snapshots/sources/candidate.ts';
 import type { Dialog } from '../prove/dialog.ts';
@@ -42,6 +43,9 @@ export async function scanSource(context: AddContext, name: string): Promise<Ser
   // A mistyped context is refused before the scan, which can take minutes.
   if (isCluster(from) && isCluster(sandbox))
     targetOfContext(session.io.env, readSandbox(sandbox), [request.kubeconfig, '']);
+  const isRehearsedHere = options.all === true && options.rehearse && sandbox === '' && from.startsWith('ssh://');
+  const lacks = isRehearsedHere ? await describeSandboxLacks(session.writer()) : null;
+  if (lacks !== null) session.terminal.progress(lacks);
   const scan = () => withProgress((work) => ServerAddition.scan(session.writer(), request, work));
   for (;;) {
     const found = await withHostKeys(context, scan);

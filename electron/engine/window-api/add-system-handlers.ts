@@ -8,6 +8,7 @@ import type { ScanRequest } from '../../contract/add-system.ts';
 import type { AddPlan } from '../../contract/added-runbooks.ts';
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
 import { accountName } from '../base/platform/account-name.ts';
+import { describeSandboxLacks } from '../features/add-system/sandbox-lacks.ts';
 import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
 import { planSigning, signFiles } from '../features/system-plan/save-plan.ts';
 import { HostKeyError } from '../snapshots/sources/host-access.ts';
@@ -65,6 +66,7 @@ export class AddSystemHandlers {
       const all = listContexts(this.#folder.options.env, kubeconfig.trim() && resolveTypedPath(kubeconfig));
       return { contexts: all.map(({ name, namespace }) => ({ name, namespace })) };
     },
+    'add.sandbox-lacks': async () => ({ text: await describeSandboxLacks(this.#folder) }),
     'add.view': () => this.#view,
     'add.scan': ({ request, by, trust, passphrase }) => {
       const { host_key: key } = this.#view;

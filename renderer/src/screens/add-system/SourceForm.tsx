@@ -20,7 +20,8 @@ import {
 import { firstMissing, FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PathField } from '../../components/PathField.tsx';
-import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { useAction, useCall, useEngine, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { HOST_KEY } from '../run/questions/texts.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
@@ -107,6 +108,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   });
   const [by, setBy] = useYourName(view.by);
   const { client } = useEngine();
+  const lacks = useQuery('add.sandbox-lacks', {}).result?.text;
   const lost = useRootBackup();
   const kind = form.source;
   const ssh = `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}`;
@@ -177,6 +179,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
               </details>
             </>
           )}
+          {(kind === 'ssh' || kind === 'backup') && lacks != null && <Notice tone="amber">{lacks}</Notice>}
           <NameField value={by} onChange={setBy} />
           <ErrorMessage error={scan.error ?? view.error} />
         </fieldset>
