@@ -35,6 +35,8 @@ export const REBUILD_PARAMS = {
   snapshot: 'Snapshot (empty: the one that belongs to the restore point)',
   addresses: 'Replacements for addresses of the old site (OLD=NEW, separated by commas)',
   install_packages: 'Missing packages to install on the target (names separated by commas, or all)',
+  revert: 'Changed keys, start files and programs that get their accepted version (paths separated by commas, or all)',
+  host_keys: "SSH host keys (old: production's, from the cutover on; empty: the new server's own)",
   hold_back: 'Objects to hold back until you release them (KIND.GROUP or KIND.GROUP/NAME, separated by commas)',
   ...CLUSTER_PARAMS,
 } as const;
@@ -50,6 +52,8 @@ export const SNAPSHOT_CAPTURES = {
   /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
   snapshot_changed: 'bool',
   snapshot_changes: 'string',
+  /** Some of those changes can get their accepted version. */
+  can_revert: 'bool',
   /** In a live run, production was not measured with this snapshot, so the rebuild cannot be compared with it. */
   lacks_baseline: 'bool',
 } as const;
@@ -236,6 +240,8 @@ export const SiteHandover = z.object({
   /** Omitted if nothing was replaced. */
   kept: z.array(KeptItem).optional(),
   action_items: z.array(z.string()),
+  /** The server can get production's SSH host keys at the cutover. */
+  has_host_keys: z.literal(true).optional(),
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
 

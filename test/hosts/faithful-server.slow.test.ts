@@ -18,6 +18,8 @@ const IMAGE = {
 } as const;
 const USER_UNITS = '/home/ida/.config/systemd/user';
 const ENVIRONMENT = '/home/ida/.cache/environments/payroll';
+const SHOW_HOST_KEY = "ssh-keyscan -t ed25519 127.0.0.1 2>&1 | grep -o 'AAAA.*'";
+const PAUSED_JOBS = 'Paused jobs that have all they need';
 const OF_IDA = 'systemctl --user --machine ida@';
 
 const service = (...lines: string[]): string =>
@@ -72,6 +74,9 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
   let laptop: Laptop;
   let old: Host;
   let fresh: Host;
+  let oldHostKey: string;
+  const backUp = () =>
+    old.run('tar -C / --exclude=.cache -cz home srv', { outputFile: join(laptop.nas, 'yard-files.tar.gz') });
 
   beforeAll(async () => {
     lab = await startHostLab();
@@ -88,7 +93,7 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
     for (const [path, text] of Object.entries(FILES)) await old.write(path, text);
     await old.run(`${SETUP}\n${PACKAGE_STAND_INS}\n${retried('ss -ltn | grep :4100')}`);
     mkdirSync(laptop.nas);
-    await old.run('tar -C / --exclude=.cache -cz home srv', { outputFile: join(laptop.nas, 'yard-files.tar.gz') });
+    await backUp();
     const { stdout } = await laptop.add(old, '--project', 'yard');
     expect(await laptop.status(), stdout).toMatchObject({ verdict: 'ready' });
     expect(stdout).not.toContain('does not need them');
@@ -102,17 +107,34 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
   });
 
   it("is rebuilt without a difference on a host whose login has production's id", async () => {
+    await old.run('echo : | tee ~ida/.bash_login /etc/profile.d/x.sh');
+    await backUp();
+    await laptop.run('system', 'refresh', 'yard', '--skip-checks');
+    oldHostKey = await old.run(SHOW_HOST_KEY);
     await old.destroy();
     fresh = await lab.startHost({ ...IMAGE, sudoUser: 'cloud' });
     expect(await fresh.run('id -u cloud')).toBe('1000\n');
     await fresh.run(FIRST_BOOT_STAND_IN);
-    const run = await laptop.rebuildOn(fresh);
+    const run = await laptop.rebuildOn(fresh, '--param', 'host_keys=old', '--param', 'revert=all');
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect(run.rebuild?.comparison?.rows.filter(({ result }) => result === 'different')).toEqual([]);
-    expect(run.rebuild?.handover?.action_items).toEqual([
-      expect.stringContaining('/swapfile'),
-      expect.stringContaining('host key'),
-    ]);
+    expect(run.rebuild?.handover?.action_items).toEqual([expect.stringContaining('/swapfile')]);
+    const sound = run.rebuild?.comparison?.rows.filter(({ result }) => result !== 'not-compared');
+    expect(sound?.map(({ item }) => item)).toEqual(
+      expect.arrayContaining([expect.stringMatching(/sizes on the disk$/u), PAUSED_JOBS]),
+    );
+  });
+
+  it("has production's host key, which the laptop trusts", async () => {
+    expect(await fresh.run(SHOW_HOST_KEY)).toBe(oldHostKey);
+    const { status, stdout, stderr } = await laptop.run('system', 'refresh', 'yard', '--skip-checks');
+    expect(status, stdout + stderr).toBe(0);
+  });
+
+  it('has the accepted version of what has changed since', async () => {
+    const changed =
+      'tail -qn1 ~ida/.bashrc /usr/bin/zless | grep -cx : || ls ~ida/.bash_login /etc/profile.d/x.sh /etc/a.conf || true';
+    expect(await fresh.run(`{ ${changed}; } 2>/dev/null`)).toBe('0\n/etc/a.conf\n');
   });
 
   it.each([
@@ -135,6 +157,15 @@ describe('a server with user units, capabilities and credentials', { timeout: FI
     const { stdout, stderr } = await laptop.run('normal', 'release', '--all', '--yes');
     expect(await fresh.run(showTimer), stdout + stderr).toBe('active\n');
     const command = 'sudo stat -c %U . .ssh/authorized_keys';
-    expect(await runProgram(['ssh', '-F', lab.sshConfig, `cloud@${fresh.address}`, command])).toBe('cloud\ncloud\n');
+    expect(
+      await runProgram([
+        'ssh',
+        '-F',
+        lab.sshConfig,
+        `-oHostKeyAlias=${old.address}`,
+        `cloud@${fresh.address}`,
+        command,
+      ]),
+    ).toBe('cloud\ncloud\n');
   });
 });

@@ -11,6 +11,7 @@ import { CUTOVER_TEXTS, mergeHandovers, describeEffects, findTargetToChange } fr
 import { findingsFor, isOpen, nameOwners, labelOf, describeFinding } from '../../contract/findings.ts';
 import { toOneLine } from '../printable.ts';
 import { describeActionItems, describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
+import { listCutoverOffers } from '../../contract/rebuild-offers.ts';
 import { DNS_TEXTS } from '../../contract/rebuild.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { RunView } from '../../contract/run.ts';
@@ -88,8 +89,15 @@ export class CutoverPrompt {
     questions.print(describeCutover(this.#at, cutover).join('\n'));
     await questions.discardTypedLines();
     const said = (await questions.line('Type yes to confirm (? for more options): ', signal)).trim();
+    if (said.toLowerCase() === 'k') await this.#toggleOffers(cutover);
     if (said === '?') await this.#offerOptions(cutover);
     if (/^y(?:es)?$/iu.test(said)) await cutOver(folder.runs, cutover.runs);
+  }
+
+  async #toggleOffers({ runs: ids }: Cutover): Promise<void> {
+    const { runs } = this.#at.folder;
+    for (const { run, toggle } of listCutoverOffers(ids.map((id) => runs.view(id))))
+      await runs.executeCommand(run, toggle);
   }
 
   /** The options apply to one run. The run that asked may belong to another server. */
@@ -137,6 +145,9 @@ export function describeCutover(
     ...(handover.dns.length === 0 ? [DNS_TEXTS.none] : describeDnsChanges(handover)),
     ...(unfinished.length === 0 ? [] : [CUTOVER_TEXTS.leftOut(unfinished)]),
     ...describeEffects(handover),
+    ...listCutoverOffers(views).map(
+      ({ label, isTaken }) => `[${isTaken ? 'x' : ' '}] ${label}. To change this, type k.`,
+    ),
     ...(target === undefined
       ? []
       : [terminal.paint('red', CUTOVER_TEXTS.down), `To do so, type ? and change the parameter ${target.name}.`]),

@@ -23,6 +23,8 @@ export interface Occasion {
   paused: readonly string[];
   /** The new address for each address of the old site. */
   addresses: ReadonlyMap<string, string>;
+  /** The absolute paths that a rebuilt server had before its services started. */
+  restoredFiles?: ReadonlySet<string>;
   excludeRules?: readonly ExcludeRule[] | undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Checks the snapshot on this laptop and the target of a rebuild, and lists all problems at once. Changes nothing. */
 import { EngineError } from '../../contract/errors.ts';
 import type { RebuildCheck, RebuildFinding } from '../../contract/rebuild.ts';
-import { SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
+import { hasLayers, SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import { checkCertificates } from '../rebuild/expired-certificates.ts';
 import { failed, orPassed, passed, warning } from '../rebuild/findings.ts';
@@ -105,7 +105,9 @@ async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): 
   return orPassed(
     found,
     'images',
-    isQuick ? 'All images are on this laptop.' : 'All images were verified in the last 24 hours, and are unchanged.',
+    isQuick || snapshot.images.some(hasLayers)
+      ? 'All images are on this laptop.'
+      : 'All images were verified in the last 24 hours, and are unchanged.',
   );
 }
 

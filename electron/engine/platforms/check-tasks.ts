@@ -21,6 +21,7 @@ import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.
 import { describeJob } from '../../contract/host-jobs.ts';
 import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
 import { listUnreviewedPackages } from '../rebuild/unreviewed-packages.ts';
+import { listRevertible } from '../rebuild/revertible.ts';
 import { listBaselineGaps } from './measure-system.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 
@@ -28,6 +29,8 @@ const SUMMARY_BYTES = 4_000;
 /** The reason of a failed step is truncated soon after this. */
 const PROBLEM_BYTES = 1_650;
 const NOTICE_CHARACTERS = 1_000;
+const REVERT_OFFER =
+  'Keys, start files or programs have changed. For their accepted version, set the parameter revert to all, or to their paths.';
 const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
 
 function summarise(changes: readonly string[], limit = SUMMARY_BYTES): string {
@@ -58,7 +61,9 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
   const upgrade = madeAt === null ? null : describeUpgrade(store, snapshot, madeAt);
   if (upgrade !== null) print(upgrade);
-  const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
+  const unreviewed = changesSinceAccepted(store, snapshot);
+  const canRevert = isLive && listRevertible(snapshot, unreviewed ?? []).length > 0;
+  const changes = unreviewed?.map(describeChange) ?? [
     'No person has accepted a snapshot of this system.',
     ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
   ];
@@ -66,6 +71,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
   if (packages.length > 0)
     changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
+  if (canRevert) changes.unshift(REVERT_OFFER);
   const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
   if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
@@ -77,6 +83,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
       lacks_baseline: String(isLive && !hasFullBaseline(context, snapshot)),
       snapshot_changed: String(isLive && changes.length > 0),
       snapshot_changes: summarise(changes),
+      can_revert: String(canRevert),
     },
   };
 };

@@ -35,7 +35,7 @@ function shorten(all: SiteHandover & { kept: KeptItem[] }): SiteHandover {
       return rest === 0 ? [] : `Review ${rest} more ${noun} in the output of the hand-over step`;
     });
     const kept = shown.kept.length === 0 ? undefined : shown.kept;
-    const handover = { ...shown, kept, action_items: [...all.action_items, ...more] };
+    const handover = { ...all, ...shown, kept, action_items: [...all.action_items, ...more] };
     const next = LISTS.map(([list]) => shown[list]).find(({ length }) => length > 0);
     if (next === undefined || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES)
       return handover;

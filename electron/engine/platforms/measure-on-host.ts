@@ -23,9 +23,9 @@ interface HostMeasuring<Settings extends SnapshotSettings> {
   access(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
   subject(settings: Settings): Subject;
   instances(host: ProductionHost, deployment: Deployment): Promise<Instances>;
-  /** Shell code for the request `health`. It runs a command in a service, so only a rebuilt host gets it. */
-  healthVerb?: string;
-  server?(host: ProductionHost, key: Buffer): Promise<Measurement['server']>;
+  /** Shell code for the requests that run a command of the system, such as `health`. Only a rebuilt host gets it. */
+  rebuiltVerbs?: string;
+  server?(host: ProductionHost, request: MeasureRequest): Promise<Measurement['server']>;
   files(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['files']>;
   databases(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['databases']>;
 }
@@ -50,7 +50,7 @@ export function measureOnHost<Settings extends SnapshotSettings>(
       const subject = own.subject(settings);
       return connect(
         access,
-        { ...subject, verbs: [subject.verbs, own.healthVerb ?? '', CHECK_VERBS].join('\n\n') },
+        { ...subject, verbs: [subject.verbs, own.rebuiltVerbs ?? '', CHECK_VERBS].join('\n\n') },
         settings,
       );
     },
@@ -121,8 +121,9 @@ function readersOf<Settings extends SnapshotSettings>(
     sites: (request, instances) => measureSites(host, request, instances),
     files: (request) => own.files(host, { ...request, settings }),
     databases: (request) => own.databases(host, { ...request, settings }),
-    async host({ key, site, deployment, signal }, instances) {
-      const server = await own.server?.(host, key);
+    async host(request, instances) {
+      const { site, deployment, signal } = request;
+      const server = await own.server?.(host, request);
       if (site === 'rehearsal') return { server };
       const ofServer = server?.ports?.filter(({ protocol }) => protocol === 'tcp');
       const sockets = ofServer ?? listTcpSockets(instances ?? (await own.instances(host, deployment)));

@@ -22,11 +22,12 @@ import { platformOf } from './registry.ts';
 import { listPagesWithOldAddress } from './old-address.ts';
 import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { Readers } from './measuring.ts';
+import { readDiskComparison } from './server/rebuild/disk-comparison.ts';
 import { compareServer } from './server/measure/compare-server.ts';
 
 type RebuildContext = Pick<
   ContextOf<'compare'>,
-  'snapshot' | 'settings' | 'isLive' | 'args' | 'env' | 'values' | 'clock' | 'print' | 'mask' | 'signal'
+  'snapshot' | 'settings' | 'isLive' | 'args' | 'env' | 'values' | 'clock' | 'print' | 'mask' | 'signal' | 'runDir'
 >;
 
 export interface RebuildRows {
@@ -90,7 +91,8 @@ export async function measureRebuild(
   const { clock, print, mask = String } = context;
   const { baseline, history } = selected;
   const withReaders = platformOf(context.settings).measuring.rebuilt({ ...context, access: comparing.access });
-  const occasion = occasionOf(context);
+  const beforeStart = baseline.measurement.server === undefined ? null : readDiskComparison(context);
+  const occasion = { ...occasionOf(context), restoredFiles: new Set(beforeStart?.restored) };
   const restored = comparing.restores(occasion.deployment, selected);
   const accepted = [...comparing.acceptances().keys()];
   const ended = new AbortController();
@@ -136,6 +138,7 @@ export async function measureRebuild(
         ...compareMeasurements(compared, occasion),
         ...listPagesWithOldAddress(compared.found.sites),
         ...host.rows,
+        ...(beforeStart?.rows ?? []),
         ...data.rows,
       ]),
       uncompared: [...uncompared],

@@ -65,8 +65,8 @@ export interface TaskContext<Args = unknown> {
   store: SnapshotStore;
   /** @throws EngineError if no snapshot has been selected yet */
   snapshot: () => Snapshot;
-  /** Decrypts the selected snapshot. From then on, its secrets are masked in everything that the task reports. */
-  open: () => Promise<OpenedSnapshot>;
+  /** Decrypts the selected snapshot, or another. From then on, its secrets are masked in everything that the task reports. */
+  open: (other?: Snapshot) => Promise<OpenedSnapshot>;
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
@@ -135,6 +135,8 @@ export interface RebuildRecords {
   listKnownFindings(): Promise<Finding[]>;
   raiseRotation(examination: Examination): void;
   raiseActionItems(titles: readonly string[]): void;
+  /** Makes this laptop trust the key in place of the one that it knows for the host. */
+  acceptHostKey(key: HostKey): void;
   /** Returns those that the run has raised so far, and that are still open. */
   listActionItems(): string[];
   /** Puts the new site on the list "Return to normal", unless it is there as this run has left it. */

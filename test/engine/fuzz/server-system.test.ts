@@ -175,7 +175,11 @@ it.each<TextParser>([
       const answers = Object.fromEntries(
         Object.keys(STATE).map((name, index) => [`state_${name}`, parts[index] ?? '']),
       );
-      return MeasuredServer.parse(await withAnswers(answers, (host) => measureServer(host, Buffer.alloc(32))));
+      return MeasuredServer.parse(
+        await withAnswers(answers, (host) =>
+          measureServer(host, { key: Buffer.alloc(32), site: 'live', deployment: {} }),
+        ),
+      );
     },
   },
   {

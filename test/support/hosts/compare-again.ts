@@ -51,6 +51,7 @@ export async function comparerOf(lab: HostLab, host: Host, dataDir: string, run:
     settings,
     signal,
     isLive: true,
+    runDir: runDirPath(dataDir, run.id),
     args: parseTaskArgs('compare', {}),
     env: {},
     values: {},

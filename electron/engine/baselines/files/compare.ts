@@ -118,7 +118,11 @@ function compareTree(
   const reference = new TreeIndex(later ?? expected);
   const subject = new TreeIndex(found);
   const baselines = isBackup ? [...history, expected].sort((a, b) => a.at - b.at) : history;
-  const rules = (isBackup ? backupRules : rebuildRules)(reference, subject, baselines);
+  const top = occasion.deployment.data.find(({ id }) => id === expected.item)?.path ?? '';
+  const wasRestored = (path: string): boolean => occasion.restoredFiles?.has(`${top}/${path}`) === true;
+  const rules = isBackup
+    ? backupRules(reference, subject, baselines)
+    : rebuildRules(reference, subject, baselines, wasRestored);
   const unneeded = [
     ...reference.tree.caches,
     ...(found.hidden ?? []),
@@ -127,7 +131,6 @@ function compareTree(
     ...(isBackup ? storedCaches(occasion.deployment, expected.item) : []),
     ...excludedInside(occasion.excluded, expected.item),
   ];
-  const top = occasion.deployment.data.find(({ id }) => id === expected.item)?.path ?? '';
   const findExclusion = (path: string) => occasion.excludeRules?.find((rule) => rule.matches(`${top}/${path}`))?.place;
   const rows = contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded), findExclusion);
   const surplus = later === undefined ? null : reportSurplus(reference, subject, baselines, unneeded);

@@ -25,6 +25,7 @@ const DOUBTS: readonly (readonly [Doubt, string])[] = [
     'Their times do not show whether they were added, moved or changed after the backup. The next backup must have them.',
   ],
   ['replaced', 'They are gone, and the application has written similar files in their place.'],
+  ['removed', 'They were restored, and a service has removed them since it started.'],
   ['unsampled', 'A baseline has no room for this many files, so a sample was compared.'],
   ['unread', 'Their sizes match, but their content could not be compared.'],
 ];

@@ -7,7 +7,7 @@ import type { Presence, TreeIndex } from './tree-index.ts';
 
 export type Loss = 'missing' | 'altered';
 export type Explanation = 'newer' | 'changed' | 'moved' | 'cleaned' | 'unneeded';
-export type Doubt = 'concurrent' | 'maybe-deleted' | 'undated' | 'unsampled' | 'unread' | 'replaced';
+export type Doubt = 'concurrent' | 'maybe-deleted' | 'undated' | 'unsampled' | 'unread' | 'replaced' | 'removed';
 export type Fate = 'same' | Loss | Explanation | Doubt;
 
 /** One named file, or those files of a group that share a fate. */

@@ -14,7 +14,13 @@ const WORK_FOLDER = /(?:^|\/)[._]*(?:te?mp|(?:py)?caches?|sessions?|queues?|spoo
 const seriesOf = (path: string): string =>
   `${parentOf(path)}/${fileNameOf(path).replace(/[a-z\d]+/giu, (word) => (/\d/u.test(word) ? '#' : word))}`;
 
-export function rebuildRules(backup: TreeIndex, rebuilt: TreeIndex, history: readonly MeasuredTree[]): FileRules {
+/** @param wasRestored Whether a path was there before the services started. */
+export function rebuildRules(
+  backup: TreeIndex,
+  rebuilt: TreeIndex,
+  history: readonly MeasuredTree[],
+  wasRestored: (path: string) => boolean,
+): FileRules {
   const added = rebuilt.tree.named.filter((entry) => !backup.has(entry));
   const renamed = new Moves(
     rebuilt.files.filter((file) => backup.find(file) !== 'present'),
@@ -24,7 +30,10 @@ export function rebuildRules(backup: TreeIndex, rebuilt: TreeIndex, history: rea
   const later = history.findLast((tree) => tree.incomplete === undefined && isMeasuredAfter(tree, backup.tree));
   const production = later && new TreeIndex(later);
   // An application that starts in an empty folder also creates files, which must not explain the absent ones.
-  const isRestored = backup.files.some((file) => rebuilt.has(file));
+  const remaining = backup.files.filter((file) => rebuilt.has(file)).length;
+  const isRestored = remaining > 0;
+  // A service that removes most of its data has not accepted it.
+  const keepsMost = remaining * 2 > backup.files.length;
 
   const isWrittenSince = (now: TreeEntry, before: TreeEntry): boolean =>
     now.mtime === now.ctime || (now.mtime > backup.tree.at && wholeSeconds(now.mtime) > wholeSeconds(before.mtime));
@@ -38,7 +47,8 @@ export function rebuildRules(backup: TreeIndex, rebuilt: TreeIndex, history: rea
       if (top === undefined) return 'missing';
       // A restore to the wrong level moves files too, so only a rename within its folder counts.
       if (renamed.claim(file)) return 'moved';
-      return continued.has(seriesOf(top)) ? 'replaced' : 'missing';
+      if (continued.has(seriesOf(top))) return 'replaced';
+      return keepsMost && wasRestored(file.path) ? 'removed' : 'missing';
     },
     differing(file, now) {
       if (now === undefined) return 'undated';

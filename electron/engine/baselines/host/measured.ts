@@ -10,7 +10,12 @@ export type Setting = z.infer<typeof Setting>;
 const Account = z.object({ name: Text, groups: z.array(Text), has_password: z.boolean() });
 export type Account = z.infer<typeof Account>;
 
-const UnitState = z.object({ name: Text, is_enabled: z.boolean(), state: Text });
+const UnitState = z.object({
+  name: Text,
+  is_enabled: z.boolean(),
+  state: Text /** It failed for want of a privilege or a device. */,
+  is_denied: z.boolean().optional(),
+});
 export type UnitState = z.infer<typeof UnitState>;
 
 /** A chain or a set, with its lines in order. */
@@ -20,6 +25,18 @@ export type Chain = z.infer<typeof Chain>;
 /** The address is empty for all addresses, and the unit is empty if none owns the socket. */
 const HostPort = z.object({ protocol: z.enum(['tcp', 'udp']), address: Text, port: Port, unit: Text });
 export type HostPort = z.infer<typeof HostPort>;
+
+/** A plain listing of the disks; see `disk-listing.ts`. */
+export const MeasuredDisk = z.object({
+  entries: Text,
+  /** When it began, in seconds by the server's clock. */
+  at: z.number(),
+  /** The folders that were not entered. */
+  skipped: z.array(Text),
+  /** The number of paths for which there was no room. */
+  unlisted: z.int(),
+});
+export type MeasuredDisk = z.infer<typeof MeasuredDisk>;
 
 /** A list is null if it could not be read. */
 export const MeasuredServer = z.object({
@@ -37,6 +54,12 @@ export const MeasuredServer = z.object({
   login: Text,
   /** Passwords and keys are locked after an attack. */
   is_locked: z.boolean(),
+  /** Only for production. A rebuilt server is listed before its services start. */
+  disk: MeasuredDisk.optional(),
+  /** Only for a rebuilt server: what each paused job lacks to start, which is empty if it lacks nothing. */
+  jobs: z.array(Setting).optional(),
+  /** Only for a rehearsal with an SSH server: why a new login was refused, which is empty if it succeeded. */
+  login_refusal: Text.optional(),
 });
 export type MeasuredServer = z.infer<typeof MeasuredServer>;
 

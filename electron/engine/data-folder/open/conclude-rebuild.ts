@@ -1,4 +1,5 @@
 /** Records the consequences of a live rebuild outside its run: the remaining work, and the new site in the system file. */
+import { acceptHostKey } from '../../audit-log/journal/host-keys.ts';
 import { cpSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -174,6 +175,7 @@ export function createRebuildRecords(
       for (const title of titles.map(toItemLine).filter((one) => !raised.some((item) => item.title === one)))
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
     },
+    acceptHostKey: (key) => acceptHostKey(folder.journal, key, { by, unattended: false }),
     listActionItems() {
       const open = folder.actionItems.plan().findings.filter((item) => item.run === run && !item.closed);
       // Those with an action are for stolen secrets, which have a list of their own.

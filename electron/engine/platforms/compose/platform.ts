@@ -39,7 +39,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     access: hostAccess,
     subject: subjectOfProject,
     instances: listContainers,
-    healthVerb: HEALTH_VERB,
+    rebuiltVerbs: HEALTH_VERB,
     files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
     databases: async (host, request) => (await import('./measure/databases.ts')).measureDatabases(host, request),
   }),

@@ -122,7 +122,7 @@ async function describeOwnProxies(server: ServerMap, deployment: Deployment, ope
     // A systemd application stores only those sites of the host's proxy that are its own.
     if (hasApplication && 'unit' in own.at && !modelOf(deployment).isWholeServer) continue;
     const proxy = await open(own);
-    const shared = proxy.describeShared(name);
+    const shared = proxy.describeShared(name, modelOf(deployment).isWholeServer);
     if (shared !== null) {
       const { own_urls: urls, static_upstreams: names } = shared;
       links.proxies.push({ ...shared, own_urls: urls && withinLimits(urls), static_upstreams: withinLimits(names) });

@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { createNeed, type Need, type ProxiedUrl, type SharedProxy } from '../../../contract/links.ts';
 import type { Neighbour } from './neighbours.ts';
 import type { Route, Routing, Upstream } from './routes/route.ts';
+import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import type { ServerMap } from './server-map.ts';
 
 const HOST_NAME = /^[a-z\d][\w.-]{0,200}$/iu;
@@ -40,6 +41,12 @@ export class RoutedProxy {
 
   #resolve(upstream: Upstream): Neighbour | undefined {
     return 'container' in upstream ? upstream.container : this.#server.resolve(this.proxy, upstream);
+  }
+
+  /** Such as a user unit, which is part of the server without being one of its services. */
+  #isOutsideContainers(upstream: Upstream): boolean {
+    const { at = { unit: '' } } = this.#resolve(upstream) ?? {};
+    return 'unit' in at && 'host' in upstream && (isLoopback(upstream.host) || this.#server.isOnServer(upstream.host));
   }
 
   #workloadOf({ upstreams }: Route): string | undefined {
@@ -96,9 +103,10 @@ export class RoutedProxy {
   }
 
   /** For the system's own proxy. Returns null if it works without other systems. */
-  describeShared(workload: string): SharedProxy | null {
+  describeShared(workload: string, isWholeServer = false): SharedProxy | null {
     const { routes, authority } = this.routing;
-    const isOutside = (upstream: Upstream): boolean => this.#resolve(upstream)?.instance === undefined;
+    const isOutside = (upstream: Upstream): boolean =>
+      this.#resolve(upstream)?.instance === undefined && !(isWholeServer && this.#isOutsideContainers(upstream));
     const forwarded = routes.filter(({ upstreams, guards }) => [...upstreams, ...guards].some(isOutside));
     if (forwarded.length === 0) return null;
     const statics = forwarded

@@ -21,5 +21,7 @@ export function nameMatcher(patterns: readonly string[], suffix = ''): (name: st
 /** Perl reads it in the same way. */
 export const OWN_PACKAGE_PATTERN = `^(?:${sourceOf(OWN_PACKAGES)})$`;
 export const isOwnPackage = nameMatcher(OWN_PACKAGES);
+/** Such a package requires systemd's exact version, so it must follow if systemd is updated. */
+export const followsSystemd = (name: string): boolean => isOwnPackage(name) && name.startsWith('systemd-');
 export const isOwnUnit = nameMatcher(OWN_UNITS, String.raw`\.(?:service|socket|timer|path|target|mount)`);
 export const isOwnSnap = nameMatcher(OWN_SNAPS);

@@ -20,10 +20,11 @@ import { SERVER } from './rebuild/tasks.ts';
 import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { listOfferedKeys } from './rebuild/host-keys.ts';
 import { listRestoredFolders } from './rebuild/restored-folders.ts';
 
-const NEW_HOST_KEY =
-  'Announce the new SSH host key to everyone who uses SSH or SFTP. To show it, run on the server: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+const CHECK_JOBS = scriptFile(new URL('./measure/check-jobs.sh', import.meta.url));
 /** The hand-over must fit into one event of the audit log. */
 const MAX_ACTION_ITEMS = 8;
 
@@ -32,7 +33,7 @@ async function listActionItems(context: TaskContext): Promise<string[]> {
   if (isJobsOnly(context)) return [];
   const raised = context.records?.listActionItems() ?? [];
   const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
-  return [...raised.slice(0, MAX_ACTION_ITEMS), ...more, NEW_HOST_KEY];
+  return [...raised.slice(0, MAX_ACTION_ITEMS), ...more];
 }
 
 const REBUILD = onHost(SERVER, listActionItems);
@@ -47,7 +48,8 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
       original: pluralize(kept.length, 'file', 'files'),
       copy: `/var/lib/blackstart-kept/${context.system.system}`,
     };
-    return { ...rest, kept: kept.length === 0 ? [] : [folder] };
+    const hasHostKeys = (await listOfferedKeys(context)).length > 0;
+    return { ...rest, kept: kept.length === 0 ? [] : [folder], ...(hasHostKeys && { has_host_keys: true }) };
   },
   model: SERVER_MODEL,
   discovery: {
@@ -72,6 +74,7 @@ export const SERVER_PLATFORM: Platform<SettingsOf<'server'>, WholeServer> = {
     access: accessTo,
     subject: () => SERVER_SUBJECT,
     instances: listServerInstances,
+    rebuiltVerbs: CHECK_JOBS,
     server: measureServer,
     files: async (host, request) => (await import('../systemd/measure/files.ts')).measureFiles(host, request),
     databases: async (host, request) =>

@@ -33,6 +33,9 @@ link /run/lock var/lock
 for file in passwd group; do
   sed 's/:[^:]*/:x/' usr/share/base-passwd/$file.master >etc/$file
 done
+# As on a provider's image, the login has the first personal id. The merge lets it in.
+echo 'rehearsal:x:1000:1000::/home/rehearsal:/bin/sh' >>etc/passwd
+echo 'rehearsal:x:1000:' >>etc/group
 sed 's/:.*/:*:20000::::::/' etc/passwd >etc/shadow
 sed 's/:.*/:*::/' etc/group >etc/gshadow
 chmod 600 etc/shadow etc/gshadow

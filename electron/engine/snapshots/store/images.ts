@@ -48,6 +48,12 @@ export const imageLabel = ({ names, id }: Pick<SnapshotImage, 'names' | 'id'>): 
 const titleOf = (image: SnapshotImage): string =>
   hasLayers(image) ? `The copy of the server's ${image.kind}` : `Image ${imageLabel(image)}`;
 
+/** A server's layers are hashed on their way to the target. A container engine hashes what it loads, but tar does not. */
+function depthFor(image: SnapshotImage, asked: VerifyOptions['depth']): VerifyOptions['depth'] {
+  if (asked !== 'changed' || image.kind === 'image') return asked;
+  return hasLayers(image) ? 'sizes' : 'digests';
+}
+
 export class ImageStore {
   readonly folder: string;
   readonly #dataDir: string;
@@ -117,8 +123,7 @@ export class ImageStore {
       const content = stored && this.read(stored)?.content;
       if (content === undefined) problems.push(absentImage(image));
       if (stored === undefined || content === undefined) continue;
-      // A container engine hashes what it loads, but tar does not.
-      const how = image.kind !== 'image' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
+      const how = { ...options, depth: depthFor(image, options.depth) };
       for (const blob of allBlobsOf(stored, content)) {
         if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, how))) intact.add(blob.digest);
         else {
@@ -133,6 +138,7 @@ export class ImageStore {
 
   async #isIntact(blob: Blob, verified: VerifiedBlobs, { depth, signal }: VerifyOptions): Promise<boolean> {
     if (!this.#isPresent(blob)) return false;
+    if (depth === 'sizes') return true;
     const path = this.blobPath(blob.digest);
     if (depth === 'changed' && verified.has(path)) return true;
     const isIntact = await verified.record(

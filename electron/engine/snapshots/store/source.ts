@@ -26,6 +26,12 @@ export const ServerSetup = z.object({
   /** The entries of `files` that are also in a layer, because they have an ACL or attributes. */
   attributed: Texts,
   sparse_files: Texts.optional(),
+  /** The paths that the snapshot leaves out for another reason than their name. */
+  left_out: Texts.optional(),
+  /** The packages that a target only gets if it has an older version. */
+  own_updates: Texts.optional(),
+  /** The SSH host keys, and the administrator's edits of files that stay the new server's own. */
+  own_files: z.array(z.object({ path: z.string(), base64: z.string() })).optional(),
 });
 export type ServerSetup = z.infer<typeof ServerSetup>;
 

@@ -406,6 +406,27 @@ onLinux('a rebuilt volume', () => {
   });
 });
 
+onLinux('a service that removes restored files when it starts', () => {
+  it.each([
+    ['was restored', 'rm a.dcl', true, 'not-compared'],
+    ['was never restored', 'rm a.dcl', false, 'different'],
+    ['is most of its data', 'rm ./??.dat', true, 'different'],
+  ])('is judged by whether the file %s', async (_, script, wasRestored, result) => {
+    const volume = new Volume(
+      'for x in a b c d e; do for y in a b c d e; do echo $x >$x$y.dat; done; done; echo log >a.dcl',
+    );
+    volume.backUp();
+    const backup = await volume.measureBackup([await volume.measure()]);
+    volume.run(`mkdir ../new; cd ../new; tar -xpf ../backup.tar; ${script}`);
+    const found = await measureFolder(join(volume.top, 'new'), { rebuiltFrom: [backup] });
+    const names = backup.flatMap((tree) => (tree.kind === 'tree' ? tree.named : []));
+    const top = OCCASION.deployment.data[0]?.path ?? '';
+    const restoredFiles = new Set(wasRestored ? names.map(({ path }) => `${top}/${path}`) : []);
+    const occasion = { ...OCCASION, subject: 'live', reference: 'backup', restoredFiles } as const;
+    expect(results(compareFiles({ expected: backup, found, history: [] }, occasion))).toEqual([result]);
+  });
+});
+
 onLinux('the read script', () => {
   it.each([
     ['lacks -printf', 'exit 1'],

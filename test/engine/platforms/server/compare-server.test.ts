@@ -10,6 +10,7 @@ import { sampleReading } from '../../../support/snapshots.ts';
 
 const ANNA = { name: 'anna', groups: ['staff'], has_password: true };
 const CRON = { name: 'cron.service', is_enabled: true, state: 'active' };
+const SETUP = { ...CRON, name: 'shop-setup.service' };
 const DATABASE = { protocol: 'tcp', address: '127.0.0.1', port: 3306, unit: 'db.service' } as const;
 const PRODUCTION: MeasuredServer = {
   accounts: [ANNA],
@@ -17,7 +18,7 @@ const PRODUCTION: MeasuredServer = {
     { name: 'cron', value: '3.9' },
     { name: 'linux-image-amd64', value: '6.1' },
   ],
-  units: [CRON, { ...CRON, name: 'report.timer' }],
+  units: [CRON, SETUP, { ...CRON, name: 'report.timer' }],
   mounts: [{ name: '/srv/share', value: 'mounted' }],
   kernel: [{ name: 'net.ipv4.conf.eth0.rp_filter', value: '1' }],
   firewall: [{ name: 'ip filter INPUT', rules: ['-i eth0 -d 192.0.2.1/32 -j ACCEPT', '-j DROP'] }],
@@ -32,10 +33,11 @@ const REBUILT: MeasuredServer = {
   ...PRODUCTION,
   accounts: [ANNA, { ...ANNA, name: 'debian' }],
   packages: [{ name: 'cron', value: '3.10' }],
-  units: [CRON, { ...CRON, name: 'blackstart-recovery-mail.service' }],
+  units: [CRON, SETUP, { ...CRON, name: 'blackstart-recovery-mail.service' }],
   kernel: [{ name: 'net.ipv4.conf.ens3.rp_filter', value: '1' }],
   firewall: [{ name: 'ip filter INPUT', rules: RULES }],
   interfaces: ['ens3'],
+  login_refusal: '',
 };
 
 async function listOpen(subject: 'live' | 'rehearsal', change: Partial<MeasuredServer>): Promise<string[]> {
@@ -65,7 +67,10 @@ it.each<[string, Partial<MeasuredServer>, string]>([
   ['Accounts', { is_locked: true, accounts: [{ ...ANNA, groups: ['staff', 'sudo'] }] }, 'different'],
   ['Packages', { packages: [{ name: 'cron', value: '3.8' }] }, 'different'],
   ['Enabled units', { units: [] }, 'different'],
-  ['Enabled units', { units: [{ ...CRON, state: 'failed' }] }, 'not-compared'],
+  ['Enabled units', { units: [{ ...CRON, state: 'failed' }, SETUP] }, 'not-compared'],
+  ['Enabled units', { units: [CRON, { ...SETUP, state: 'failed' }] }, 'different'],
+  ['Enabled units', { units: [CRON, { ...SETUP, state: 'failed', is_denied: true }] }, 'not-compared'],
+  ['Start of job report', { jobs: [{ name: 'report', value: 'jq is not installed.' }] }, 'different'],
   ['Mounts', { mounts: [] }, 'not-compared'],
   ['Kernel settings', { kernel: [] }, 'not-compared'],
   ['Firewall rules', { firewall: [] }, 'different'],
@@ -80,6 +85,12 @@ it.each<[string, Partial<MeasuredServer>, string]>([
 
 it('reports rules that no unit loads, also in a sandbox without a firewall', async () => {
   expect(await listOpen('rehearsal', { firewall: null })).toEqual(['Firewall rules: different']);
+});
+
+it('reports a refused login in a rehearsal, and one that it could not try', async () => {
+  const item = "A new SSH login under production's policy";
+  expect(await listOpen('rehearsal', { login_refusal: 'Permission denied' })).toEqual([`${item}: different`]);
+  expect(await listOpen('rehearsal', { login_refusal: undefined })).toEqual([`${item}: not-compared`]);
 });
 
 it('keeps only the static firewall rules', () => {

@@ -162,3 +162,22 @@ describe('installing packages', () => {
     expect(target.read('/usr/bin/tool')).toBe('old');
   });
 });
+
+it("updates the target's resolver together with systemd, but does not add one", async () => {
+  const withResolver = (number: number): string[] => [
+    `systemd ${number}`,
+    `systemd-resolved ${number}; Depends: systemd (= ${number})`,
+  ];
+  const request = requestOf({}, { status: complete(withResolver(2)), own_updates: ['systemd-resolved'] });
+  const listCopied = async (own: string[]): Promise<string[]> =>
+    (await TargetFolder.create({ [STATUS]: complete(own) }, request)).merge('plan-software')('copy');
+  expect(await listCopied(withResolver(1))).toEqual(['systemd', 'systemd-resolved']);
+  expect(await listCopied(['systemd 1'])).toEqual(['systemd']);
+});
+
+it("declares the packages whose files stay the target's", async () => {
+  const target = await createTarget(['added 1', 'same 1', 'newer 1', 'grub-pc 1'], ['same 1', 'newer 2']);
+  target.merge('plan-software');
+  const declared = target.merge('list-deviations')('deviation');
+  expect(declared).toEqual(['same-package same', 'own-package newer', 'own-package grub-pc']);
+});

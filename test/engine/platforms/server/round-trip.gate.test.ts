@@ -1,5 +1,5 @@
 // @needs root, setcap
-/** Takes generated files through the read script, the layers and the merge. GNU find and tar judge the result. */
+/** Takes generated files through the read script, the layers and the merge. GNU find and tar judge the result, and then the comparison. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,13 @@ import { z } from 'zod';
 import { shellText } from '../../../../electron/contract/quoting.ts';
 import { splitMembers } from '../../../../electron/engine/backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../../../../electron/engine/backups/layers/byte-source.ts';
+import { compareDisks } from '../../../../electron/engine/baselines/host/compare-disks.ts';
+import {
+  type ListedPath,
+  packListing,
+  unpackListing,
+} from '../../../../electron/engine/baselines/host/disk-listing.ts';
+import { listDisk } from '../../../../electron/engine/platforms/server/measure/list-disk.ts';
 import { DiskClasses } from '../../../../electron/engine/platforms/server/read/disk-classes.ts';
 import { listDisks } from '../../../../electron/engine/platforms/server/read/disk-listing.ts';
 import { PackageFiles } from '../../../../electron/engine/platforms/server/read/package-files.ts';
@@ -32,6 +39,10 @@ import { isLongRun } from '../../../support/property-seed.ts';
 const READ_VERBS = new URL('../../../../electron/engine/platforms/server/read/verbs.sh', import.meta.url);
 /** The listing starts at the working folder instead of the machine's root. */
 const VERBS = readFileSync(READ_VERBS, 'utf8').replace('nice find / ', 'nice find . ').replace('%T@ %p', '%T@ /%P');
+const STATE_VERBS = readFileSync(new URL('../measure/verbs.sh', READ_VERBS), 'utf8').replace(
+  'set -- / ',
+  'set -- "$PWD" ',
+);
 const LIST = String.raw`find opt -printf '%p %y %U:%G %m %n %l' -type f -printf ' %s' -size +1M -printf ' %.1S' , -printf '\0' | sort -z
 tar -c --sort=name --mtime=@0 --numeric-owner --xattrs --xattrs-include='*' --pax-option=delete=atime,delete=ctime opt | cksum`;
 
@@ -50,6 +61,19 @@ const ATTRIBUTES = {
   'system.posix_acl_access': '0200000001000600ffffffff020004003930000004000400ffffffff10000400ffffffff20000000ffffffff',
 };
 const SET_ATTRIBUTE = "python3 -Sc 'import os, sys; os.setxattr(*sys.argv[1:3], bytes.fromhex(sys.argv[3]))'";
+
+/** Each changes one property of the file that every root has, and gives the row that must report it. */
+const DAMAGES = [
+  ['rm opt/tool', 'Missing files'],
+  ['rm opt/tool; mkdir opt/tool', 'File types'],
+  ['chown 7 opt/tool', 'Owners'],
+  ['chmod 700 opt/tool', 'Modes'],
+  ['setcap -r opt/tool', 'Capabilities'],
+  ['cp -a opt/tool opt/copy; mv opt/copy opt/tool', 'Hard links'],
+  ['truncate --size 1 opt/tool', 'File sizes'],
+] as const;
+const TOOL =
+  'mkdir -p opt; echo tool >opt/tool; chmod 755 opt/tool; ln opt/tool opt/tool2; setcap cap_net_raw=ep opt/tool';
 
 const id = fc.constantFrom(0, 1000, 65_534, 200_113, 3_000_000);
 const entry = fc.record({
@@ -104,10 +128,27 @@ async function copy(root: string, layers: PlannedLayer[]): Promise<Buffer> {
   return Buffer.concat([...contents, END_OF_ARCHIVE]);
 }
 
-it('keeps owners, modes, links, holes and attributes', { timeout: 600_000 }, async () => {
+async function listPlainly(root: string): Promise<ListedPath[]> {
+  const ask = (verb: string): Buffer =>
+    shell(root, `PATH=$PATH:/sbin\n${STATE_VERBS}\ndo_${verb} "$PWD/var" "$PWD/usr"`);
+  const answers = { state_disk: ask('state_disk'), state_capabilities: ask('state_capabilities') };
+  const entries: ListedPath[] = [];
+  await withAnswers(answers, (host) => listDisk(host, [], (found) => entries.push(found)));
+  return unpackListing(packListing(entries.map((found) => ({ ...found, path: found.path.slice(root.length) }))));
+}
+
+async function listDifferences(production: readonly ListedPath[], root: string): Promise<string[]> {
+  const rebuilt = new Map((await listPlainly(root)).map((found) => [found.path, found]));
+  const expectOwner = ({ uid, gid }: ListedPath): string => `${uid}:${gid}`;
+  const rows = compareDisks({ production, rebuilt, expectOwner, listedAt: Infinity, deviations: [], dataFolders: [] });
+  return rows.filter(({ result }) => result === 'different').map(({ item }) => item);
+}
+
+it('keeps owners, modes, links, holes and attributes, and reports damage', { timeout: 600_000 }, async () => {
+  let round = 0;
   const isFaithful = fc.asyncProperty(scripts, async (lines) => {
     const { root } = await TargetFolder.create({}, requestOf({}));
-    shell(root, ['set -e', ...lines].join('\n'));
+    shell(root, ['set -e', 'PATH=$PATH:/sbin', TOOL, ...lines].join('\n'));
     const classes = await classify(root);
     const layers = Object.groupBy(planLayers(classes, new Set()).layers, ({ kind }) => kind);
     const target = await TargetFolder.create({}, requestOf({}, { sparse_files: classes.sparseFiles }));
@@ -117,6 +158,11 @@ it('keeps owners, modes, links, holes and attributes', { timeout: 600_000 }, asy
     target.merge('complete-data', END_OF_ARCHIVE);
     const list = (folder: string): string[] => shell(folder, LIST).toString().split('\0');
     expect(list(target.root)).toEqual(list(root));
+    const production = await listPlainly(root);
+    expect(await listDifferences(production, target.root)).toEqual([]);
+    const [damage, row] = DAMAGES[round++ % DAMAGES.length] ?? [];
+    shell(target.root, `PATH=$PATH:/sbin; ${damage}`);
+    expect(await listDifferences(production, target.root)).toContain(`${row} on the disk`);
   });
-  await fc.assert(isFaithful, { numRuns: isLongRun ? 100 : 5, unbiased: true, endOnFailure: true });
+  await fc.assert(isFaithful, { numRuns: isLongRun ? 100 : DAMAGES.length, unbiased: true, endOnFailure: true });
 });

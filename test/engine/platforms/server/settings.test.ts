@@ -5,7 +5,8 @@ import { script } from '../../../../electron/engine/databases/core/load-target.t
 import { type MergeRequest, settingsArchive } from '../../../../electron/engine/platforms/server/merge/request.ts';
 import { CALL_MERGE, withMergeProgram } from '../../../../electron/engine/platforms/server/steps/merge-command.ts';
 import { asRoot, asShellLine } from '../../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
-import { requestOf, TargetFolder, type Texts } from '../../../support/merge-program.ts';
+import { archiveOf } from '../../../../electron/engine/snapshots/store/files-archive.ts';
+import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/merge-program.ts';
 
 const ROUTES = { '/proc/net/route': 'Iface\tDestination\tGateway\nens4\t0000000A\t0\nens3\t00000000\t0100000A\n' };
 
@@ -108,4 +109,43 @@ it("pauses an account's timers, tunnels and containers until their release", asy
   expect(applied('todo')).toEqual([expect.stringContaining('cloudflared')]);
   target.merge('release user-jobs');
   expect(listPaused()).toEqual([]);
+});
+
+it('declares the files that it merges, adapts or pauses, and no other', async () => {
+  const production = {
+    '/etc/hosts': '10.0.0.9 nas\n',
+    '/etc/rules': 'eth0',
+    '/etc/cron.d/mailer': '',
+    '/etc/motd': 'Depot',
+  };
+  const request = requestOf(production, { interface: 'eth0' }, { cron_files: ['/etc/cron.d/mailer'] });
+  const { target } = await merge({ ...ROUTES, '/etc/hosts': '127.0.1.1 new\n' }, request);
+  const declared = target.merge('list-deviations')('deviation');
+  expect(declared.toSorted()).toEqual(['adapted /etc/rules', 'merged /etc/hosts', 'paused /etc/cron.d/mailer']);
+});
+
+it("names production's edits of the new server's own files, and keeps copies of them", async () => {
+  const own_files = [
+    { path: '/etc/netplan/60-floating.yaml', base64: btoa('addresses: [203.0.113.9/32]') },
+    { path: '/etc/ssh/ssh_host_ed25519_key', base64: btoa('secret') },
+  ];
+  const { target, staged } = await merge({}, requestOf({ '/etc/motd': '' }, { own_files }));
+  expect(staged('todo')).toEqual([expect.stringContaining(' /etc/netplan/60-floating.yaml if they fit')]);
+  expect(readdirSync(target.at('/etc'))).toEqual(['motd']);
+  expect(readdirSync(target.at('/var/lib/blackstart-kept/depot/production/etc'))).toEqual(['netplan']);
+});
+
+it("adds production's host names to the template from which cloud-init writes them", async () => {
+  const template = '/etc/cloud/templates/hosts.debian.tmpl';
+  const own = { '/etc/hosts': "# 'manage_etc_hosts' is True\n", [template]: '127.0.1.1 {{fqdn}}\n::1 localhost\n' };
+  const { target } = await merge(own, requestOf({ '/etc/hosts': '# Ours\n::1 localhost\n10.0.0.9 nas\n' }));
+  expect(target.read(template)).toBe('127.0.1.1 {{fqdn}}\n::1 localhost\n\n10.0.0.9 nas\n');
+});
+
+it("replaces all of the target's host keys with production's", async () => {
+  const own = { '/etc/ssh/ssh_host_ed25519_key': 'new', '/etc/ssh/ssh_host_rsa_key': 'new' };
+  const target = await TargetFolder.create(own, requestOf({}));
+  target.merge('install-host-keys', await archiveOf(toFiles({ '/etc/ssh/ssh_host_rsa_key': 'old' })));
+  expect(readdirSync(target.at('/etc/ssh'))).toEqual(['ssh_host_rsa_key']);
+  expect(target.read('/etc/ssh/ssh_host_rsa_key')).toBe('old');
 });

@@ -77,12 +77,10 @@ function releaseScript(job: HostJob, deployment: Deployment, isShared: IsShared)
     copies: COPIES,
     time_zone: timeZoneOf(deployment),
     files: job.files.filter((path) => !elsewhere.includes(path)),
-    programs: [
-      ...job.programs.map(
-        (one) => `${one.name}\t${one.package === null ? 'Install it.' : `Install the package ${one.package}.`}`,
-      ),
-      ...sharedPrograms.map((path) => `${path}\tRecover the system that it belongs to.`),
-    ],
+    programs: job.programs.map(
+      (one) => `${one.name}\t${one.package === null ? 'Install it.' : `Install the package ${one.package}.`}`,
+    ),
+    shared_programs: sharedPrograms,
     mounts: job.mounts.map(({ path }) => path),
     // A name with an extension is a file that the job creates.
     destinations: job.backup?.destinations.filter((path) => /^\/[\w/-]+$/u.test(path)) ?? [],

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Releases one paused job. With --verify, it only tests that the job's account and files are installed.
+# With --check, it tests all that the job needs to start.
 # With --force, it releases the job although the server lacks something.
 # shellcheck disable=SC2154 # installed-files.ts sets the variables. Each list has one item on a line.
 set -ef
@@ -36,6 +37,15 @@ start_cron() {
     if systemctl enable --now "$service" || service "$service" start; then return; fi
   done </dev/null >/dev/null 2>&1
   return 1
+}
+
+# A credential that is sealed to the old server's TPM cannot be read on another.
+check_credentials() {
+  service=$(systemctl show --property=Unit --value -- "$unit" 2>/dev/null) || return 0
+  for credential in $(systemctl cat -- "$service" 2>/dev/null | sed -n 's|^LoadCredentialEncrypted=\([^%]*:/[^%]*\)$|\1|p'); do
+    [ -d "${credential#*:}" ] || systemd-creds decrypt --name="${credential%%:*}" "${credential#*:}" - >/dev/null 2>&1 ||
+      lacks "The credential ${credential#*:} cannot be decrypted. Encrypt it again with systemd-creds."
+  done
 }
 
 without_pause() {
@@ -109,7 +119,14 @@ zone=${zone##*/zoneinfo/}
   lacks "The schedule is for $time_zone, and the server uses $zone. Run \"timedatectl set-timezone $time_zone\", and restart cron."
 if [ "$kind" = timer ]; then
   [ -d /run/systemd/system ] || lacks 'The server does not run systemd.'
-elif [ -n "$is_complete" ]; then
+  check_credentials
+fi
+[ "$1" != --check ] || exit 0
+
+for path in $shared_programs; do
+  [ -e "$path" ] || lacks "$path is not installed. Recover the system that it belongs to."
+done
+if [ "$kind" != timer ] && [ -n "$is_complete" ]; then
   cron_runs || start_cron || lacks 'cron is not running, and could not be started.'
 fi
 if [ -z "$is_complete" ] && [ "$1" != --force ]; then

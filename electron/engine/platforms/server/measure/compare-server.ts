@@ -1,6 +1,8 @@
 /** Compares the rebuilt server itself with production, in one row for each list. No side effects. */
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
+import { pluralize } from '../../../../contract/wording.ts';
 import type { Account, MeasuredServer, Setting, Chain } from '../../../baselines/host/measured.ts';
+import { type Cells, different, matching, notCompared } from '../../../baselines/rows.ts';
 import { replaceAddresses } from '../../../rebuild/addresses.ts';
 import { compareVersions } from '../dpkg/versions.ts';
 import { isOwnPackage } from '../name-patterns.ts';
@@ -55,7 +57,7 @@ const MOUNTS: Section<Setting> = {
   excuse({ name, before }, sides) {
     if (before === undefined || before.value === LOCAL_DISK) return TARGETS_OWN;
     const isSteady = sides.history.every(({ mounts }) => mounts?.some((mount) => mount.name === name) ?? true);
-    return isSteady ? inSandbox(sides) : because('some come and go in production');
+    return isSteady ? inSandbox(sides, 'network storage') : because('some come and go in production');
   },
 };
 
@@ -64,7 +66,7 @@ const KERNEL: Section<Setting> = {
   noun: 'setting',
   list: ({ kernel }) => kernel,
   describe: valueOf,
-  excuse: ({ before }, sides) => (before === undefined ? TARGETS_OWN : inSandbox(sides)),
+  excuse: ({ before }, sides) => (before === undefined ? TARGETS_OWN : inSandbox(sides, 'kernel of its own')),
 };
 
 const SSH: Section<Setting> = {
@@ -72,7 +74,7 @@ const SSH: Section<Setting> = {
   noun: 'setting',
   list: ({ ssh }) => ssh,
   describe: valueOf,
-  excuse: (_, sides) => (sides.found.ssh?.length === 0 ? inSandbox(sides) : null),
+  excuse: (_, sides) => (sides.found.ssh?.length === 0 ? inSandbox(sides, 'SSH server') : null),
 };
 
 /** Returns production with the addresses and the interface name that the rebuild has put into its settings. */
@@ -158,6 +160,33 @@ function compareFirewall(sides: Sides): ComparisonRow {
   return compareSection(FIREWALL, { ...sides, found: { ...sides.found, firewall } });
 }
 
+function compareJobs({ found: { jobs = [] } }: Sides): ComparisonRow[] {
+  const lacking = jobs.filter(({ value }) => value !== '');
+  const rows = lacking.map(({ name, value }) => {
+    const cells: Cells = { part: 'services', item: `Start of job ${name}`, production: 'Possible', found: value };
+    return different(cells, { identity: [name, 'start', value], effect: 'at-risk' });
+  });
+  if (rows.length > 0 || jobs.length === 0) return rows;
+  const count = pluralize(jobs.length, 'job', 'jobs');
+  return [matching({ part: 'services', item: 'Paused jobs that have all they need', production: count, found: count })];
+}
+
+/** A live rebuild stops if it cannot log in. */
+function compareLogin({ expected, found, occasion }: Sides): ComparisonRow[] {
+  if (occasion.subject !== 'rehearsal' || expected.ssh?.length === 0) return [];
+  const cells: Cells = {
+    part: 'services',
+    item: "A new SSH login under production's policy",
+    production: 'Admitted',
+    found: 'Admitted',
+  };
+  const { login_refusal: refusal } = found;
+  if (refusal === undefined)
+    return [notCompared({ ...cells, found: 'Not measured' }, 'The SSH server does not run in this sandbox.')];
+  if (refusal === '') return [matching(cells)];
+  return [different({ ...cells, found: `Refused: ${refusal}` }, { identity: ['login'], effect: 'at-risk' })];
+}
+
 export function compareServer(measured: Sides): ComparisonRow[] {
   const sides = { ...measured, expected: withNewNames(measured) };
   return [
@@ -169,5 +198,7 @@ export function compareServer(measured: Sides): ComparisonRow[] {
     compareFirewall(sides),
     compareSection(SSH, sides),
     compareSection(PORTS, sides),
+    ...compareJobs(sides),
+    ...compareLogin(sides),
   ];
 }

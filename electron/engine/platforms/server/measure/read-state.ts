@@ -1,11 +1,14 @@
 /** Measures the server itself: production, a rehearsal or a rebuilt server. */
 import { createHmac } from 'node:crypto';
+import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../../../baselines/host/measured.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';
 import { selectMounts } from '../read/server-setup.ts';
 import { ENGINE_PROGRAM } from '../list-server.ts';
+import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
+import { measureDisk } from './list-disk.ts';
 import { parseFirewall } from './parse-firewall.ts';
 import { isLostAddress } from '../../../../contract/lost-server.ts';
 
@@ -31,7 +34,13 @@ function parseUnits(output: string): UnitState[] {
   const states = tableOf(output, 'state');
   const services = [...states.keys()].filter((name) => name.endsWith('.service'));
   const names = [...new Set([...enabled.keys(), ...services])].toSorted();
-  return names.map((name) => ({ name, is_enabled: enabled.has(name), state: states.get(name) ?? 'inactive' }));
+  const denied = tableOf(output, 'denied');
+  return names.map((name) => ({
+    name,
+    is_enabled: enabled.has(name),
+    state: states.get(name) ?? 'inactive',
+    ...(denied.has(name) && { is_denied: true }),
+  }));
 }
 
 function parseMounts(output: string): Setting[] {
@@ -84,7 +93,12 @@ export function parsePorts(output: string): HostPort[] {
   return [...new Map(lasting.map((one) => [JSON.stringify(one), one])).values()].toSorted((a, b) => a.port - b.port);
 }
 
-export async function measureServer(host: ProductionHost, key: Buffer): Promise<MeasuredServer> {
+type ServerRequest = Pick<MeasureRequest, 'key' | 'site'> & { deployment: Pick<Deployment, 'storage'> };
+
+export async function measureServer(
+  host: ProductionHost,
+  { key, site, deployment }: ServerRequest,
+): Promise<MeasuredServer> {
   async function read<T>(name: string, parse: (output: string) => T): Promise<T | null> {
     const { status, stdout } = await host.ask(`state_${name}`);
     return status === 0 ? parse(stdout.toString()) : null;
@@ -107,5 +121,11 @@ export async function measureServer(host: ProductionHost, key: Buffer): Promise<
     interfaces: [...tableOf(session, 'interface').keys()],
     login: tagged(session, 'login').join(''),
     is_locked: tagged(session, 'locked').length > 0,
+    ...(site === 'production'
+      ? { disk: await measureDisk(host, deployment) }
+      : {
+          jobs: (await read('jobs', (output) => linesOf(output).map(toSetting))) ?? undefined,
+          login_refusal: tagged(session, 'rehearsed').map(toSetting)[0]?.value,
+        }),
   };
 }

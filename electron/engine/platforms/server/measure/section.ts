@@ -42,8 +42,9 @@ export const because = (reason: string): Excuse => ({ result: 'expected', reason
 export const unknown = (reason: string): Excuse => ({ result: 'not-compared', reason });
 export const TARGETS_OWN = because('the new server has its own');
 
-export const inSandbox = ({ occasion }: Sides): Excuse | null =>
-  occasion.subject === 'rehearsal' ? unknown('A sandbox cannot provide this. A live rebuild compares it.') : null;
+/** @param lack The known cause. Without one, a change is a difference. */
+export const inSandbox = ({ occasion }: Sides, lack: string): Excuse | null =>
+  occasion.subject === 'rehearsal' ? unknown(`The sandbox has no ${lack}. A live rebuild compares this.`) : null;
 
 function listFirst(texts: readonly string[]): string {
   const more = texts.length > NAMED ? [`and ${texts.length - NAMED} more`] : [];
@@ -85,7 +86,7 @@ function reportDifference<Entry>(section: Section<Entry>, changes: readonly Chan
 
 function explainUnread(isOfProduction: boolean, sides: Sides): string {
   if (isOfProduction) return 'It could not be read in production. Check it on the new server.';
-  return inSandbox(sides)?.reason ?? 'It could not be read. Check it before the cutover.';
+  return inSandbox(sides, 'way to read it')?.reason ?? 'It could not be read. Check it before the cutover.';
 }
 
 const reasonsOf = (changes: readonly { excuse: Excuse | null }[]): string[] => [

@@ -2,6 +2,7 @@
 import type { HostPort, MeasuredServer, UnitState } from '../../../baselines/host/measured.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../../snapshots/sources/socket-address.ts';
 import { isTunnelUnit } from '../../../snapshots/inventory/tunnels.ts';
+import { isPartOfOs } from '../../systemd/read/operating-system.ts';
 import { isOwnUnit } from '../name-patterns.ts';
 import { isScheduler } from '../schedulers.ts';
 import { because, type Excuse, inSandbox, type Section, type Sides, TARGETS_OWN, unknown } from './section.ts';
@@ -32,13 +33,21 @@ function excuseUnit(
   return excluded.map(stemOf).includes(stemOf(unit)) ? because('some are excluded') : null;
 }
 
+/** The operating system's units manage the kernel and the devices. Any other must say in its log that it was denied. */
+function excuseBySandbox(unit: string, sides: Sides): Excuse | null {
+  const isDenied = sides.found.units?.some(({ name, is_denied }) => name === unit && is_denied === true) === true;
+  // An account's own unit can have any name.
+  const isOfOs = isPartOfOs(unit) && sides.expected.units?.some(({ name }) => name === unit) === true;
+  return isDenied || isOfOs ? inSandbox(sides, 'access to the kernel and its devices') : null;
+}
+
 function excuseState({ name, state }: UnitState, after: UnitState, sides: Sides): Excuse | null {
   if (isWorkload(name, sides)) return HAS_OWN_ROW;
   if (state !== 'active') return because('some were not active in production');
-  if (after.state === 'failed') return inSandbox(sides);
+  if (after.state === 'failed') return excuseBySandbox(name, sides);
   if (!sides.history.every((server) => isActiveOn(server, name))) return COMES_AND_GOES;
   // It may have a condition on the hardware, or start the containers of another system.
-  return inSandbox(sides) ?? unknown('They are enabled, but have not started. Check them after a reboot.');
+  return unknown('They are enabled, but have not started. Check them after a reboot.');
 }
 
 export const UNITS: Section<UnitState> = {
@@ -83,10 +92,9 @@ const hasPort = ({ ports }: MeasuredServer, name: string): boolean =>
 function excuseMissing({ name, unit }: BoundPort, sides: Sides): Excuse | null {
   if (isWorkload(unit, sides)) return HAS_OWN_ROW;
   if (!sides.history.every((server) => hasPort(server, name))) return COMES_AND_GOES;
-  // The kernel's ports and a supporting unit may need more than a sandbox has. An account's own unit does not.
-  const isOfAccount = unit.endsWith('.service') && sides.expected.units?.every((one) => one.name !== unit) === true;
-  if (!isOfAccount) return inSandbox(sides);
-  return isTunnelUnit(unit) ? PAUSED : null;
+  // Such a port is the kernel's, or the inventory reports its program.
+  if (unit === '') return inSandbox(sides, 'program or kernel service for a port without a unit');
+  return isTunnelUnit(unit) ? PAUSED : excuseBySandbox(unit, sides);
 }
 
 function excuseAdded({ name, unit, scope }: BoundPort, sides: Sides): Excuse | null {
@@ -106,7 +114,7 @@ export const PORTS: Section<BoundPort> = {
     if (before === undefined) return after === undefined ? null : excuseAdded(after, sides);
     if (after === undefined) return excuseUnit(before.unit, sides) ?? excuseMissing(before, sides);
     if (isOwnUnit(after.unit)) return excuseUnit(before.unit, sides);
-    // A sandbox lacks production's interfaces.
-    return before.scope === 'selected addresses' && after.scope === 'loopback' ? inSandbox(sides) : null;
+    const isNarrowed = before.scope === 'selected addresses' && after.scope === 'loopback';
+    return isNarrowed ? inSandbox(sides, "interface like production's") : null;
   },
 };

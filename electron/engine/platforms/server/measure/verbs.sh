@@ -4,6 +4,7 @@
 do_state_login() {
   echo "login ${SUDO_USER:-$(id -un)}"
   [ ! -e /var/lib/blackstart-server/locked-accounts ] || echo 'locked yes'
+  sed 's/^/rehearsed /' /var/lib/blackstart-server/rehearsed-login 2>/dev/null
   awk 'NR > 1 { print ($2 == "00000000" ? 0 : 1), "interface", $1 }' /proc/net/route | sort -s -k 1,1 | cut -c 3-
 }
 
@@ -25,6 +26,10 @@ do_state_units() {
   find /etc/systemd/system \( -path '*.wants/*' -o -path '*.requires/*' \) -xtype f -printf 'enabled %f\n'
   states=$(systemctl list-units --type=service,socket,timer,path,mount,automount,target --plain --no-legend --full) || return
   printf '%s\n' "$states" | awk '{ print "state", $1, $3 }'
+  printf '%s\n' "$states" | awk '$3 == "failed" { print $1 }' | while read -r name; do
+    ! journalctl -q -n 50 -u "$name" 2>/dev/null | grep -qiE 'not (permitted|supported)|read-only file|no such device|modprobe' ||
+      echo "denied $name"
+  done
 }
 
 # The options are left out, because they can have a password.
@@ -75,3 +80,31 @@ do_state_ports() {
   systemctl list-sockets --no-legend --full | sed -nE 's/^\S*:([0-9]+) +(\S+).*/activator \1 \2/p'
   [ -r /proc/net/tcp ]
 } 2>/dev/null
+
+# Runs find on all but the paths that match the patterns. Arguments: paths|programs PATTERN...
+find_on_disk() {
+  wanted=$1
+  shift
+  for pattern; do
+    shift
+    set -- "$@" -o -path "$pattern"
+  done
+  set -- / -ignore_readdir_race \( -false "$@" \) -prune -o
+  case $wanted in
+    paths) nice find "$@" -printf '%y %U %G %m %s %Ts %n %D:%i %p\0' ;;
+    programs) nice find "$@" -type f -perm /111 -exec getcap {} + ;;
+  esac
+}
+
+# The comparison has its own listing, so that it shares no fault with the snapshot's. It ends with the time of its start.
+do_state_disk() {
+  started=$(date +%s)
+  {
+    find_on_disk paths "$@"
+    [ $? -gt 1 ] || printf 'end %s\0' "$started"
+  } | gzip -1
+}
+
+do_state_capabilities() {
+  ! command -v getcap >/dev/null || find_on_disk programs "$@" || true
+}

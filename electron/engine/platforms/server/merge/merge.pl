@@ -9,28 +9,37 @@ use warnings;
 use lib __FILE__ =~ s{/[^/]+\z}{}r;
 use Merge::Accounts;
 use Merge::Data;
+use Merge::Deviations;
+use Merge::HostKeys;
 use Merge::Login;
 use Merge::Release;
+use Merge::Sandbox;
 use Merge::Settings;
 use Merge::Software;
 use Merge::Undo;
 use Merge::UserUnits;
 
 my %VERBS = (
-  'remove-conflicts' => \&Merge::Software::remove_conflicts,
-  'apply-accounts'   => \&Merge::Accounts::apply,
-  'plan-software'    => \&Merge::Software::plan,
-  'stage-software'   => \&Merge::Software::stage,
-  'apply-software'   => \&Merge::Software::apply,
-  'create-folders'   => \&Merge::Settings::create_folders,
-  'stage-settings'   => \&Merge::Settings::stage,
-  'prepare-login'    => \&Merge::Login::prepare,
-  'apply-settings'   => \&Merge::Settings::apply,
-  'confirm'          => \&Merge::Undo::confirm,
-  'undo'             => \&Merge::Undo::undo_unless_confirmed,
-  'complete-data'    => \&Merge::Data::complete,
-  'start-user-units' => \&Merge::UserUnits::start,
-  'release'          => \&Merge::Release::release,
+  'remove-conflicts'  => \&Merge::Software::remove_conflicts,
+  'apply-accounts'    => \&Merge::Accounts::apply,
+  'plan-software'     => \&Merge::Software::plan,
+  'stage-software'    => \&Merge::Software::stage,
+  'apply-software'    => \&Merge::Software::apply,
+  'create-folders'    => \&Merge::Settings::create_folders,
+  'stage-settings'    => \&Merge::Settings::stage,
+  'prepare-login'     => \&Merge::Login::prepare,
+  'apply-settings'    => \&Merge::Settings::apply,
+  'confirm'           => \&Merge::Undo::confirm,
+  'undo'              => \&Merge::Undo::undo_unless_confirmed,
+  'complete-data'     => \&Merge::Data::complete,
+  'list-deviations'   => \&Merge::Deviations::list,
+  'start-user-units'  => \&Merge::UserUnits::start,
+  'install-host-keys' => \&Merge::HostKeys::install,
+  'release'           => \&Merge::Release::release,
+  # Only for a rehearsal.
+  'offer-login'       => \&Merge::Sandbox::offer_login,
+  'log-in'            => \&Merge::Sandbox::log_in,
+  'test-login'        => \&Merge::Sandbox::test_login,
 );
 
 my ($verb, @arguments) = @ARGV;

@@ -1,11 +1,12 @@
 /** The inputs of the merge program. None depends on the target, so a run and a kit have the same. No side effects. */
 import { isUnitName, type WholeServer } from '../../../../contract/snapshot.ts';
 import { archiveOf, type OwnerNames } from '../../../snapshots/store/files-archive.ts';
-import { type ConfigFile, fileOfRoot, type ServerSetup } from '../../../snapshots/store/source.ts';
+import { type ConfigFile, fileOfRoot, privateFileOfRoot, type ServerSetup } from '../../../snapshots/store/source.ts';
 import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
 import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
 import { HOME_START_FILES } from '../../../snapshots/store/start-files.ts';
 import { listHeldUserUnits, mayHaveUserJobs } from '../user-units.ts';
+import { contentOf, listOwnEdits } from '../own-files.ts';
 import { PROGRAM } from './program.ts';
 
 export interface MergeRequest {
@@ -18,6 +19,8 @@ export interface MergeRequest {
   stored: readonly ConfigFile[];
   /** The files to install, with production's owners. */
   settings: readonly ConfigFile[];
+  /** The files that production has gained since the accepted snapshot, and that must not come back. */
+  reverted?: readonly string[];
 }
 
 /** Of several names for an id, the first counts. */
@@ -36,10 +39,13 @@ function listsOf(request: MergeRequest): Record<string, readonly string[]> {
     system: [system],
     accounts: server.accounts.map(({ name }) => name),
     'own-packages': [OWN_PACKAGE_PATTERN],
+    'own-updates': setup.own_updates ?? [],
+    'own-edits': listOwnEdits(setup).map(({ path }) => path),
     'account-warnings': listUnmergedLines(stored).map(({ summary, advice }) => `Production's ${summary} ${advice}`),
     'cron-files': server.cron_files,
     firewalls: server.firewalls.filter(isUnitName),
     settings: settings.map(({ path }) => path),
+    reverted: request.reverted ?? [],
     deleted: setup.deleted,
     disabled: setup.disabled,
     interface: [setup.interface],
@@ -79,9 +85,12 @@ export function accountsArchive({ stored }: MergeRequest): Promise<Buffer> {
 }
 
 /** The input of `stage-settings`, after the layers. */
-export function settingsArchive({ server, setup, settings }: MergeRequest): Promise<Buffer> {
+export function settingsArchive({ system, server, setup, settings }: MergeRequest): Promise<Buffer> {
   const placed = settings.map((file) =>
     setup.attributed.includes(file.path) ? { ...file, path: `/.content${file.path}` } : file,
   );
-  return archiveOf(placed, ownerNamesOf(server));
+  const copies = listOwnEdits(setup).map((edit) =>
+    privateFileOfRoot(`/var/lib/blackstart-kept/${system}/production${edit.path}`, contentOf(edit)),
+  );
+  return archiveOf([...placed, ...copies], ownerNamesOf(server));
 }

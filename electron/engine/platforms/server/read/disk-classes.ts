@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { SERVER_LIMITS, type StorageClass, type StoragePart } from '../../../../contract/server-storage.ts';
 import type { Package } from '../dpkg/database.ts';
-import { isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
+import { followsSystemd, isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
 import { changeTimeOf, type DiskEntry } from './disk-listing.ts';
 import type { PackageFiles } from './package-files.ts';
@@ -85,6 +85,10 @@ export class DiskClasses {
   readonly startFiles: DiskEntry[] = [];
   readonly modifiedPrograms: string[] = [];
   readonly sparseFiles: string[] = [];
+  /** The files in /etc that stay the new server's own. */
+  readonly ownFiles: DiskEntry[] = [];
+  /** See `ServerSetup`. */
+  readonly leftOut: string[] = [];
   readonly #packageRecords: DiskEntry[] = [];
   readonly #parts = new Map<string, StoragePart & { files: number }>();
   readonly #rules: DiskRules;
@@ -117,11 +121,13 @@ export class DiskClasses {
     if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const owner = packages.ownerOf(path);
     const isOwnLink = path.startsWith('/etc/systemd/system/') && isOwnUnit(posix.basename(path));
-    const isOfOwnPackage = type !== 'd' && owner !== undefined && isOwnPackage(owner.name);
-    if (path === '/' || isOwnLink || isOfOwnPackage || matchOwn(path) !== '') return this.#count('own', entry);
+    const isOfOwnPackage =
+      type !== 'd' && owner !== undefined && isOwnPackage(owner.name) && !followsSystemd(owner.name);
+    if (isOwnLink) return this.#leaveOut('own', entry);
+    if (path === '/' || isOfOwnPackage || matchOwn(path) !== '') return this.#addOwn(entry);
     if (owner !== undefined && this.#isSoftware(entry, owner)) return this.#addSoftware(entry, owner);
     if (packages.isModified(path) && PROGRAM.test(path)) this.modifiedPrograms.push(path);
-    if (otherFiles.has(path)) return this.#count('other-system', entry);
+    if (otherFiles.has(path)) return this.#leaveOut('other-system', entry);
     if (!'fdlp'.includes(type)) return this.#addSpecial(entry);
     // The more specific rule wins.
     const kept = Math.max(
@@ -130,6 +136,7 @@ export class DiskClasses {
       findAround(usedCaches, path).length,
     );
     if (matchNotNeeded(path).length > kept) return this.#addNotNeeded(entry);
+    if (excludedFiles.includes(path)) return this.#leaveOut('not-needed', entry);
     if (findAround(excludedFiles, path) !== '') return this.#count('not-needed', entry);
     if (type !== 'd' || !this.#isDivided(path)) return this.#addToGroup(entry);
     this.folders.push(entry);
@@ -149,6 +156,17 @@ export class DiskClasses {
     entries.push(entry.type === 'd' ? { ...entry, stamp: '', modified: 0 } : entry);
     this.software.set(owner, entries);
     this.#count('software', entry);
+  }
+
+  #addOwn(entry: DiskEntry): void {
+    const isSetting = entry.type === 'f' && entry.path.startsWith('/etc/') && !this.#rules.packages.isUnchanged(entry);
+    if (isSetting && this.ownFiles.length < MAX_EXPECTED) this.ownFiles.push(entry);
+    this.#count('own', entry);
+  }
+
+  #leaveOut(kind: StorageClass, entry: DiskEntry): void {
+    if (this.leftOut.length < MAX_EXPECTED) this.leftOut.push(entry.path.toWellFormed());
+    this.#count(kind, entry);
   }
 
   #addSpecial(entry: DiskEntry): void {

@@ -71,13 +71,25 @@ export class PackageFiles {
   }
 }
 
+/** Only tells which package lists a path, which is fast. */
+export async function readPackageOwners(
+  host: ProductionHost,
+  merged: readonly string[],
+): Promise<Pick<PackageFiles, 'ownerOf'>> {
+  return new PackageFiles(await readPackageAnswers(host, merged, false));
+}
+
 /** @throws EngineError if the packages cannot be verified */
-export async function readPackageAnswers(host: ProductionHost, merged: readonly string[]): Promise<PackageAnswers> {
+export async function readPackageAnswers(
+  host: ProductionHost,
+  merged: readonly string[],
+  verifies = true,
+): Promise<PackageAnswers> {
   const [status, diversions, lists, changed] = await Promise.all([
     host.ask('read', [`${DPKG_FOLDER}/status`]),
     host.ask('read', [`${DPKG_FOLDER}/diversions`]),
     host.ask('package_files', [], { maxBytes: 64 * 1024 ** 2 }),
-    host.ask('changed_files', [], SLOW_ANSWER),
+    verifies ? host.ask('changed_files', [], SLOW_ANSWER) : { status: 0, stdout: '', stderr: '' },
   ]);
   const isUnverified = /^failed$/mu.test(changed.stdout.toString()) || changed.stderr.includes('error');
   const failed = isUnverified ? changed : [status, lists, changed].find((answer) => answer.status !== 0);

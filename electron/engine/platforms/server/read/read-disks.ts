@@ -8,6 +8,7 @@ import { isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { ConfigFile, FetchFiles } from '../../../snapshots/store/source.ts';
 import { isOwnSnap } from '../name-patterns.ts';
+import { selectOwnFiles } from '../own-files.ts';
 import { DiskClasses } from './disk-classes.ts';
 import { listDisks, SLOW_ANSWER } from './disk-listing.ts';
 import type { Layout } from './layout.ts';
@@ -35,6 +36,7 @@ interface DiskRequest {
 export interface DiskReading extends Omit<DiskPlan, 'parts'> {
   classes: DiskClasses;
   files: ConfigFile[];
+  ownFiles: ConfigFile[];
   /** See `ServerSetup`. */
   attributed: string[];
   storage: ServerStorage;
@@ -107,10 +109,14 @@ export async function readDisks(host: ProductionHost, request: DiskRequest): Pro
   });
   const errors = await listDisks(host, [...layout.unlisted, ...paths], (entry) => classes.add(entry));
   const reviewed = selectReviewed(classes, (path) => packages.ownerOf(path) !== undefined);
-  const [{ files, plain }, measured] = await Promise.all([
-    readSettingsFiles(request.fetchFiles(reviewed, 'gzip', request.signal), reviewed),
+  const own = selectOwnFiles(classes.ownFiles);
+  const wanted = [...reviewed, ...own];
+  const [{ files: fetched, plain }, measured] = await Promise.all([
+    readSettingsFiles(request.fetchFiles(wanted, 'gzip', request.signal), wanted),
     Promise.all(apart.map((one) => measure(host, one))),
   ]);
+  const isOwn = (file: ConfigFile): boolean => own.some(({ path }) => path === file.path);
+  const files = fetched.filter((file) => !isOwn(file));
   const { parts, ...plan } = planLayers(classes, plain);
   const markSwap = (part: StoragePart): StoragePart =>
     request.swapFiles.includes(part.path) ? { ...part, is_swap: true } : part;
@@ -120,5 +126,5 @@ export async function readDisks(host: ProductionHost, request: DiskRequest): Pro
   );
   const gaps = [...plan.gaps, ...unlisted, ...checkSum(storage), ...nameUnrestored(layout)];
   const attributed = files.map(({ path }) => path).filter((path) => !plain.has(path));
-  return { ...plan, attributed, classes, files, storage, gaps };
+  return { ...plan, attributed, classes, files, ownFiles: fetched.filter(isOwn), storage, gaps };
 }

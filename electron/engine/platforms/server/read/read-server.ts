@@ -141,8 +141,11 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     databaseFolders: { dumped: foldersOf(true), copied: foldersOf(false) },
   });
 
+  // The jobs' reader leaves out a crontab's group, which only a whole server is sure to bring along.
+  const groups = new Map(disks.files.map(({ path, gid }) => [path, gid]));
   const files = distinct([...disks.files, ...ofJobs.files]).map((file) => ({
     ...file,
+    gid: groups.get(file.path) ?? file.gid,
     ...request.copy?.largeOwners.get(file.path),
   }));
   const texts = listTexts(files);

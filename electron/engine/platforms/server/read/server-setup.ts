@@ -1,10 +1,12 @@
 /** Collects what a rebuild merges with the target's own instead of copying it. No side effects. */
 import { posix } from 'node:path';
 import type { HostJob } from '../../../../contract/host-jobs.ts';
-import type { ServerSetup } from '../../../snapshots/store/source.ts';
+import type { ConfigFile, ServerSetup } from '../../../snapshots/store/source.ts';
+import { sortedByPath } from '../../../snapshots/store/digest-reading.ts';
 import { isPartOfOs } from '../../systemd/read/operating-system.ts';
-import { isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
+import { followsSystemd, isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { OWN_PATHS } from '../not-restored.ts';
+import { describeOwnFiles } from '../own-files.ts';
 import type { DiskClasses } from './disk-classes.ts';
 import { ownerOfEntry } from './disk-listing.ts';
 import type { Layout } from './layout.ts';
@@ -20,6 +22,7 @@ interface Evidence {
   jobs: readonly HostJob[];
   fstab: string;
   attributed: string[];
+  ownFiles: readonly ConfigFile[];
 }
 
 /** cron ignores a name with a dot. */
@@ -53,6 +56,7 @@ export function describeSetup({
   jobs,
   fstab,
   attributed,
+  ownFiles,
 }: Evidence): ServerSetup & { cronFiles: string[] } {
   const lists = [...classes.software.values(), ...[...classes.groups.values()].map(({ entries }) => entries ?? [])];
   const inEtc = lists.flatMap((entries) => entries.filter(({ path }) => path.startsWith('/etc/')));
@@ -74,6 +78,9 @@ export function describeSetup({
     cronFiles: [...present].filter(isHeld).sort(),
     mounts: selectMounts(fstab),
     sparse_files: classes.sparseFiles.map((path) => path.toWellFormed()),
+    left_out: classes.leftOut.toSorted(),
+    own_updates: packages.packages.filter(({ name }) => followsSystemd(name)).map(({ id }) => id),
+    own_files: describeOwnFiles(sortedByPath(ownFiles)),
     interface: layout.interfaces[0] ?? '',
     logs: classes.logs.map((entry) => ({ path: entry.path.toWellFormed(), ...ownerOfEntry(entry) })),
     devices: classes.devices.map((path) => path.toWellFormed()),

@@ -1,4 +1,4 @@
-/** Finds the folders that are called a cache, although a service or a job runs from them or works in them. */
+/** Finds the folders that are called a cache, although a service, job, process or setting uses them. */
 import type { HostJob } from '../../../../contract/host-jobs.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { Service } from '../../systemd/read/read-service.ts';
@@ -23,6 +23,9 @@ export async function findUsedCaches(
   jobs: readonly HostJob[],
 ): Promise<string[]> {
   const ofServices = await Promise.all(services.map((service) => listUsedPaths(host, service)));
-  const paths = [...ofServices.flat(), ...jobs.flatMap(({ files }) => files)];
-  return [...new Set(paths.flatMap((path) => cacheAround(path) ?? []))].sort();
+  const used = (await host.ask('used_caches')).stdout.toString();
+  const code = used.match(/(?<=^code )\/.+/gmu) ?? [];
+  const named = used.match(/(?<=^named )\/.+/gmu) ?? [];
+  const paths = [...ofServices.flat(), ...jobs.flatMap(({ files }) => files), ...code];
+  return [...new Set([...paths.flatMap((path) => cacheAround(path) ?? []), ...named])].sort();
 }

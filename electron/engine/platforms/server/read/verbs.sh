@@ -90,6 +90,15 @@ do_file_capabilities() {
     done
 }
 
+# Prints the code in a cache that a process has loaded, and the small files in a cache that a setting names.
+do_used_caches() {
+  set +f
+  cat /proc/[0-9]*/maps | awk '$2 ~ /x/ && $6 ~ /\/(\.cache|\.npm|var\/cache)\// { print "code", $6 }' | sort -u
+  grep -rIhoE --exclude-dir='apparmor*' --exclude-dir=.git '(/var/|/root/\.|/home/[^/ ]+/\.)cache/[[:alnum:]_./@+-]+' /etc |
+    sort -u | head -n 1000 | xargs -r sh -c 'find "$@" -maxdepth 0 -type f -size -8M -printf "named %p\n"' sh
+  return 0
+} 2>/dev/null
+
 do_disk_usage() {
   allow "$1"
   nice du -s -x --block-size=1 -- "$1"

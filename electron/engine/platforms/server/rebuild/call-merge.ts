@@ -1,4 +1,5 @@
 /** Calls the merge program through the command of an action. Decrypted content only exists in memory and in the pipe. */
+import { createHash } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import type { ToolInput } from '../../../base/tool/tool.ts';
@@ -16,17 +17,35 @@ interface MergeCall {
   isNewLogin?: boolean;
 }
 
-type AnswerKind = 'note' | 'todo' | 'account' | 'group' | 'copy' | 'failed' | 'undone';
+type AnswerKind = 'note' | 'todo' | 'account' | 'group' | 'copy' | 'failed' | 'undone' | 'deviation' | 'login';
 /** Returns the lines of one kind. */
 export type MergeAnswer = (kind: AnswerKind) => string[];
 
-/** A chunk is only valid until the next one is read. */
-export async function* readLayers({ open }: TaskContext, layers: readonly StoredLayer[]): AsyncGenerator<Buffer> {
-  const { decrypt } = await open();
+/** The target only stages a layer, so nothing of a corrupt one is installed. */
+async function* readPackage(
+  { store, snapshot }: TaskContext,
+  { name, path, blob }: StoredLayer,
+): AsyncGenerator<Buffer> {
+  const digest = createHash('sha256');
+  for (const chunk of readChunks(path)) {
+    digest.update(chunk);
+    yield chunk;
+  }
+  if (`sha256:${digest.digest('hex')}` === blob.digest) return;
+  // This marks the layer, so that the next refresh copies it again.
+  await store.images.verify(snapshot());
+  throw new EngineError('bad', `The copy of the package ${name} on this laptop is corrupt.`, {
+    hint: store.adviseOnCorruption(snapshot()),
+  });
+}
+
+/** A chunk is only valid until the next one is read. Decrypting a layer verifies it. */
+export async function* readLayers(context: TaskContext, layers: readonly StoredLayer[]): AsyncGenerator<Buffer> {
+  const { decrypt } = await context.open();
   if (decrypt === undefined) throw new Error('the snapshot has no encrypted layers');
-  for (const { kind, path } of layers) {
-    if (kind === 'package') yield* readChunks(path);
-    else for await (const chunk of await decrypt(readChunks(path))) yield Buffer.from(chunk);
+  for (const layer of layers) {
+    if (layer.kind === 'package') yield* readPackage(context, layer);
+    else for await (const chunk of await decrypt(readChunks(layer.path))) yield Buffer.from(chunk);
   }
 }
 

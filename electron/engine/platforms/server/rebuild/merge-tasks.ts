@@ -12,6 +12,9 @@ import { accountsArchive, type MergeRequest, programArchive, settingsArchive } f
 import { callMerge, type MergeAnswer, parseAnswer, runMerge } from './call-merge.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { listDeviations } from '../merge/deviations.ts';
+import { findReversion, listDropped, withAcceptedFiles, withAcceptedPackages } from './accepted-version.ts';
+import { compareDiskBeforeStart, forgetDiskComparison } from './disk-comparison.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { listSettings } from './settings-files.ts';
 import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
@@ -24,7 +27,7 @@ const AFTER_UNDO = [
 ].join(' ');
 
 export async function openRequest(context: TaskContext): Promise<MergeRequest> {
-  const opened = await context.open();
+  const opened = await withAcceptedFiles(context).open();
   return {
     system: context.system.system,
     server: serverOf(context.snapshot()),
@@ -33,10 +36,17 @@ export async function openRequest(context: TaskContext): Promise<MergeRequest> {
     setup: setupOf(opened),
     stored: opened.files,
     settings: listSettings(context, opened),
+    reverted: listDropped(context),
   };
 }
 
-async function upload(context: TaskContext): Promise<void> {
+async function openAdaptedRequest(context: TaskContext): Promise<MergeRequest> {
+  const request = await openRequest(context);
+  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
+  return { ...request, settings: request.settings.map((file) => withNewAddresses(file, addresses)) };
+}
+
+export async function uploadProgram(context: TaskContext): Promise<void> {
   const archive = await programArchive(await openRequest(context));
   await callMerge(context, ['upload'], { archive });
 }
@@ -47,14 +57,15 @@ const layersOf = ({ store, snapshot }: TaskContext, wanted: StoredLayer['kind'])
 const attackFlags = ({ records }: TaskContext): string[] => (records?.isAttack() === true ? ['--attack'] : []);
 
 export const removeConflicts: RebuildTask = async (context) => {
-  await upload(context);
+  await uploadProgram(context);
   await callMerge(context, ['remove-conflicts']);
   return {};
 };
 
 export const applyAccounts: RebuildTask = async (context) => {
   const archive = await accountsArchive(await openRequest(context));
-  const loginFlags = context.hosts === null ? [] : ['--new-login'];
+  // A live run without SSH continues in its own session.
+  const loginFlags = context.isLive && context.hosts === null ? [] : ['--new-login'];
   const answer = await callMerge(context, ['apply-accounts', ...loginFlags, ...attackFlags(context)], { archive });
   const toMap = (pairs: string[]): string => formatIdMap(parseIdMap(['0=0', ...pairs].join(',')));
   return { captures: { [USER_MAP]: toMap(answer('account')), [GROUP_MAP]: toMap(answer('group')) } };
@@ -65,7 +76,7 @@ export const stageSoftware: RebuildTask = async (context) => {
   const answer = await callMerge(context, ['plan-software'], { isNewLogin: true });
   const copied = new Set(answer('copy'));
   const layers = layersOf(context, 'package').filter(({ name }) => copied.has(name));
-  await callMerge(context, ['stage-software'], { layers });
+  await callMerge(context, ['stage-software'], { layers: withAcceptedPackages(context, layers) });
   return {};
 };
 
@@ -75,22 +86,32 @@ export const applySoftware: RebuildTask = async (context) => {
 };
 
 export const createFolders: RebuildTask = async (context) => {
-  await upload(context);
+  await uploadProgram(context);
   await callMerge(context, ['create-folders'], { layers: layersOf(context, 'folders') });
   return {};
 };
 
 export const stageSettings: RebuildTask = async (context) => {
-  const request = await openRequest(context);
-  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
-  const settings = request.settings.map((file) => withNewAddresses(file, addresses));
-  const archive = await settingsArchive({ ...request, settings });
+  forgetDiskComparison(context);
+  for (const path of findReversion(context)?.paths ?? []) context.print(`${path} gets its accepted version.`);
+  const archive = await settingsArchive(await openAdaptedRequest(context));
   await callMerge(context, ['stage-settings'], { layers: layersOf(context, 'files'), archive });
   return {};
 };
 
+/** A rehearsal reaches its host by the console. It takes a live run's path through logins inside the sandbox. */
+async function applyFromConsole(context: TaskContext): Promise<MergeAnswer> {
+  const offered = await callMerge(context, ['offer-login']);
+  if (offered('login').length === 0) return callMerge(context, ['apply-settings']);
+  await callMerge(context, ['log-in', 'prepare-login']);
+  const applied = await callMerge(context, ['log-in', 'apply-settings', '--guard-login']);
+  await callMerge(context, ['confirm']);
+  await callMerge(context, ['test-login']);
+  return applied;
+}
+
 export const applySettings: RebuildTask = async (context) => {
-  if (context.hosts === null) return judgeFirewalls(context, await callMerge(context, ['apply-settings']));
+  if (context.hosts === null) return judgeFirewalls(context, await applyFromConsole(context));
   // A firewall that also cuts the open connection makes the step start again by itself.
   const earlierUndo = describeUndo(await callMerge(context, ['prepare-login']));
   if (earlierUndo !== null) return { problem: earlierUndo };
@@ -113,8 +134,17 @@ export const completeData: RebuildTask = async (context) => {
   if (isJobsOnly(context)) return {};
   const snapshot = context.snapshot();
   const layers = selectLayersInData(listStoredLayers(context.store.images, snapshot), snapshot);
-  await upload(context);
+  await uploadProgram(context);
   await callMerge(context, ['complete-data'], { layers });
+  return {};
+};
+
+export const compareDisk: RebuildTask = async (context) => {
+  if (isJobsOnly(context)) return {};
+  await compareDiskBeforeStart(context, async () => {
+    const recorded = await callMerge(context, ['list-deviations']);
+    return listDeviations(context.snapshot(), await openAdaptedRequest(context), recorded('deviation'));
+  });
   return {};
 };
 

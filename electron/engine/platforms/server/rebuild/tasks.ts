@@ -12,6 +12,7 @@ import {
   applyAccounts,
   applySettings,
   applySoftware,
+  compareDisk,
   completeData,
   createFolders,
   removeConflicts,
@@ -25,6 +26,9 @@ import { hasMailServer, listPaused } from './releases.ts';
 import { listSettings } from './settings-files.ts';
 import { setupOf } from './server-snapshot.ts';
 import { extractJobPrograms, JOBS_ONLY_TASKS } from './jobs-only.ts';
+import { installTasks } from '../../../rebuild/install-tasks.ts';
+import { withAcceptedFiles } from './accepted-version.ts';
+import { settleHostKeys } from './host-keys.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
 const asInput = (lines: readonly string[]) => ({ bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) });
@@ -83,12 +87,21 @@ const TASKS: Runners<'server'> = {
   'server-settings': applySettings,
   'server-databases': initialiseDatabases,
   'server-complete-data': completeData,
+  'server-compare-disk': compareDisk,
+  'server-host-keys': settleHostKeys,
   'server-user-units': startUserUnits,
   'server-support': startSupport,
 };
 
 export const SERVER: HostPlatform = {
-  tasks: { ...JOBS.tasks, ...SYSTEMD.tasks, ...JOBS_ONLY_TASKS, ...TASKS, 'systemd-pause': pauseUnits },
+  tasks: {
+    ...JOBS.tasks,
+    ...SYSTEMD.tasks,
+    ...JOBS_ONLY_TASKS,
+    ...TASKS,
+    'systemd-pause': pauseUnits,
+    'files-in-data': (context) => installTasks(SERVER)['files-in-data'](withAcceptedFiles(context)),
+  },
   inspection: inspectServer,
   judge: judgeServer,
   files: (context, opened) => withNewOwners(context, listSettings(context, opened)),

@@ -1,5 +1,6 @@
 /** Describes a whole server to the layers below `platforms/`. */
 import { describeMount } from '../../../../contract/host-jobs.ts';
+import { REBUILD_PARAMS } from '../../../../contract/rebuild.ts';
 import type { WholeServer } from '../../../../contract/snapshot.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { HOST_MODEL } from '../../../runbooks/system-file/platforms/host-model.ts';
@@ -10,6 +11,7 @@ export const describeRelease = (release: string): string => capitalize(release.r
 
 export const SERVER_MODEL: PlatformModel<SettingsOf<'server'>, WholeServer> = {
   ...HOST_MODEL,
+  params: { ...HOST_MODEL.params, revert: REBUILD_PARAMS.revert, host_keys: REBUILD_PARAMS.host_keys },
   software: 'package',
   sandbox: 'server',
   hasContainers: false,

@@ -13,6 +13,8 @@ import { CALL_MERGE } from './merge-command.ts';
 const ENVIRONMENT = ['set -e', 'umask 022', 'export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"'];
 const START_SUPPORT = scriptFile(new URL('./start-support.sh', import.meta.url));
 
+const REVERTED = { revert: '{{revert}}' };
+
 const forExtent = (isJobsOnly: boolean, actions: readonly StepAction[]): StepAction[] =>
   actions.map((action) => ({ ...action, only_if: { name: 'jobs_only', is: String(isJobsOnly) } }));
 
@@ -32,9 +34,16 @@ export function serverTarget(site: RebuildSite): RebuildTarget {
     by_hand: 'The input is their part of the decrypted layers.',
     ...task('server-job-programs'),
   };
+  const hostKeys: StepAction = {
+    title: "Install production's SSH host keys, if they were asked for",
+    run: site.there(script([CALL_MERGE]), true),
+    by_hand: 'Otherwise, announce the new host key to those who use SSH or SFTP.',
+    ...task('server-host-keys', { host_keys: '{{host_keys}}' }),
+  };
   return {
     ...merge,
     describe: () => [select],
+    afterCutover: () => [hostKeys],
     installSoftware: () => [
       ...forExtent(false, merge.installSoftware()),
       ...forExtent(true, [...accountActions(site), programs]),
@@ -71,12 +80,18 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
         ...merge('Merge the accounts', 'server-accounts', 'apply-accounts'),
         ...taskCaptures({ [USER_MAP]: 'string', [GROUP_MAP]: 'string' }),
       },
-      merge('Copy the packages that the target lacks', 'server-copy-software', 'plan-software, stage-software'),
+      {
+        ...merge('Copy the packages that the target lacks', 'server-copy-software', 'plan-software, stage-software'),
+        ...task('server-copy-software', REVERTED),
+      },
       merge('Install and register the packages', 'server-software', 'apply-software'),
     ],
     install: () => [
       merge('Create the folders', 'server-folders', 'upload, create-folders'),
-      merge('Copy the settings', 'server-copy-settings', 'stage-settings'),
+      {
+        ...merge('Copy the settings', 'server-copy-settings', 'stage-settings'),
+        ...task('server-copy-settings', REVERTED),
+      },
       merge(
         'Install the settings, the firewall and the SSH policy, and test a new login',
         'server-settings',
@@ -91,6 +106,10 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
         'upload, complete-data',
       ),
       ...reinstallFiles(site, 'all'),
+      {
+        ...merge("Compare the disk with production's", 'server-compare-disk', 'list-deviations'),
+        by_hand: 'Skip this.',
+      },
       // A server without a restored database has not been started yet.
       initialise,
       action(

@@ -127,10 +127,11 @@ async function createTaskContext(
     env: context.toolEnvironment(step.plan.scope),
     args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
     hosts: isLive ? hostsOf(system, defaults, names.values) : null,
-    async open() {
-      const opened = await store.open(snapshot(), context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
+    async open(wanted = snapshot()) {
+      const opened = await store.open(wanted, context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
       const { secrets: named, database_accounts: accounts } = opened.values;
       secrets = [
+        ...new Set(secrets),
         ...Object.values(named).map(({ value }) => value),
         ...Object.values(accounts).flatMap(({ hashes }) => Object.values(hashes)),
       ]

@@ -106,7 +106,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'hand-over':
       return handOverActions(target);
     case 'update-system-file':
-      return moveActions(site, target);
+      return [...moveActions(site, target), ...(target.afterCutover?.() ?? [])];
   }
 }
 

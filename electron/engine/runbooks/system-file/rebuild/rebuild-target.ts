@@ -27,6 +27,8 @@ export interface RebuildTarget {
   importBackups?(): StepAction[];
   /** Starts everything that is not paused. */
   start(): StepAction[];
+  /** Runs once the operator has confirmed the cutover. */
+  afterCutover?(): StepAction[];
 }
 
 /** What differs between a host and a cluster. */

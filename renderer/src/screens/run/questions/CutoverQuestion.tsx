@@ -2,6 +2,7 @@
 import { createContext, useContext } from 'react';
 import { CUTOVER_TEXTS, findTargetToChange } from '../../../../../electron/contract/cutover.ts';
 import type { Cutover } from '../../../../../electron/contract/incident-view.ts';
+import { listCutoverOffers } from '../../../../../electron/contract/rebuild-offers.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
@@ -11,6 +12,7 @@ import { HANDOVER } from '../rebuild/texts.ts';
 import { useStepForm } from '../step-form.ts';
 import type { RunSession } from '../use-run.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import { OfferFields } from './OfferFields.tsx';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 
 /** Null on the screen of a single run. The incident's view, and so `cutover`, can arrive later than the run's. */
@@ -57,6 +59,7 @@ export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
           </div>
         </Notice>
       )}
+      <OfferFields offers={listCutoverOffers(runs)} />
       <CutoverDetails runs={runs} />
     </section>
   );

@@ -8,6 +8,8 @@ import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
 import { splitStatement } from '../../../../../electron/contract/run/confirm-statement.ts';
 import { CutoverDetails } from '../rebuild/CutoverDetails.tsx';
+import { listReviewOffers } from '../../../../../electron/contract/rebuild-offers.ts';
+import { OfferFields } from './OfferFields.tsx';
 
 /** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
 export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
@@ -76,6 +78,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
           ))}
         </div>
       )}
+      {step === 'review' && run.view !== null && <OfferFields offers={listReviewOffers(run.view)} />}
       <TextField
         label={QUESTION.note(asks.evidence === 'note')}
         required={asks.evidence === 'note' && asks.checklist.length === 0}

@@ -7,6 +7,7 @@ no warnings 'experimental::signatures';
 use File::Basename qw(basename);
 use List::Util qw(any);
 use Merge::Accounts;
+use Merge::Deviations qw(declare);
 use Merge::Files qw(at is_present matching read_file read_lines remove write_file);
 use Merge::Programs qw(succeeds);
 use Merge::Record qw(answer list_some requested);
@@ -20,6 +21,8 @@ my $MACHINE_ID_BYTES = 16;
 sub adapt($root) {
   replace_interface($root);
   report_moved_id($root, $_) for read_lines($Merge::Accounts::MOVED_IDS);
+  report_own_edits();
+  report_provider_settings($root);
   bind_credential_key($root) if is_present("$root$CREDENTIAL_KEY");
 }
 
@@ -48,6 +51,7 @@ sub replace_interface($root) {
     return answer(todo => "Where $old means the network interface, replace it with $new: " . list_some(@paths));
   }
   write_file("$root$_", read_file("$root$_") =~ s/$word/$new/gr) for @paths;
+  declare(adapted => @paths);
   answer(note => "The network interface $old is replaced with $new in " . list_some(@paths) . '.');
 }
 
@@ -56,6 +60,20 @@ sub report_moved_id($root, $id) {
   my $as_owner   = qr/(?:^[^:\s]+:[^:\s]*:|chown .*\b)(?:$id:\d+|\d+:$id)\b/m;
   my @paths      = list_texts_with($root, qr/$as_setting|$as_owner/) or return;
   answer(todo => "Check the user or group id $id, which has changed, in " . list_some(@paths));
+}
+
+sub report_own_edits() {
+  my $edits = list_some(requested('own-edits')) or return;
+  my ($system) = requested('system');
+  answer(todo => "Apply production's edits of $edits if they fit. Copies are in /var/lib/blackstart-kept/$system/production");
+}
+
+# A provider's mirror or resolver may only answer within its own network.
+sub report_provider_settings($root) {
+  my @replaced = grep { -f at("$root$_") && read_file("$root$_") ne read_file($_) }
+    grep { -f at($_) } matching('/etc/{apt/{mirrors/*,sources.list,sources.list.d/*},systemd/resolved.conf.d/*}');
+  my $paths = list_some(@replaced) or return;
+  answer(todo => "Check that this server reaches production's package mirror and resolvers, which are set in $paths");
 }
 
 # The key of systemd-creds follows a digest of the machine id, and systemd deletes a file with another one.

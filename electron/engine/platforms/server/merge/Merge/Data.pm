@@ -11,7 +11,7 @@ use Merge::Files qw(at is_booted is_folder is_present is_real is_sandbox matchin
   remove write_file);
 use Merge::OwnAccounts;
 use Merge::Programs qw(output_of run try_output_of try_run uninterrupted);
-use Merge::Record qw(answer requested);
+use Merge::Record qw(answer requested set_aside);
 use Merge::Stage qw(stage_input);
 
 my $STAGE = '/settings.blackstart-stage';
@@ -23,6 +23,7 @@ sub complete() {
   set_links_aside($_) for requested('data-folders');
   add_missing("$STAGE/root$_", $_) for grep { is_folder("$STAGE/root$_") } requested('data-folders');
   remove($STAGE);
+  set_aside($_) for grep { is_in_data($_) && is_real(dirname($_)) && !is_folder($_) } requested('reverted');
   dig_holes();
   set_capabilities();
   uninterrupted('Adding swap' => \&add_swap_files) unless is_sandbox();
@@ -41,6 +42,8 @@ sub set_links_aside($folder) {
     }
   }
 }
+
+sub is_in_data($path) { return any { index($path, "$_/") == 0 } requested('data-folders') }
 
 sub add_missing($from, $to) {
   return run('mv', '-T', '--', at($from), at($to)) unless is_present($to);

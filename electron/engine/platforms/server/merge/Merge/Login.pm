@@ -6,6 +6,7 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use List::Util qw(any none);
 use Merge::Admission;
+use Merge::Deviations qw(declare);
 use Merge::Files qw(at has_content is_present matching read_lines remove write_lines);
 use Merge::Policy;
 use Merge::Programs qw(output_of run);
@@ -40,6 +41,7 @@ sub keep($staged_root, $is_attack) {
   }
   remove("$LOGIN/fallback.conf");
   include_exceptions($_) for $SSHD_CONFIG, "$staged_root$SSHD_CONFIG";
+  declare(adapted => $SSHD_CONFIG);
   restart_sshd();
   write_lines($SUDO_RULE, ["$account ALL=(ALL) NOPASSWD: ALL"], 0440) if $account ne 'root';
 

@@ -12,14 +12,18 @@ our @EXPORT_OK = qw(plan_packages by_id ids_of);
 
 my $LOGIN_PACKAGE = qr/^(?:apt|openssh-server|sudo|systemd|systemd-sysv)$/;
 
-# Takes the installed packages of both sides, and the pattern for a server's own. It returns these lists:
+# Takes the installed packages of both sides, the pattern for a server's own, and the ids of those own ones that may
+# be updated. It returns these lists:
 #   copied    production's packages that are added, or replace another version
 #   replaced  the target's versions of those
 #   removed   the target's packages that conflict with production's, and those that need them
 #   skipped   production's packages that conflict with one that the target cannot do without
 #   broken    the packages whose dependencies cannot be satisfied offline
-sub plan_packages($production, $target, $own) {
-  my @wanted   = grep { $_->{name} !~ $own } @$production;
+sub plan_packages($production, $target, $own, @own_updates) {
+  my %present    = by_id(@$target);
+  my %is_updated = map { $_ => 1 } grep { $present{$_} } @own_updates;
+
+  my @wanted   = grep { $_->{name} !~ $own || $is_updated{ $_->{id} } } @$production;
   my @selected = without_conflicts([select_versions(\@wanted, $target)], \@wanted, $target, $own);
   my %selected = by_id(@selected);
   my @copied   = grep { ($selected{ $_->{id} } // 0) == $_ } @wanted;

@@ -8,12 +8,14 @@ use File::Basename qw(basename dirname);
 use List::Util qw(any);
 use Merge::Accounts;
 use Merge::Adapt;
+use Merge::Deviations qw(declare);
 use Merge::Dpkg qw(lock_dpkg);
-use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file remove write_file);
+use Merge::Files qw(at is_booted is_present is_real is_sandbox matching move read_file read_lines remove write_file);
 use Merge::Login;
 use Merge::Programs qw(run succeeds try_run);
 use Merge::Record qw(answer requested set_aside);
 use Merge::Release;
+use Merge::Sandbox;
 use Merge::Stage qw(extract_input hold_cron_files move_into_root stage_input);
 use Merge::Undo;
 use Merge::UserUnits;
@@ -28,6 +30,7 @@ sub stage() {
   stage_input($STAGE);
   fill_content($_) for grep { -f at("$ROOT/.content$_") } requested('settings');
   remove("$ROOT/.content", map { "$ROOT/etc/$_" } @Merge::Accounts::FILES);
+  remove(grep { is_real(dirname($_)) } map { "$ROOT$_" } requested('reverted'));
   Merge::Adapt::adapt($ROOT);
 }
 
@@ -38,13 +41,14 @@ sub apply(@options) {
   my $dpkg_lock  = lock_dpkg();
   die "The settings are not staged. Retry.\n" unless is_present($ROOT);
   hold_cron_files($STAGE);
+  keep_host_names();
   combine_records();
   my $undo_lock = $is_guarded && Merge::Undo::arm();
   Merge::Login::keep($ROOT, $has{'--attack'}) if $is_guarded;
   Merge::Release::write_scripts();
   Merge::UserUnits::pause_jobs();
   remove_unwanted();
-  adapt_to_sandbox() if is_sandbox();
+  Merge::Sandbox::adapt($STAGE) if is_sandbox();
   Merge::Undo::include_firewalls(requested('firewalls'));
   move_into_root($STAGE, '/');
   create_logs();
@@ -61,6 +65,16 @@ sub apply(@options) {
 sub fill_content($path) {
   return move("$ROOT/.content$path", "$ROOT$path") unless -f at("$ROOT$path");
   write_file("$ROOT$path", read_file("$ROOT/.content$path"));
+}
+
+# With manage_etc_hosts, cloud-init writes /etc/hosts from a template at each boot.
+sub keep_host_names() {
+  return unless any { /manage_etc_hosts/ } read_lines('/etc/hosts');
+  my @lines = grep { /^[\da-f:]/ && !/[{}\$]/ } read_lines("$ROOT/etc/hosts");
+  for my $template (matching('/etc/cloud/templates/hosts.*.tmpl')) {
+    my %is_listed = map { $_ => 1 } read_lines($template);
+    write_file($template, join "\n", read_file($template), (grep { !$is_listed{$_} } @lines), '');
+  }
 }
 
 # Adds the target's own records to the staged files.
@@ -84,6 +98,7 @@ sub combine($path, $separator, $key, @sources) {
   my %is_seen;
   my @distinct = grep { !/($key)/ || !$is_seen{$1}++ } map { s/\A\n|\n\z//gr } @records;
   write_file("$ROOT$path", join '', map { "$_$separator" } @distinct);
+  declare(merged => $path);
 }
 
 # What production has deleted or disabled must not stay in effect.
@@ -97,11 +112,6 @@ sub remove_unwanted() {
     next if !$is_managed{ dirname($path) } || is_present("$ROOT$path");
     set_aside($path) unless succeeds('dpkg-query', '--admindir', at('/var/lib/dpkg'), '--search', $path);
   }
-}
-
-sub adapt_to_sandbox() {
-  local $ENV{FIREWALLS} = join ' ', requested('firewalls');
-  run('env', '--chdir', at($STAGE), 'sh', at('/run/blackstart-sandbox'));
 }
 
 # A service may not be allowed to create its own log.
@@ -119,6 +129,7 @@ sub reload_system() {
   succeeds(qw(hostname -F /etc/hostname));
   succeeds(qw(systemctl try-reload-or-restart dbus.service));
   succeeds(qw(systemctl try-reload-or-restart apparmor.service));
+  succeeds(qw(systemctl try-restart systemd-resolved.service));
   succeeds(qw(systemd-tmpfiles --create));
   succeeds('/lib/systemd/systemd-modules-load');
   succeeds('/lib/systemd/systemd-sysctl');

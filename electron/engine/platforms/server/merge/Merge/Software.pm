@@ -9,6 +9,7 @@ use Cwd qw(realpath);
 use File::Basename qw(basename dirname);
 use List::Util qw(any);
 use POSIX ();
+use Merge::Deviations qw(declare withdraw);
 use Merge::Dpkg qw($DPKG lock_dpkg read_diversions read_packages);
 use Merge::Files qw(at is_booted is_present is_sandbox matching move read_file read_lines remove write_file write_lines);
 use Merge::PackagePlan qw(by_id ids_of plan_packages);
@@ -22,6 +23,7 @@ my $ROOT  = "$STAGE/root";
 my $PLAN  = "$STATE/software-plan";
 # This list outlives an interruption, unlike the lists of the replaced packages.
 my $REPLACED_FILES = "$STATE/replaced-files";
+my $COPIED         = "$STATE/copied-packages";
 my $WAIT_SECONDS   = 600;
 my @IN_TARGET      = is_booted() ? () : ('--root', at(''));
 
@@ -45,6 +47,8 @@ sub plan() {
   write_file("$PLAN/old-status", read_file("$DPKG/status"));
   write_lines("$PLAN/status", [map { "$_->{paragraph}\n" } @merged]);
   write_lines("$PLAN/replaced", \@replaced);
+  write_lines("$PLAN/copied", [ids_of(@copied)]);
+  declare_kept(\@merged, ids_of(@copied), read_lines($COPIED));
   answer(copy => ids_of(@copied));
   my $added = @copied - @replaced;
   answer(note => "Packages: adding $added, and replacing " . @replaced . " with production's version.");
@@ -68,6 +72,7 @@ sub apply() {
   merge_diversions();
   keep_edited_conffiles(@replaced);
   write_lines($REPLACED_FILES, [read_lines($REPLACED_FILES), map { list_old_files($_) } @replaced]);
+  write_lines($COPIED, [read_lines($COPIED), read_lines("$PLAN/copied")]);
   move_into_root($STAGE, '/etc/');
   remove_obsolete_files();
   run('ldconfig') if is_booted();
@@ -93,6 +98,21 @@ sub carry_holds(@merged) {
   }
 }
 
+# The files of these packages are the target's.
+sub declare_kept($merged, @copied) {
+  my %is_copied = map { $_ => 1 } @copied;
+  my %version   = map { $_->{id} => $_->{version} } grep { $_->{is_installed} } @$merged;
+  my $own       = own_pattern();
+  my (@same, @other);
+  for my $one (grep { !$is_copied{ $_->{id} } } list_installed($REQUEST)) {
+    my $is_same = ($version{ $one->{id} } // '') eq $one->{version} && $one->{name} !~ $own;
+    push @{ $is_same ? \@same : \@other }, $one->{id};
+  }
+  withdraw(qw(same-package own-package));
+  declare('same-package', @same);
+  declare('own-package',  @other);
+}
+
 sub own_pattern() {
   my ($pattern) = requested('own-packages');
   return qr/$pattern/;
@@ -101,7 +121,7 @@ sub own_pattern() {
 sub list_installed($folder) { return grep { $_->{is_installed} } read_packages($folder) }
 
 sub compare_with_target() {
-  return plan_packages([list_installed($REQUEST)], [list_installed($DPKG)], own_pattern());
+  return plan_packages([list_installed($REQUEST)], [list_installed($DPKG)], own_pattern(), requested('own-updates'));
 }
 
 sub report_remaining_work($plan) {

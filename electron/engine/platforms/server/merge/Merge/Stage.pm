@@ -6,6 +6,7 @@ use feature 'signatures';
 no warnings 'experimental::signatures';
 use Exporter 'import';
 use File::Basename qw(basename dirname);
+use Merge::Deviations qw(declare);
 use Merge::Files qw(at is_booted is_folder is_present is_sandbox make_folder move names_in read_lines remove);
 use Merge::Programs qw(run uninterrupted);
 use Merge::Record qw(content_of keep_copy requested);
@@ -28,6 +29,7 @@ sub stage_input($stage) {
 
 # Gives the cron files of packages a name that cron ignores, on the target and in the stage.
 sub hold_cron_files($stage) {
+  declare(paused => requested('cron-files'));
   for my $path (grep { is_present($_) } map { ($_, "$stage/root$_") } requested('cron-files')) {
     move($path, dirname($path) . '/.blackstart-held-' . basename($path));
   }

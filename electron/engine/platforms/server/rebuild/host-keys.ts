@@ -1,0 +1,68 @@
+/** Gives a rebuilt server production's SSH host keys at the cutover, if the operator has asked for them. */
+import { hash } from 'node:crypto';
+import { HostKey } from '../../../../contract/host-key.ts';
+import { OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
+import { findSshRoute } from '../../../base/tool/ssh/ssh-route.ts';
+import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
+import type { HostAddress } from '../../../runbooks/system-file/rebuild/host-params.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { archiveOf } from '../../../snapshots/store/files-archive.ts';
+import { type ConfigFile, fileOfRoot, privateFileOfRoot } from '../../../snapshots/store/source.ts';
+import { contentOf, listHostKeys } from '../own-files.ts';
+import { callMerge } from './call-merge.ts';
+import { isJobsOnly } from './jobs-only.ts';
+import { uploadProgram } from './merge-tasks.ts';
+import { setupOf } from './server-snapshot.ts';
+
+const NEW_HOST_KEY =
+  'Announce the new SSH host key to everyone who uses SSH or SFTP. To show it, run on the server: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+/** In OpenSSH's order of preference. */
+const PUBLIC_KEYS = ['ed25519', 'ecdsa', 'rsa'].map((type) => `/etc/ssh/ssh_host_${type}_key.pub`);
+const SSH_PORT = 22;
+
+/** After an attack, the intruder may have the keys. */
+export async function listOfferedKeys(context: TaskContext): Promise<ConfigFile[]> {
+  if (isJobsOnly(context) || context.records?.isAttack() !== false) return [];
+  const keys = listHostKeys(setupOf(await context.open()));
+  if (!keys.some(({ path }) => PUBLIC_KEYS.includes(path))) return [];
+  return keys.map((key) => (key.path.endsWith('.pub') ? fileOfRoot : privateFileOfRoot)(key.path, contentOf(key)));
+}
+
+/** Returns null for a malformed key. */
+async function describeKey(
+  keys: readonly ConfigFile[],
+  now: HostAddress,
+  { env }: TaskContext,
+): Promise<HostKey | null> {
+  const [preferred] = PUBLIC_KEYS.flatMap((path) => keys.filter((key) => key.path === path));
+  const [type, key = ''] = Buffer.from(preferred?.content ?? [])
+    .toString()
+    .split(/\s+/u);
+  const fingerprint = `SHA256:${hash('sha256', Buffer.from(key, 'base64'), 'base64').replace(/=$/u, '')}`;
+  const options = now.port === '' ? [] : ['-p', now.port];
+  const route = await findSshRoute({ destination: now.destination, options }, env);
+  const { host, port } = 'obstacle' in route ? { host: now.host, port: Number(now.port || SSH_PORT) } : route;
+  const name = port === SSH_PORT ? host : `[${host}]:${port}`;
+  return HostKey.safeParse({ host: name, type, key, fingerprint, former: null }).data ?? null;
+}
+
+export const settleHostKeys: RebuildTask = async (context) => {
+  const { records, hosts, values, print } = context;
+  if (records === null || hosts === null || isJobsOnly(context)) return {};
+  const isWanted = readValue(values, 'host_keys') === OLD_HOST_KEYS;
+  const keys = isWanted ? await listOfferedKeys(context) : [];
+  const trusted = keys.length === 0 ? null : await describeKey(keys, hosts.now, context);
+  if (trusted === null) {
+    if (isWanted)
+      print("Production's SSH host keys are not used, because of the attack or because the snapshot lacks them.");
+    print(`Action item: ${NEW_HOST_KEY}`);
+    records.raiseActionItems([NEW_HOST_KEY]);
+    return {};
+  }
+  // This opens the connection while the laptop still trusts the new server's key.
+  await uploadProgram(context);
+  records.acceptHostKey(trusted);
+  await callMerge(context, ['install-host-keys'], { archive: await archiveOf(keys) });
+  print(`The server has production's SSH host keys: ${trusted.fingerprint}.`);
+  return {};
+};
