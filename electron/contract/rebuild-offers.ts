@@ -3,6 +3,8 @@ import type { RunCommand, RunView } from './run.ts';
 
 export const REVERT_ALL = 'all';
 export const OLD_HOST_KEYS = 'old';
+export const ANNOUNCE_HOST_KEY =
+  'Announce the new SSH host key to everyone who uses SSH or SFTP. To show it, run on the server: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
 export interface RebuildOffer {
   run: string;

@@ -22,7 +22,7 @@ import { platformOf } from './registry.ts';
 import { listPagesWithOldAddress } from './old-address.ts';
 import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { Readers } from './measuring.ts';
-import { readDiskComparison } from './server/rebuild/disk-comparison.ts';
+import { type BeforeStart, readDiskComparison } from './server/rebuild/disk-comparison.ts';
 import { compareServer } from './server/measure/compare-server.ts';
 
 type RebuildContext = Pick<
@@ -92,7 +92,7 @@ export async function measureRebuild(
   const { baseline, history } = selected;
   const withReaders = platformOf(context.settings).measuring.rebuilt({ ...context, access: comparing.access });
   const beforeStart = baseline.measurement.server === undefined ? null : readDiskComparison(context);
-  const occasion = { ...occasionOf(context), restoredFiles: new Set(beforeStart?.restored) };
+  const occasion = occasionOf(context, beforeStart);
   const restored = comparing.restores(occasion.deployment, selected);
   const accepted = [...comparing.acceptances().keys()];
   const ended = new AbortController();
@@ -150,12 +150,14 @@ export async function measureRebuild(
   }
 }
 
-function occasionOf({ snapshot, settings, isLive, values }: RebuildContext): Occasion {
+function occasionOf({ snapshot, settings, isLive, values }: RebuildContext, beforeStart: BeforeStart | null): Occasion {
+  const reverted = beforeStart?.reverted?.map((path) => `file:${path}`) ?? [];
   return {
     reference: 'production',
     subject: isLive ? 'live' : 'rehearsal',
     deployment: snapshot(),
-    excluded: Object.keys(settings.exclude ?? {}),
+    excluded: [...Object.keys(settings.exclude ?? {}), ...reverted],
+    restoredFiles: new Set(beforeStart?.restored),
     paused: pausedServices(snapshot(), settings),
     addresses: new Map(Object.entries(parseHostMap(readValue(values, 'address_map')) ?? {})),
   };

@@ -1,4 +1,5 @@
 /** Everything on a server outside its containers: software, accounts, settings, services, databases, jobs and files. */
+import { ANNOUNCE_HOST_KEY } from '../../../contract/rebuild-offers.ts';
 import type { WholeServer } from '../../../contract/snapshot.ts';
 import type { TaskContext } from '../../rebuild/task.ts';
 import { onHost } from '../../rebuild/on-host.ts';
@@ -33,7 +34,8 @@ async function listActionItems(context: TaskContext): Promise<string[]> {
   if (isJobsOnly(context)) return [];
   const raised = context.records?.listActionItems() ?? [];
   const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
-  return [...raised.slice(0, MAX_ACTION_ITEMS), ...more];
+  const isOffered = (await listOfferedKeys(context)).length > 0;
+  return [...raised.slice(0, MAX_ACTION_ITEMS), ...more, ...(isOffered ? [] : [ANNOUNCE_HOST_KEY])];
 }
 
 const REBUILD = onHost(SERVER, listActionItems);

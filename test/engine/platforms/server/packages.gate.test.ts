@@ -181,3 +181,14 @@ it("declares the packages whose files stay the target's", async () => {
   const declared = target.merge('list-deviations')('deviation');
   expect(declared).toEqual(['same-package same', 'own-package newer', 'own-package grub-pc']);
 });
+
+it("copies a diverted file only if one of the target's packages has it under that name", async () => {
+  const diversions = '/usr/bin/man\n/usr/bin/man.real\n:\n/usr/lib/libx.so\n/usr/lib/libx.so.merged\n:\n';
+  const own = { [STATUS]: '', [`${INFO}/man.list`]: '/usr/bin/man\n', '/usr/bin/man': '', '/usr/lib/libx.so': '' };
+  const target = await TargetFolder.create(own, requestOf({}, { diversions }));
+  target.merge('plan-software');
+  target.merge('stage-software', await archiveOf([]));
+  target.merge('apply-software');
+  expect(readdirSync(target.at('/usr/bin'))).toEqual(['man', 'man.real']);
+  expect(readdirSync(target.at('/usr/lib'))).toEqual(['libx.so']);
+});

@@ -19,13 +19,16 @@ import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { listDisk } from '../measure/list-disk.ts';
 import { SERVER_SUBJECT } from '../read/subject.ts';
+import { findReversion } from './accepted-version.ts';
 
 const BeforeStart = z.object({
   rows: z.array(ComparisonRow),
   /** The files in the data folders, which a service may remove once it runs. */
   restored: z.array(z.string()),
+  /** The files that have their accepted version, whatever the backup has. */
+  reverted: z.array(z.string()).optional(),
 });
-type BeforeStart = z.infer<typeof BeforeStart>;
+export type BeforeStart = z.infer<typeof BeforeStart>;
 type Place = Pick<TaskContext, 'runDir' | 'snapshot'>;
 
 /** A sandbox, and so the copy of a lost server, shows any larger id as this one. */
@@ -57,7 +60,8 @@ export async function compareDiskBeforeStart(
       ? uncompared('Production was not listed with this snapshot. Refresh the system.')
       : compareWith(context, access, disk, await listDeviations());
   const result = await compare().catch((thrown: unknown) => uncompared(describeError(thrown)));
-  if (!signal.aborted) writeFileDurably(fileOf(context), JSON.stringify(result));
+  const reverted = findReversion(context)?.paths;
+  if (!signal.aborted) writeFileDurably(fileOf(context), JSON.stringify({ ...result, reverted }));
 }
 
 function ownerExpectation({ values, isLive }: TaskContext): DiskSides['expectOwner'] {

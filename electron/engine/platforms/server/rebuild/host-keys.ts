@@ -1,7 +1,7 @@
 /** Gives a rebuilt server production's SSH host keys at the cutover, if the operator has asked for them. */
 import { hash } from 'node:crypto';
 import { HostKey } from '../../../../contract/host-key.ts';
-import { OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
+import { ANNOUNCE_HOST_KEY, OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
 import { findSshRoute } from '../../../base/tool/ssh/ssh-route.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import type { HostAddress } from '../../../runbooks/system-file/rebuild/host-params.ts';
@@ -14,8 +14,6 @@ import { isJobsOnly } from './jobs-only.ts';
 import { uploadProgram } from './merge-tasks.ts';
 import { setupOf } from './server-snapshot.ts';
 
-const NEW_HOST_KEY =
-  'Announce the new SSH host key to everyone who uses SSH or SFTP. To show it, run on the server: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 /** In OpenSSH's order of preference. */
 const PUBLIC_KEYS = ['ed25519', 'ecdsa', 'rsa'].map((type) => `/etc/ssh/ssh_host_${type}_key.pub`);
 const SSH_PORT = 22;
@@ -55,8 +53,7 @@ export const settleHostKeys: RebuildTask = async (context) => {
   if (trusted === null) {
     if (isWanted)
       print("Production's SSH host keys are not used, because of the attack or because the snapshot lacks them.");
-    print(`Action item: ${NEW_HOST_KEY}`);
-    records.raiseActionItems([NEW_HOST_KEY]);
+    records.raiseActionItems([ANNOUNCE_HOST_KEY]);
     return {};
   }
   // This opens the connection while the laptop still trusts the new server's key.

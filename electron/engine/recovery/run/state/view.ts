@@ -2,6 +2,7 @@
  * Builds the external views of a run: the stable JSON document for the command line and the richer view for the
  * renderer.
  */
+import { ANNOUNCE_HOST_KEY, OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
 import { shellPipeline } from '../../../../contract/quoting.ts';
 import type { RunDocument, RunView } from '../../../../contract/run.ts';
 import { viewMovedHosts } from './moved-hosts.ts';
@@ -145,6 +146,9 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   const host = places?.[snapshot?.on ?? ''];
   const fill = fillAtRoot(run, sources);
   const site = run.mode === 'live' && typeof host === 'object' ? host : null;
+  // The operator can decide this until the cutover.
+  if (handover?.has_host_keys === true && fill('{{host_keys}}') !== OLD_HOST_KEYS)
+    handover.action_items.push(ANNOUNCE_HOST_KEY);
   let server: string | null = null;
   if (site !== null && 'ssh' in site) server = formatHostAddress(fill(site.ssh), fill(String(site.port ?? '')));
   if (site !== null && 'kubernetes' in site)

@@ -148,8 +148,10 @@ sub merge_diversions() {
   my $own        = own_pattern();
   my %production = map { $_->{from} => $_ } grep { $_->{by} !~ $own } read_diversions($REQUEST);
   my %target     = map { $_->{from} => $_ } read_diversions($DPKG);
-  follow_diversion($target{$_})  for grep { !$production{$_} } sort keys %target;
-  add_diversion($production{$_}) for grep { !$target{$_} } sort keys %production;
+  follow_diversion($target{$_}) for grep { !$production{$_} } sort keys %target;
+  my @added = grep { !$target{$_} } sort keys %production or return;
+  my %is_packaged = map { $_ => 1 } grep { $production{$_} } map { read_lines($_) } matching("$DPKG/info/*.list");
+  add_diversion($production{$_}, $is_packaged{$_}) for @added;
 }
 
 # A package's file goes where the target has diverted it.
@@ -166,9 +168,10 @@ sub resolve_folder($path) {
 }
 
 # The diverted file is copied instead of moved, because the target may need it until its replacement is there.
-sub add_diversion($diversion) {
+# Debian also diverts names in /lib that no package has. A copy of such a library would attract its links.
+sub add_diversion($diversion, $is_packaged) {
   my ($from, $to, $by) = $diversion->@{qw(from to by)};
-  run('cp', '-a', '--', at($from), at($to)) if is_present($from) && !is_present($to);
+  run('cp', '-a', '--', at($from), at($to)) if $is_packaged && is_present($from) && !is_present($to);
   my $owner = $by eq ':' ? '--local' : "--package=$by";
   run('dpkg-divert', @IN_TARGET, '--quiet', '--no-rename', $owner, '--divert', $to, '--add', $from);
 }
