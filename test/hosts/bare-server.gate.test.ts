@@ -124,6 +124,10 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     await terminal.at('Was this an attack', 'n');
     await terminal.at('Start the recovery?', 'yes');
     await terminal.at('Cutover of Depot and Board');
+    await terminal.at('Type yes to confirm', 'k');
+    await terminal.at("[x] Use production's SSH host keys");
+    await terminal.at('Type yes to confirm', 'k');
+    await terminal.at("[ ] Use production's SSH host keys");
     await terminal.at('Type yes to confirm', 'yes');
     const { status, shown } = await terminal.end();
     expect(status, shown).toBe(0);

@@ -59,7 +59,7 @@ export function CutoverQuestion({ run, view, onDialog }: CutoverProps) {
           </div>
         </Notice>
       )}
-      <OfferFields offers={listCutoverOffers(runs)} />
+      <OfferFields run={run} offers={listCutoverOffers(runs)} />
       <CutoverDetails runs={runs} />
     </section>
   );

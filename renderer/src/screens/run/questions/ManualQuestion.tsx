@@ -78,7 +78,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
           ))}
         </div>
       )}
-      {step === 'review' && run.view !== null && <OfferFields offers={listReviewOffers(run.view)} />}
+      {step === 'review' && run.view !== null && <OfferFields run={run} offers={listReviewOffers(run.view)} />}
       <TextField
         label={QUESTION.note(asks.evidence === 'note')}
         required={asks.evidence === 'note' && asks.checklist.length === 0}

@@ -3,20 +3,22 @@ import type { RebuildOffer } from '../../../../../electron/contract/rebuild-offe
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { CheckField } from '../../../components/Fields.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
+import type { RunSession } from '../use-run.ts';
 
-function OfferField({ offer: { run, label, isTaken, toggle } }: { offer: RebuildOffer }) {
+function OfferField({ run, offer }: { run: RunSession; offer: RebuildOffer }) {
   const { client } = useEngine();
   const change = useAction(async () => {
-    await client.call('run.command', { run, command: toggle });
+    if (run.view?.resumable === true && !(await run.resume())) return;
+    await client.call('run.command', { run: offer.run, command: offer.toggle });
   });
   return (
     <>
-      <CheckField label={label} value={isTaken} onChange={() => void change.run()} />
+      <CheckField label={offer.label} value={offer.isTaken} onChange={() => void change.run()} />
       <ErrorMessage error={change.error} />
     </>
   );
 }
 
-export function OfferFields({ offers }: { offers: readonly RebuildOffer[] }) {
-  return offers.map((offer) => <OfferField key={offer.run} offer={offer} />);
+export function OfferFields({ run, offers }: { run: RunSession; offers: readonly RebuildOffer[] }) {
+  return offers.map((offer) => <OfferField key={offer.run} run={run} offer={offer} />);
 }
