@@ -148,6 +148,21 @@ describe('the routes of a proxy', () => {
     });
   });
 
+  it('give a whole server the sites of its units and programs, but not those of containers', async () => {
+    const others = 'listen 00000000:0050 30\nprocess 30 1 nginx\nlisten 0100007F:0BB8 31\nprocess 31 1 node';
+    const server = serverOf('none', [], `${LISTING.replace('"80"', '"81"')}\n${others}`);
+    const nginx = server.all.find(({ at }) => 'program' in at && at.program === 'nginx') ?? expect.fail('no proxy');
+    const sites = Object.entries({ notes: 3000, mail: 25, shop: 8100 }).map(
+      ([name, port]) =>
+        `server { server_name ${name}.example.org; location / { proxy_pass http://127.0.0.1:${port}; } }`,
+    );
+    const routing = await readNginx(standInProxy({ '/n': `http { ${sites.join(' ')} }` }, { c: '/n' }));
+    expect(new RoutedProxy(server, nginx, routing, []).describeShared('nginx', true)?.own_urls?.toSorted()).toEqual([
+      'http://mail.example.org/',
+      'http://notes.example.org/',
+    ]);
+  });
+
   it.each<[string, typeof readTraefik, ProxyReader]>([
     [
       'an upstream from the request',

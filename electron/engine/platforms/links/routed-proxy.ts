@@ -45,8 +45,9 @@ export class RoutedProxy {
 
   /** Such as a user unit, which is part of the server without being one of its services. */
   #isOutsideContainers(upstream: Upstream): boolean {
-    const { at = { unit: '' } } = this.#resolve(upstream) ?? {};
-    return 'unit' in at && 'host' in upstream && (isLoopback(upstream.host) || this.#server.isOnServer(upstream.host));
+    const { at = {} } = this.#resolve(upstream) ?? {};
+    if ('container' in at || 'container' in upstream) return false;
+    return isLoopback(upstream.host) || this.#server.isOnServer(upstream.host);
   }
 
   #workloadOf({ upstreams }: Route): string | undefined {
