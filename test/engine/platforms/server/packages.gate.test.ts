@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { chmodSync, existsSync, readdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
@@ -191,4 +192,12 @@ it("copies a diverted file only if one of the target's packages has it under tha
   target.merge('apply-software');
   expect(readdirSync(target.at('/usr/bin'))).toEqual(['man', 'man.real']);
   expect(readdirSync(target.at('/usr/lib'))).toEqual(['libx.so']);
+});
+
+it('declares a configuration file that was edited on the target', async () => {
+  const sum = hash('md5', 'shipped');
+  const entry = `sudo 1; Conffiles:;  /etc/edited file ${sum};  /etc/plain ${sum};  /etc/deleted ${sum}`;
+  const target = await createTarget([entry], [entry], { '/etc/edited file': 'edited', '/etc/plain': 'shipped' });
+  target.merge('plan-software');
+  expect(target.merge('list-deviations')('deviation')).toEqual(['same-package sudo', 'own-edit /etc/edited file']);
 });

@@ -11,6 +11,7 @@ const REASONS = {
   'own-package': { allows: 'anything', text: 'of packages that the target has in its own version' },
   // Minimal images leave out manuals and translations.
   'same-package': { allows: 'absence', text: "missing from the target's own copy of their package" },
+  'own-edit': { allows: 'content', text: "edited on the target, where production has the package's version" },
   merged: { allows: 'content', text: "merged with the target's" },
   adapted: { allows: 'content', text: 'adapted to the new server' },
   paused: { allows: 'anything', text: 'paused' },
@@ -73,6 +74,10 @@ export function listDeviations(snapshot: Snapshot, request: MergeRequest, record
       ...named('paused'),
     ]),
     ofPaths('left-out', [...leftOut, ...devices, ...unstored]),
+    ofPaths(
+      'own-edit',
+      named('own-edit').filter((path) => !edited.has(path)),
+    ),
     ofPackages('own-package', named('own-package'), edited),
     ofPackages('same-package', named('same-package'), edited),
   ];

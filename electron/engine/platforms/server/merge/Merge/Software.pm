@@ -108,9 +108,17 @@ sub declare_kept($merged, @copied) {
     my $is_same = ($version{ $one->{id} } // '') eq $one->{version} && $one->{name} !~ $own;
     push @{ $is_same ? \@same : \@other }, $one->{id};
   }
-  withdraw(qw(same-package own-package));
+  withdraw(qw(same-package own-package own-edit));
   declare('same-package', @same);
   declare('own-package',  @other);
+  declare('own-edit',     list_edited_conffiles(read_packages($DPKG)));
+}
+
+sub list_edited_conffiles(@packages) {
+  my %shipped = map { $_->{paragraph} =~ m{^ (/.+) ([\da-f]{32})$}mg } @packages;
+  my %path_of = map { at($_) => $_ } grep { -f at($_) } keys %shipped or return;
+  my %sum     = map { reverse /^(\S+)  (.+)/ } try_output_of('md5sum', '--', keys %path_of);
+  return sort map { $path_of{$_} } grep { $sum{$_} ne $shipped{ $path_of{$_} } } keys %sum;
 }
 
 sub own_pattern() {
@@ -177,10 +185,9 @@ sub add_diversion($diversion, $is_packaged) {
 }
 
 # As in an upgrade, an edited configuration file stays. The operator's login may depend on it.
-sub keep_edited_conffiles(@packages) {
-  return unless @packages;
-  my @edited = map { m{^..5\S* c (/.+)} } try_output_of('dpkg', @IN_TARGET, '--verify', @packages);
-  remove(map { "$ROOT$_" } @edited);
+sub keep_edited_conffiles(@ids) {
+  my %package = by_id(read_packages($DPKG));
+  remove(map { "$ROOT$_" } list_edited_conffiles(@package{@ids}));
 }
 
 sub list_old_files($package) {
