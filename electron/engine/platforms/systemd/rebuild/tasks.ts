@@ -5,6 +5,7 @@ import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts'
 import type { Snapshot, SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { pauseFile } from '../steps/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
@@ -110,11 +111,12 @@ const startDatabases: RebuildTask = async (context) => {
     ({ name, role }) => role === 'database' || loadedServers(context).includes(name),
   );
   if (units.length === 0) return {};
+  // A whole server has production's own file, which includes the overrides if there are any.
+  const configToExtend = (unit: string): string =>
+    modelOf(snapshot).isWholeServer ? '' : (mainConfigOf(snapshot, unit) ?? '');
   const start = (some: readonly Unit[]): Promise<CommandResult> =>
     context.run(
-      nulSeparated(
-        some.flatMap(({ name, is_enabled }) => [name, mainConfigOf(snapshot, name) ?? '', is_enabled ? 'enable' : '']),
-      ),
+      nulSeparated(some.flatMap(({ name, is_enabled }) => [name, configToExtend(name), is_enabled ? 'enable' : ''])),
     );
   // systemd refuses a socket whose service already runs. The server then listens by itself.
   const servers = units.filter(({ name }) => !name.endsWith('.socket'));
