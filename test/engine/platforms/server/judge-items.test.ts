@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { judgeItems } from '../../../../electron/engine/platforms/server/judge-items.ts';
 import { type PackageUse, parseListing } from '../../../../electron/engine/platforms/server/list-server.ts';
+import { listFirewalls } from '../../../../electron/engine/platforms/server/read/server-units.ts';
 import { findOwners, needsOwner, WHOLE_SERVER } from '../../../../electron/engine/platforms/server/server-item.ts';
 import type { Unit } from '../../../../electron/engine/platforms/systemd/read/units.ts';
 
@@ -17,6 +18,7 @@ const unit = (name: string, owner: string | null, more: Partial<Unit> = {}): Uni
   name,
   description: '',
   isActive: true,
+  hasFailed: false,
   isEnabled: true,
   isOneShot: false,
   file: `${owner === null ? '/etc' : '/lib'}/systemd/system/${name}`,
@@ -138,4 +140,15 @@ it("gives the port of a lingering account's unit to the server system, unless a 
   expect([...findOwners(judge({ ports, lines: ['linger|1000'] }), [['yard', [WHOLE_SERVER]]]).keys()]).toEqual([
     'port:4100',
   ]);
+});
+
+it('starts an enabled firewall whose rules were loaded without its unit, but not one that has failed', () => {
+  const early = { isActive: false, wants: ['network-pre.target'] };
+  const units = [
+    unit('ufw.service', 'ufw', { isActive: false }),
+    unit('own-rules.service', null, early),
+    unit('nftables.service', 'nftables', { ...early, hasFailed: true }),
+    unit('nginx.service', 'nginx'),
+  ];
+  expect(listFirewalls(units)).toEqual(['ufw.service', 'own-rules.service']);
 });

@@ -21,7 +21,12 @@ export interface ServerUnits {
 }
 
 /** By systemd's convention, a firewall pulls in this target. */
-const isFirewall = ({ wants, name }: Unit): boolean => wants.includes('network-pre.target') || name === 'ufw.service';
+const isFirewall = ({ wants, name }: Unit): boolean =>
+  (wants.includes('network-pre.target') || name === 'ufw.service') && !isTunnelUnit(name);
+
+/** An enabled unit counts even if it is inactive: `ufw enable` and `nft -f` load the rules without it. */
+export const listFirewalls = (startedAtBoot: readonly Unit[]): string[] =>
+  startedAtBoot.filter((unit) => isFirewall(unit) && !unit.hasFailed).map(({ name }) => name);
 
 const isOfOwnPackage = (unit: Unit): boolean => unit.package !== null && isOwnPackage(unit.package);
 
@@ -77,7 +82,7 @@ export async function readServerUnits(
       !without.includes(unit.name) &&
       startsAtBoot(unit, all),
   );
-  const others = used.filter((unit) => !isFirewall(unit) || isTunnelUnit(unit.name));
+  const others = used.filter((unit) => !isFirewall(unit));
   const mayServe = (unit: Unit): boolean =>
     isTunnelUnit(unit.name) ||
     (!PROVIDED.test(unit.package ?? '') &&
@@ -91,7 +96,7 @@ export async function readServerUnits(
   return {
     services,
     own: all.flatMap((unit) => (unit.isEnabled && isOfOwnPackage(unit) ? unit.name : [])).sort(),
-    firewalls: used.filter((unit) => !others.includes(unit) && unit.isActive).map(({ name }) => name),
+    firewalls: listFirewalls(used),
     supporting: others
       .filter(({ name, isActive }) => isActive && !taken.includes(name))
       .map(({ name, isOneShot }) => ({ name, is_daemon: kindOfUnit(name) === 'service' && !isOneShot })),

@@ -10,6 +10,7 @@ export interface Unit {
   name: string;
   description: string;
   isActive: boolean;
+  hasFailed: boolean;
   isEnabled: boolean;
   isOneShot: boolean;
   /** The unit file, or for a generated unit the file that it was generated from. */
@@ -73,6 +74,7 @@ export function parseUnits(output: string): Omit<Unit, 'package'>[] {
       name: unit.text('Id'),
       description: unit.text('Description').slice(0, 200),
       isActive: ['active', 'reloading'].includes(unit.text('ActiveState')),
+      hasFailed: unit.text('ActiveState') === 'failed',
       isEnabled: unit.text('UnitFileState') === 'enabled',
       isOneShot: unit.text('Type') === 'oneshot',
       file: unit.text('SourcePath') || unit.text('FragmentPath'),
