@@ -16,6 +16,7 @@ sub find_refusal($policy, $unit) {
   my $login = "$policy->{account} on port $policy->{port}";
   return "$login. It listens on " . join(' ', $policy->listeners($unit)) unless $policy->has_operators_port($unit);
   return $login unless admits_account($policy);
+  return "$policy->{account} to sudo without a password" unless keeps_sudo($policy->{account});
   return "$policy->{account} with your key or certificate" unless admits_credential($policy);
   return '';
 }
@@ -43,7 +44,11 @@ sub admits_account($policy) {
   return 0 if $policy->setting('allowusers')  && !matches($policy, 'allowusers', @users);
   return 0 if $policy->setting('allowgroups') && !matches($policy, 'allowgroups', @groups);
   return 0 if matches($policy, 'denyusers', @users) || matches($policy, 'denygroups', @groups);
-  return !matches($policy, 'permitrootlogin', qw(no forced-commands-only)) if $account eq 'root';
+  return $account ne 'root' || !matches($policy, 'permitrootlogin', qw(no forced-commands-only));
+}
+
+sub keeps_sudo($account) {
+  return 1 if $account eq 'root';
   # One of the rules is the exception's own.
   my $rules = grep { /NOPASSWD: ALL/ } try_output_of(qw(sudo -l -U), $account);
   return $rules > 1;
