@@ -118,7 +118,7 @@ sub list_edited_conffiles(@packages) {
   my %shipped = map { $_->{paragraph} =~ m{^ (/.+) ([\da-f]{32})$}mg } @packages;
   my %path_of = map { at($_) => $_ } grep { -f at($_) } keys %shipped or return;
   my %sum     = map { reverse /^(\S+)  (.+)/ } try_output_of('md5sum', '--', keys %path_of);
-  return sort map { $path_of{$_} } grep { $sum{$_} ne $shipped{ $path_of{$_} } } keys %sum;
+  return map { $path_of{$_} } grep { $sum{$_} ne $shipped{ $path_of{$_} } } sort keys %sum;
 }
 
 sub own_pattern() {
