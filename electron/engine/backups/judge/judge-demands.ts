@@ -4,7 +4,6 @@ import type { CountedTable } from '../../../contract/prove.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { listSome } from '../contents/list-some.ts';
 import { isTable, matchesPath, pathPattern } from '../names/selection.ts';
-
 import { foldersAround } from '../streamed/entry-tree.ts';
 
 type Demands = Pick<ProbeOf<'backup'>, 'rows' | 'only' | 'database'>;

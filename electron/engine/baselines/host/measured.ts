@@ -13,7 +13,8 @@ export type Account = z.infer<typeof Account>;
 const UnitState = z.object({
   name: Text,
   is_enabled: z.boolean(),
-  state: Text /** It failed for want of a privilege or a device. */,
+  state: Text,
+  /** It failed for want of a privilege or a device. */
   is_denied: z.boolean().optional(),
 });
 export type UnitState = z.infer<typeof UnitState>;

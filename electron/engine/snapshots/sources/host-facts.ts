@@ -1,7 +1,7 @@
 /** Reads what identifies a production host, and what a replacement must match. */
-import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { SnapshotHost } from '../../../contract/snapshot.ts';
+import { fingerprintOf } from '../../base/tool/ssh/connect-failure.ts';
 import { processorOfMachine } from '../store/processors.ts';
 import type { ProductionHost } from './production-host.ts';
 import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
@@ -22,7 +22,7 @@ export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost>
     os,
     host_keys: keys
       .flatMap((line) => line.split(' ')[1] ?? [])
-      .map((key) => `SHA256:${hash('sha256', Buffer.from(key, 'base64'), 'base64').replace(/=+$/u, '')}`)
+      .map(fingerprintOf)
       .sort(),
     ip_addresses: addresses
       .split(' ', MAX_VALUES)

@@ -1,6 +1,7 @@
 /** Declares where a merged server differs from production on purpose. No side effects. */
 import type { Deviation } from '../../../baselines/host/compare-disks.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { ACCOUNT_FILES } from '../account-files.ts';
 import { pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
@@ -26,10 +27,8 @@ type Reason = keyof typeof REASONS;
 
 const SHARED_FILES = [...ACCOUNT_FILES.map((name) => `/etc/${name}`), '/var/lib/dpkg'];
 
-const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
-
 function ofPaths(reason: Reason, paths: readonly string[]): Deviation {
-  return { ...REASONS[reason], covers: ({ path }) => paths.some((declared) => isWithin(path, declared)) };
+  return { ...REASONS[reason], covers: ({ path }) => paths.some((declared) => isInside(path, declared)) };
 }
 
 /** What the snapshot stores is expected, whatever its folder is called. */
@@ -37,7 +36,7 @@ function ofPatterns(reason: Reason, patterns: readonly string[], stored: readonl
   const match = pathMatcher(patterns);
   const covers: Deviation['covers'] = ({ path }) => {
     const { length } = match(path);
-    return length > 0 && !stored.some((folder) => folder.length > length && isWithin(path, folder));
+    return length > 0 && !stored.some((folder) => folder.length > length && isInside(path, folder));
   };
   return { ...REASONS[reason], covers };
 }

@@ -1,7 +1,7 @@
 /** Gives a rebuilt server production's SSH host keys at the cutover, if the operator has asked for them. */
-import { hash } from 'node:crypto';
 import { HostKey } from '../../../../contract/host-key.ts';
 import { ANNOUNCE_HOST_KEY, OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
+import { fingerprintOf } from '../../../base/tool/ssh/connect-failure.ts';
 import { findSshRoute } from '../../../base/tool/ssh/ssh-route.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import type { HostAddress } from '../../../runbooks/system-file/rebuild/host-params.ts';
@@ -36,7 +36,7 @@ async function describeKey(
   const [type, key = ''] = Buffer.from(preferred?.content ?? [])
     .toString()
     .split(/\s+/u);
-  const fingerprint = `SHA256:${hash('sha256', Buffer.from(key, 'base64'), 'base64').replace(/=$/u, '')}`;
+  const fingerprint = fingerprintOf(key);
   const options = now.port === '' ? [] : ['-p', now.port];
   const route = await findSshRoute({ destination: now.destination, options }, env);
   const { host, port } = 'obstacle' in route ? { host: now.host, port: Number(now.port || SSH_PORT) } : route;
