@@ -11,6 +11,9 @@ import type { OfferedBackup } from '../system-plan/offer-backups.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { describeSharedSource } from '../../snapshots/checks/judge-shared-sources.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
+import { lostServerOf } from '../../../contract/lost-server.ts';
+import { jobsOf } from '../../platforms/jobs/paused-state.ts';
+import { excludeRulesOf } from '../../snapshots/checks/comparison/exclude-rules.ts';
 
 const UNKNOWN_DATA =
   'No data was found. The system is not Ready until you name its data folders in its settings, or state that it needs no backups.';
@@ -70,6 +73,16 @@ function describeVelero(covers: Covers): string[] {
   return ['A file system backup of a running database can be inconsistent. Prefer a dump or a volume snapshot.'];
 }
 
+/** A lost server is compared with its own backup, so no comparison shows what the job has left out. */
+function describeLostExclusions({ deployment, files }: Reading): string[] {
+  if (lostServerOf(deployment) === undefined) return [];
+  return jobsOf(deployment).flatMap((job) => {
+    const patterns = [...new Set(excludeRulesOf([job], files).map(({ pattern }) => pattern))];
+    if (patterns.length === 0) return [];
+    return `The backup job ${job.name} excludes ${joinWithAnd(patterns)}. Those files are lost, unless a dump or another backup has them.`;
+  });
+}
+
 export function listNotes(reading: Reading, backups: readonly TestedBackup[], covers: Covers): string[] {
   return [
     ...(isDataUnknown(reading.deployment, []) ? [UNKNOWN_DATA] : []),
@@ -77,6 +90,7 @@ export function listNotes(reading: Reading, backups: readonly TestedBackup[], co
     ...describeVelero(covers),
     ...describeExports(reading.deployment, backups),
     ...describeGuessedNames(reading),
+    ...describeLostExclusions(reading),
     ...describeInnerJobs(reading.deployment),
   ];
 }

@@ -10,6 +10,8 @@ import { readLocalProject } from '../../../../electron/engine/platforms/compose/
 import { ComposeModel } from '../../../../electron/engine/snapshots/compose-file/compose-model.ts';
 import { selectInitialisers } from '../../../../electron/engine/snapshots/compose-file/service-relations.ts';
 import { disposableReason } from '../../../../electron/engine/snapshots/inventory/disposable.ts';
+import { HostJobs } from '../../../../electron/contract/snapshot.ts';
+import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
 const image = 'example/ledger:2';
 
@@ -100,6 +102,20 @@ it.each([
 it('recognises a described application whose image is not on this laptop', async () => {
   const reading = await read({ vault: { image: 'vaultwarden/server:1' } });
   expect(listNotes(reading, [], []).join(' ')).toContain('run inside vault');
+});
+
+it.each([
+  ['root@mill.backup.invalid', true],
+  ['root@mill.example.com', false],
+])('names what the backup job of %s excludes, if that server is lost', async (address, isNamed) => {
+  const file = '/etc/cron.daily/save';
+  const backup = { destinations: [], may_prune: false };
+  const job = { name: 'save', file, user: 'root', schedule: 'daily', files: [], programs: [], mounts: [], backup };
+  const runtime = HostJobs.parse({ kind: 'jobs', jobs: [{ ...job, kind: 'periodic' }], accounts: [], groups: [], package_manager: null });
+  const host = { address, name: 'mill', platform: 'linux/amd64', os: 'Debian 13', host_keys: [], ip_addresses: [] };
+  const files = [sampleFile(file, "restic backup --exclude /var/mail --exclude '*.iso' /")];
+  const notes = listNotes(await sampleReading({ deployment: { host, runtime }, files }), [], []);
+  expect(notes.some((note) => note.includes('save excludes /var/mail and *.iso'))).toBe(isNamed);
 });
 
 it('only reports the variables that Compose needs', async () => {
