@@ -51,7 +51,7 @@ export async function locateRemote(spec: BackupSpec, backend: Backend): Promise<
     const login = [user === undefined ? [] : ['-l', user], port === undefined ? [] : ['-p', port]].flat();
     options.push('-o', `sftp.command=${[ssh.line, ...login, host.replace(/[[\]]/gu, ''), '-s', 'sftp'].join(' ')}`);
   }
-  return { repository: spec.at, options, env: await environmentOf(spec, backend) };
+  return { repository: spec.at, options, env: { ...(await environmentOf(spec, backend)), ...backend.route } };
 }
 
 async function environmentOf(spec: BackupSpec, backend: Backend): Promise<Record<string, string>> {

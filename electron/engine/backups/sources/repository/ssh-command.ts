@@ -19,12 +19,12 @@ export class SshCommand {
   readonly #folder: string;
   readonly #accepted: HostKey[];
 
-  constructor(keyFile: string | undefined, context: BackupContext) {
+  constructor(keyFile: string | undefined, options: readonly string[], context: BackupContext) {
     const program = requireProgram('ssh', context);
     this.#accepted = listTrustedKeys(context.keychain);
     this.#folder = writeClientConfig(context.env['HOME'] ?? homedir(), this.#accepted);
     const identity = keyFile === undefined ? [] : ['-i', keyFile, '-o', 'IdentitiesOnly=yes'];
-    const argv = [program, '-a', '-F', join(this.#folder, 'config'), ...identity];
+    const argv = [program, '-a', '-F', join(this.#folder, 'config'), ...identity, ...options];
     // Both programs may exit before they have passed on what ssh printed. The shell stays, because Borg takes a
     // closed stderr for the end of the connection.
     writeFileSync(join(this.#folder, 'ssh'), `(exec ${argv.map(shellWord).join(' ')} "$@" 2>> "$0.log")\nexit\n`);

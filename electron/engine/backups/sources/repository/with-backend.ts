@@ -10,6 +10,7 @@ import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { GOOGLE_KEY_FILE, type RepositoryLogin, secretsOfLogin } from './login-text.ts';
+import { listSshFallback, withHttpsFallback } from './fallback-route.ts';
 import { findLogin } from './repository-login.ts';
 import { SshCommand } from './ssh-command.ts';
 
@@ -20,6 +21,8 @@ export interface Backend {
   login: RepositoryLogin;
   /** The login, with files in place of their content. */
   env: Record<string, string>;
+  /** The variables that lead to the repository if its name no longer resolves. */
+  route: Record<string, string>;
   keyFile: string | undefined;
   ssh: SshCommand | null;
   /** Writes a private file, and returns its path. */
@@ -40,7 +43,7 @@ export async function withBackend<T>(
       return join(hidden, name);
     };
     const keyFile = key && write('identity', key);
-    const ssh = isOverSsh(address) ? new SshCommand(keyFile, context) : null;
+    const ssh = isOverSsh(address) ? new SshCommand(keyFile, await listSshFallback(address, context), context) : null;
     const env = { ...variables, ...ssh?.env };
     if (config !== undefined) env['RCLONE_CONFIG'] = write('rclone.conf', config);
     if (account !== undefined) env[GOOGLE_KEY_FILE] = write('google.json', account);
@@ -49,7 +52,9 @@ export async function withBackend<T>(
       if (value.length >= MIN_SECRET_BYTES) masked.put(`backend_${index}`, Buffer.from(value), 'repository login');
     const redactor = createRedactor([...context.secrets.all(), ...masked.all(), ...proxyPasswordSecrets(context.env)]);
     try {
-      return await work({ address, context: { ...context, redactor }, login, env, keyFile, ssh, write });
+      return await withHttpsFallback(source.at, address, context, (route) =>
+        work({ address, context: { ...context, redactor }, login, env, route, keyFile, ssh, write }),
+      );
     } finally {
       ssh?.remove();
       redactor.forget();

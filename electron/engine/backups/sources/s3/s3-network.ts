@@ -1,4 +1,6 @@
 /** Network settings for the S3 client: proxy, trusted certificate authorities and timeouts. */
+import { lookup } from 'node:dns';
+import type { LookupFunction } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
@@ -7,6 +9,7 @@ import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { findCertificates, readTrustedAuthorities } from '../../core/trusted-authorities.ts';
+import { findFallbackAddress } from '../store-addresses.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const CONNECT_MS = 10_000;
@@ -15,7 +18,7 @@ const SILENT_MS = 30_000;
 
 /** @param ca Path of a private CA to trust in addition to the others. */
 export async function makeRequestHandler(
-  context: Pick<BackupContext, 'env' | 'credentialsEnv'>,
+  context: Pick<BackupContext, 'env' | 'credentialsEnv'> & { dataDir?: string },
   needsTls: boolean,
   ca: string | undefined,
 ): Promise<NonNullable<S3ClientConfig['requestHandler']>> {
@@ -23,10 +26,11 @@ export async function makeRequestHandler(
   const [http, https] = await Promise.all([import('node:http'), import('node:https')]);
   const options = { keepAlive: true, proxyEnv: networkVariablesOf(env) };
   const trusted = needsTls ? { secureContext: await createTrust(env, ca) } : {};
+  const fallback = context.dataDir === undefined ? {} : { lookup: withFallback(context.dataDir) };
   // Node's own error message would include the proxy URL with its password.
   const agents = attempt(() => ({
     httpAgent: new http.Agent(options),
-    httpsAgent: new https.Agent({ ...options, ...trusted }),
+    httpsAgent: new https.Agent({ ...options, ...trusted, ...fallback }),
   }));
   if (agents === null)
     throw new InconclusiveError(
@@ -34,6 +38,13 @@ export async function makeRequestHandler(
       'HTTP_PROXY or HTTPS_PROXY is not a valid URL. Use the form http://HOST:PORT.',
     );
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
+}
+
+/** Only for HTTPS, whose certificate shows that the remembered address is still the store's. */
+function withFallback(dataDir: string): LookupFunction {
+  return (host, options, callback) => {
+    void findFallbackAddress(dataDir, host).then((address) => lookup(address ?? host, options, callback));
+  };
 }
 
 /** Given a list of CAs instead, the agent would parse hundreds of certificates for each connection. */

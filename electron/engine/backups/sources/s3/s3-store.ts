@@ -68,7 +68,9 @@ export interface S3Location extends StoreSettings {
 }
 
 /** The parts of a check's context that are needed to connect to a store. */
-export type S3Context = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve' | 'signal'>;
+export type S3Context = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve' | 'signal'> & {
+  dataDir?: string;
+};
 
 /** An S3 client and its connection details. */
 export interface S3Connection {
