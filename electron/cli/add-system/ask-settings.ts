@@ -32,7 +32,7 @@ const anything = (): null => null;
 const locationOf = ({ session }: Dialog, typed: string): string =>
   isTypedAsAddress(typed) ? typed : session.typedPath(typed);
 
-async function offerProposedBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
+export async function offerProposedBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
   for (const { at, description } of draft.proposal.proposed_backups ?? []) {
     dialog.say(`\nProposed backup: ${at}`);
     dialog.say(description);

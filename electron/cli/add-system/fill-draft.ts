@@ -6,7 +6,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { namesSnapshot } from './outside-options.ts';
-import { askBackups, askOpenQuestions } from './ask-settings.ts';
+import { askBackups, askOpenQuestions, offerProposedBackups } from './ask-settings.ts';
 import type { AddContext } from './context.ts';
 import type { Draft, ServerDraft } from './draft.ts';
 import {
@@ -102,6 +102,9 @@ export async function fillDraft({ session, options, dialog }: AddContext, server
   if (locations.length > 0 && rows.length > 0) await server.search(locations);
   else if (lacksBackups && rootBackupOf(options) === undefined)
     await (asker === null ? server.search([]) : askBackups(asker, server));
+  // A server without large data still has settings and small folders that change after the snapshot.
+  else if (asker !== null && rows.length > 0 && rootBackupOf(options) === undefined)
+    await offerProposedBackups(asker, server);
   for (const row of rows) await completeRow(row);
   if (asker !== null && named !== undefined) await askOpenQuestions(asker, named);
 }

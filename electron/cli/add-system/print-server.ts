@@ -4,7 +4,6 @@ import {
   viewProposal,
   describeObjectives,
   describeServer,
-  lacksBackups,
   type ProposedRow,
   selectedDetails,
   type ServerProposal,
@@ -120,7 +119,6 @@ export function describeNightly(nightly: ServerProposal['nightly'], { wantsNight
 }
 
 function printProposedBackups(terminal: Terminal, proposal: ServerProposal): void {
-  if (!lacksBackups(proposal)) return;
   for (const { at, description } of proposal.proposed_backups ?? [])
     terminal.line(
       '',

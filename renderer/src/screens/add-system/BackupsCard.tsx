@@ -45,7 +45,7 @@ export function BackupsCard({ proposal, search: { location, find, isOffered }, o
   const { needs_backups: isFirst, known_backups: known, proposed_backups: proposed = [] } = proposal;
   const [unlocking, setUnlocking] = useState<FoundBackup | null>(null);
   const unusable = proposal.backups.filter(({ problem }) => problem !== null);
-  if (!isOffered && unusable.length === 0) return null;
+  if (!isOffered && proposed.length + unusable.length === 0) return null;
   return (
     <section className="card" aria-label={DATA.backups}>
       {isOffered && (
@@ -59,17 +59,16 @@ export function BackupsCard({ proposal, search: { location, find, isOffered }, o
           </BackupLocation>
         </div>
       )}
-      {isOffered &&
-        proposed.map(({ at, description }) => (
-          <div key={at} className="body row below s13">
-            <p className="grow anywhere">
-              <b className="med">{at}</b>
-              <br />
-              {description}
-            </p>
-            <Button onPress={() => find.run({ at })}>{DATA.connect}</Button>
-          </div>
-        ))}
+      {proposed.map(({ at, description }) => (
+        <div key={at} className="body row below s13">
+          <p className="grow anywhere">
+            <b className="med">{at}</b>
+            <br />
+            {description}
+          </p>
+          <Button onPress={() => find.run({ at })}>{DATA.connect}</Button>
+        </div>
+      ))}
       {unusable.map((backup) => (
         <div key={`${backup.source.at} ${backup.source.stanza ?? ''}`} className="body row below s13">
           <Glyph tone="amber" />
