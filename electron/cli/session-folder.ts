@@ -5,6 +5,7 @@ import { readDataFolder } from '../engine/data-folder/open/read-data-folder.ts';
 import { renderUnsigned, signPaper } from '../engine/reports/signed-pages/paper.ts';
 import type { Terminal } from './terminal.ts';
 import type { BasicSession, Session } from './session.ts';
+import { createCatchUp } from '../engine/features/catch-up/create-catch-up.ts';
 import { readFindings } from '../engine/features/status/collect-home.ts';
 
 export function withDataFolder(session: BasicSession): Session {
@@ -12,7 +13,8 @@ export function withDataFolder(session: BasicSession): Session {
   let writing: DataFolder | undefined;
   let isShared = false;
   const openWriter = (): DataFolder => {
-    const folder = keep(openForWriting({ ...folderOptions, isShared, readFindings }));
+    const catchUp = createCatchUp(() => folder);
+    const folder: DataFolder = keep(openForWriting({ ...folderOptions, isShared, readFindings, catchUp }));
     folder.journal.lock.tryHold('moment')?.();
     return folder;
   };

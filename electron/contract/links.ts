@@ -82,6 +82,10 @@ export type SharedProxy = z.infer<typeof SharedProxy>;
 export const OutsideRoute = z.object({ kind: z.enum(['tunnel', 'https']), name: Text });
 export type OutsideRoute = z.infer<typeof OutsideRoute>;
 
+/** The DNS servers that a whole server asks, and its search domains. */
+export const Resolver = z.object({ servers: many(Text), search: many(Text) });
+export type Resolver = z.infer<typeof Resolver>;
+
 export const Links = z.object({
   needs: many(Need),
   proxies: many(SharedProxy),
@@ -100,6 +104,7 @@ export const Links = z.object({
   other_databases: many(Text).optional(),
   /** The outside addresses that hold none of its data, such as mail servers and APIs. */
   addresses: many(Need).optional(),
+  resolver: Resolver.optional(),
   /** The workloads that need a GPU of the host. */
   gpu_users: many(Text).optional(),
 });
@@ -128,4 +133,22 @@ export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): Proxie
 
 export function createNeed(fields: Pick<Need, 'kind' | 'name' | 'at' | 'found_by'> & Partial<Need>): Need {
   return { routes: [], ports: [], files: [], settings: [], databases: [], ...fields };
+}
+
+export const DNS_PORT = 53;
+export const RESOLVER_FILE = '/etc/resolv.conf';
+
+/** Returns the services on other hosts that hold none of its data. Each is a dependency only if a system provides it. */
+export function servicesUsedBy({ links }: { links?: Links | undefined }): Need[] {
+  const resolvers = (links?.resolver?.servers ?? []).map((host) => {
+    const at = { host, port: DNS_PORT, addresses: [host] };
+    return createNeed({
+      kind: 'service',
+      name: formatHostPort(at),
+      at,
+      found_by: 'setting',
+      settings: [RESOLVER_FILE],
+    });
+  });
+  return [...resolvers, ...(links?.addresses ?? [])];
 }

@@ -179,6 +179,8 @@ export const RebuildCheck = z.object({
   addresses: z.record(z.string(), z.string()),
   /** The IP addresses on a host's interfaces. */
   host_addresses: z.array(z.string()).optional(),
+  /** A host's preferred SSH host key, as `TYPE KEY`. */
+  public_key: z.string().optional(),
   /** Omitted in a rehearsal, and if the target is the old site. */
   old_site: OldSiteProbe.optional(),
   /** The disks of a host that receive data, in bytes. */

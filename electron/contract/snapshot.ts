@@ -213,6 +213,8 @@ export const DatabaseServer = z.object({
   persistence: z.enum(['none', 'snapshots', 'log', 'unknown']).optional(),
   /** Why a rebuild cannot load a dump into it. With `password`, it can if the target has one. */
   load_obstacle: z.enum(['replica', 'cluster', 'commands', 'tls', 'password']).optional(),
+  /** The primary of a standby. A rebuild seeds it from there, so it has no databases of its own. */
+  standby_of: z.object({ host: Text, port: Count }).optional(),
   /** It should have answered, but did not. */
   is_unread: z.literal(true).optional(),
   /** As the server sees it. */
@@ -531,3 +533,9 @@ export const RefreshResult = z.object({
   stopped: z.object({ since: Time, workloads: many(Text) }).optional(),
 });
 export type RefreshResult = z.infer<typeof RefreshResult>;
+
+/** A standby only starts after it has been seeded. */
+export const isStandby = (
+  { database_servers: servers }: Pick<Deployment, 'database_servers'>,
+  workload: string,
+): boolean => servers.some(({ id, standby_of: primary }) => id === workload && primary !== undefined);

@@ -202,6 +202,12 @@ export interface PackagedServer {
   /** A repeatable script that creates an empty data directory. Its arguments are the folder, product and major version. */
   initialise: string;
   /**
+   * Returns a repeatable script that copies a standby's data from its primary, and starts it. It contains the password.
+   * @param settings Those of `DatabaseReading.standby`.
+   * @param adapt Replaces the site's old addresses in a text.
+   */
+  seedStandby?(server: DatabaseServer, settings: string, adapt: (text: string) => string): string;
+  /**
    * Shell functions for the copy of a lost server. They can call `unpack FILE`.
    * - `list_absent` prints the product, major version and folder of each enabled server without a data directory.
    * - `outline_dump FILE NAME` prints the SQL for the dump's accounts and empty databases, for `run_definitions`. For each

@@ -14,7 +14,8 @@ import { formatAddressMap } from '../rebuild/addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { platformOf } from './registry.ts';
 import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuild/select-snapshot.ts';
-import type { Runner, TaskContext } from '../rebuild/task.ts';
+import { type CaughtUp, isBehind, lastMatchOf } from '../rebuild/catch-up.ts';
+import type { ContextOf, Runner, TaskContext } from '../rebuild/task.ts';
 import { asListItems } from '../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
@@ -48,12 +49,30 @@ function describeSoftware(workload: Workload, snapshot: Snapshot): string {
   return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
 }
 
+/** A snapshot that the operator has named is used as it is. */
+async function catchUp(
+  context: ContextOf<'select-snapshot'>,
+  snapshot: Snapshot,
+  madeAt: number | null,
+): Promise<CaughtUp> {
+  const { args, store, records, open, print, signal } = context;
+  if (records === null || args.snapshot !== '' || madeAt === null || !isBehind(store, snapshot, madeAt))
+    return { snapshot };
+  const slots = (await context.listRestorePoints?.()) ?? [];
+  const caughtUp = await records.catchUp({ snapshot, opened: await open(snapshot), slots, print, signal });
+  if (caughtUp.lacking !== undefined) print(`Warning: ${caughtUp.lacking}`);
+  return caughtUp;
+}
+
 export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const { args, store, system, isLive, findRestorePoint, records, print } = context;
   const chosen = args.snapshot;
   const madeAt = await findRestorePoint();
   const suspicions = records?.listSuspicions(system.system) ?? [];
-  const snapshot = selectSnapshot(store, system.system, chosen, madeAt, { suspicions, isAttack: records?.isAttack() });
+  const stored = selectSnapshot(store, system.system, chosen, madeAt, { suspicions, isAttack: records?.isAttack() });
+  const isLater = isLive && madeAt !== null && lastMatchOf(store, stored) < madeAt;
+  const { snapshot, isCurrent = false, lacking = '' } = await catchUp(context, stored, madeAt);
+  const age = isCurrent ? 'current' : 'older';
   const why =
     chosen === '' && madeAt !== null
       ? `It was selected for the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
@@ -84,6 +103,8 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
       snapshot_changed: String(isLive && changes.length > 0),
       snapshot_changes: summarise(changes),
       can_revert: String(canRevert),
+      ...(isLater && { settings_age: age }),
+      ...(lacking !== '' && { newer_settings: lacking }),
     },
   };
 };

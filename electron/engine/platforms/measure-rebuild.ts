@@ -14,6 +14,7 @@ import type { ContextOf, RunComparison } from '../rebuild/task.ts';
 import { mergeRestores } from '../snapshots/checks/comparison/measured-restore.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import { describeError } from '../../contract/errors.ts';
+import { compareWithRestorePoint } from '../rebuild/catch-up.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { compareReachability } from '../baselines/host/compare-reachability.ts';
 import { listBaselineGaps, measureData } from './measure-system.ts';
@@ -138,6 +139,7 @@ export async function measureRebuild(
         ...compareMeasurements(compared, occasion),
         ...listPagesWithOldAddress(compared.found.sites),
         ...host.rows,
+        ...compareWithRestorePoint(readValue(context.values, 'newer_settings')),
         ...(beforeStart?.rows ?? []),
         ...data.rows,
       ]),

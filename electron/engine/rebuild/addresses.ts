@@ -6,14 +6,12 @@ import { attempt } from '../base/platform/attempt.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import { failed, passed, warning } from './findings.ts';
 import type { HostFacts } from './host-facts.ts';
-import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
+import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { needsOf } from '../../contract/links.ts';
+import { isPrivate } from '../snapshots/sources/socket-address.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 
 export type AddressMap = Record<string, string>;
-
-export const isPrivate = (address: string): boolean =>
-  /^(?:10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd])/iu.test(address);
 
 export const formatAddressMap = (map: AddressMap): string =>
   Object.entries(map)
@@ -54,7 +52,7 @@ export function replaceAddresses(text: string, map: AddressMap): string {
 }
 
 /** Latin-1 maps each byte to one character, so a file in any encoding keeps its other bytes. */
-const textOf = ({ kind, content }: ConfigFile): string | null =>
+export const textOf = ({ kind, content }: ConfigFile): string | null =>
   kind !== 'file' || content.includes(0) ? null : Buffer.from(content).toString('latin1');
 
 export function withNewAddresses(file: ConfigFile, map: AddressMap): ConfigFile {
@@ -121,6 +119,8 @@ export function mapMovedHost(old: readonly string[], addresses: string[], reache
 
 /** A name is not replaced, because it may be an ordinary word in the config, or be in a certificate. */
 function warnOfNames(snapshot: Snapshot, chosen: AddressMap): RebuildFinding[] {
+  // A DNS server that is rebuilt too has the new addresses in its zones.
+  if (snapshot.links?.resolver?.servers.some((server) => server in chosen) === true) return [];
   return needsOf(snapshot).flatMap(({ at }) => {
     if (!('host' in at) || isIP(at.host) !== 0) return [];
     const old = at.addresses.find((address) => (chosen[address] ?? address) !== address);
@@ -150,7 +150,10 @@ export function planAddresses(
   const findings = [...new Set([...own, ...Object.keys(chosen)])].flatMap((old) => {
     const paths = filesWithAddress(files, old);
     const now = chosen[old] ?? (facts.hasAddress(old) ? old : follow(old, own, facts));
-    if (paths.length === 0 || now === old) return [];
+    if (now === old) return [];
+    // A whole server also has addresses in other forms, such as reverse records and hashed host names.
+    if (now !== null && modelOf(snapshot).isWholeServer) map[old] = now;
+    if (paths.length === 0) return [];
     const where = paths.slice(0, 5).join(', ');
     if (now === null) {
       const fix = `Set the parameter addresses to ${old}=NEW, or to ${old}=${old} to keep it. The target has ${facts.addresses.join(', ')}.`;

@@ -53,6 +53,8 @@ echo "name $(uname -n)"
 echo "uid ${BLACKSTART_LOGIN_UID:-$(id -u)}"
 echo "time $(date +%s)"
 echo "connection $SSH_CONNECTION"
+cat /etc/ssh/ssh_host_ed25519_key.pub /etc/ssh/ssh_host_ecdsa_key.pub /etc/ssh/ssh_host_rsa_key.pub |
+  awk '{ print "host-key", $1, $2 }'
 require curl tar xargs find
 ip -o address show | awk '{ print "ip", $4, $2 }' | grep . ||
   hostname -I | awk '{ for (i = 1; i <= NF; i++) print "ip", $i }'

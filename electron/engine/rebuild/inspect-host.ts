@@ -15,6 +15,7 @@ import { offerPackages } from './offer-packages.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
 import type { CommandResult } from './task.ts';
 
+const PUBLIC_KEY = /^[\w-]{1,40} [\w+/=]{1,1400}$/u;
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
 
 export async function inspectHost(
@@ -60,6 +61,7 @@ export async function inspectHost(
     target_name: facts.text('name').slice(0, 253),
     addresses: map,
     host_addresses: facts.addresses,
+    public_key: PUBLIC_KEY.exec(facts.text('host-key'))?.[0],
     disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };
 }

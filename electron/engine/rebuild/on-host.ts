@@ -15,12 +15,12 @@ import {
   withHost,
   wordsOf,
 } from '../runbooks/system-file/health-check-address.ts';
-import { isLoopback } from '../snapshots/sources/socket-address.ts';
+import { isLoopback, isPrivate } from '../snapshots/sources/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';
 import { isProvidedBy } from '../snapshots/links/provides.ts';
-import { isPrivate, ownAddresses } from './addresses.ts';
+import { ownAddresses } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';

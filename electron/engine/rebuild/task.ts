@@ -20,6 +20,8 @@ import type { ServerHost } from '../snapshots/image-server/server-host.ts';
 import type { TaskArgs, TaskGroups, TaskName } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { Finding } from '../../contract/findings.ts';
 import type { RefusedLogin } from '../../contract/host-address.ts';
+import type { CatchUpRequest, CaughtUp } from './catch-up.ts';
+import type { CopySlot } from '../../contract/copies.ts';
 import type { Examination } from './restored-secrets.ts';
 
 export interface CommandResult {
@@ -70,6 +72,8 @@ export interface TaskContext<Args = unknown> {
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
+  /** Returns the backups that a live run will restore. */
+  listRestorePoints?: () => Promise<CopySlot[]>;
   /** Estimates the sizes of the selected snapshot and restore points. */
   measure?: () => Promise<RecoverySizes>;
   /** Null unless the run is live. */
@@ -125,6 +129,7 @@ export interface RebuildRecords {
   /** Returns the periods in which the system's snapshots are suspect. */
   listSuspicions(system: string): readonly Suspicion[];
   isAttack(): boolean;
+  catchUp(request: Omit<CatchUpRequest, 'runbook' | 'by'>): Promise<CaughtUp>;
   /** Returns true if the incident also recovers systems that ran on this server system. */
   hasTenants(): boolean;
   /** Returns the entries of `PlatformReport.present` that other systems of the incident have put on the target. */
@@ -142,6 +147,8 @@ export interface RebuildRecords {
   /** Puts the new site on the list "Return to normal", unless it is there as this run has left it. */
   openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
   listOtherSystems(): string[];
+  /** Returns the host key of each server that the incident replaces, as `TYPE KEY`. */
+  listNewHostKeys(): { system: string; key: string }[];
   isCutOver(): boolean;
   /** Journals the release of a paused job before and after `start`, unless it has been released. Returns whether it is. */
   release(job: string, start: () => Promise<boolean>): Promise<boolean>;

@@ -1,6 +1,7 @@
 /** Gives a throwaway host production's addresses and names, and a route to each other host of its rehearsal. */
 import { isIP } from 'node:net';
 import { SANDBOX_ADDRESS } from '../../contract/application.ts';
+import { DNS_PORT } from '../../contract/links.ts';
 import { shellCommand } from '../../contract/quoting.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
@@ -10,7 +11,6 @@ import { LOCAL_RESOLVER } from './scripts/host-scripts.ts';
 import type { ThrowawayHost } from './throwaway-host.ts';
 
 const RESOLVER = scriptFile(new URL('./scripts/resolver.sh', import.meta.url));
-const DNS_PORT = 53;
 
 /** How a production host was reached. */
 export interface HostIdentity {

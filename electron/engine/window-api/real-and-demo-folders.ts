@@ -15,6 +15,7 @@ import { DEMO_ID, exampleOfDemo, isDemoId } from '../../contract/demo.ts';
 import { demoFolderOptions, prepareDemo } from '../features/demo/open-demo.ts';
 import type { LiveRun } from '../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../runbooks/format/library.ts';
+import { createCatchUp } from '../features/catch-up/create-catch-up.ts';
 import { readFindings } from '../features/status/collect-home.ts';
 
 export class RealAndDemoFolders {
@@ -112,7 +113,7 @@ export class RealAndDemoFolders {
   }
 
   #open(options: DataFolderOptions): DataFolder {
-    const folder = openDataFolder({ ...options, readFindings });
+    const folder: DataFolder = openDataFolder({ ...options, readFindings, catchUp: createCatchUp(() => folder) });
     folder.journal.subscribeToOthers((events) => (this.entriesOfOthers += events.length));
     this.#opened(folder);
     return folder;

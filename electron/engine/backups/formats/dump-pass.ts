@@ -12,6 +12,8 @@ export interface OwnedDump {
   encoding: string | null;
   /** Referenced roles, each with the CREATE ROLE options that restore its login, if the dump includes them. */
   roles: ReadonlyMap<string, string>;
+  /** The same options for every role that can log in, if this database comes from the dump of a cluster. */
+  logins?: ReadonlyMap<string, string>;
   /** The role that owns the most tables, or null if the dump has no ownership information. */
   mainOwner: string | null;
   /** Roles that own at least one object. */

@@ -152,7 +152,7 @@ async function prepareTarget(transfer: DumpTransfer, found: DumpFindings): Promi
   await delivery.requireFree?.({ owned, names: [...(found.names ?? [])] });
   const dumpedFrom = found.dumpedFrom && `${found.dumpedFrom.name} ${found.dumpedFrom.series ?? ''}`.trim();
   await context.beforeLoading?.({ engine, name, dumpedFrom, restored: null, dump: summaryOfSent(found) });
-  const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery);
+  const { facts } = prepareLoad(found.owned, FORMATS[engine].content, delivery, context);
   await receiver.open(facts);
 }
 

@@ -39,6 +39,19 @@ export const MeasuredDisk = z.object({
 });
 export type MeasuredDisk = z.infer<typeof MeasuredDisk>;
 
+/** What a server gets from the other servers of its site. A rebuilt server repeats what worked in production. */
+export const MeasuredLinks = z.object({
+  /** The addresses of each name, separated by spaces. They are empty if it does not resolve. */
+  names: z.array(Setting),
+  /** Keyed by HOST:PORT. The value is "open" or "closed". */
+  connections: z.array(Setting),
+  /** A sample of the accounts that a directory provides, or null if the server uses none. */
+  accounts: z.array(Text).nullable(),
+  /** Only for a rehearsal: those of production's addresses that the sandbox has. */
+  reachable: z.array(Text).optional(),
+});
+export type MeasuredLinks = z.infer<typeof MeasuredLinks>;
+
 /** A list is null if it could not be read. */
 export const MeasuredServer = z.object({
   accounts: z.array(Account).nullable(),
@@ -49,6 +62,7 @@ export const MeasuredServer = z.object({
   firewall: z.array(Chain).nullable(),
   ssh: z.array(Setting).nullable(),
   ports: z.array(HostPort).nullable(),
+  links: MeasuredLinks.optional(),
   /** The one with the default route comes first. */
   interfaces: z.array(Text),
   /** The account that took the measurement. */

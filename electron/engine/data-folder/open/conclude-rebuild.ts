@@ -141,6 +141,8 @@ export function createRebuildRecords(
       const { incident } = folder.runs.stateOf(run).created;
       return incident !== undefined && folder.incidents.show(incident.id).is_attack === true;
     },
+    catchUp: async (request) =>
+      (await folder.options.catchUp?.({ ...request, runbook, by })) ?? { snapshot: request.snapshot },
     hasTenants() {
       const { incident, system } = folder.runs.stateOf(run).created;
       if (incident === undefined) return false;
@@ -202,6 +204,15 @@ export function createRebuildRecords(
       recordNewSite(folder.journal, site, { dns, paused, findings, comparison: summariseComparison(view) });
     },
     listOtherSystems: () => listOtherSystems(folder, folder.runs.view(run)),
+    listNewHostKeys() {
+      const { incident } = folder.runs.stateOf(run).created;
+      if (incident === undefined) return [];
+      const { members, plans } = findIncident(folder.journal, incident.id);
+      return members.flatMap(({ system, runbook: { id } }) => {
+        const key = plans.get(id)?.host_key;
+        return key === undefined ? [] : { system, key };
+      });
+    },
     isCutOver: () => folder.runs.view(run).restored_at !== null,
     release: (job, start) => releaseInRun(folder.journal, run, job, start),
     recordMove(needsKey) {

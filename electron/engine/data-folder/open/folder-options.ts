@@ -1,4 +1,5 @@
 /** Options for opening a data folder, read-only or read-write. */
+import type { CatchUp } from '../../rebuild/catch-up.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
@@ -22,6 +23,8 @@ export interface DataFolderOptions {
   findGenerated?: (id: string) => (LibraryEntry & { runbook: Runbook }) | null;
   /** Returns the findings of all systems and servers. A live rebuild records them, but a higher layer derives them. */
   readFindings?: (options: DataFolderOptions) => Promise<Finding[]>;
+  /** Reads the newer settings of a restore point for a live rebuild, which also takes a higher layer. */
+  catchUp?: CatchUp;
   /** Base folder for relative paths. */
   base?: string;
   /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */

@@ -19,6 +19,8 @@ export interface DatabaseReading {
   accounts: { sql: string; hashes: Record<string, string>; settings?: string | undefined };
   /** One item for each database that needs a backup. */
   data: DataItem[];
+  /** Set if it streams from another server. Only the engine understands `settings`, which may have a password. */
+  standby?: { primary: { host: string; port: number }; settings: string } | undefined;
 }
 
 export function databaseItem(server: string, name: string, size: number | null): DataItem {

@@ -7,6 +7,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
 import { databaseExists, literal } from './sql.ts';
+import { describeStandby, StandbySettings } from './standby.ts';
 import { ServerFiles, type StoredSettings } from './stored-settings.ts';
 
 /** An aggregate over no rows is null, and its order is not defined. */
@@ -36,6 +37,7 @@ const Server = z.object({
   archiving: z.boolean().optional(),
   /** Missing if the script is from an earlier release. Null if the account is no superuser. */
   files: ServerFiles.nullish(),
+  standby: StandbySettings.nullish(),
   runs_jobs: z.boolean().nullish(),
   available: rows(z.string()),
   roles: rows(Role),
@@ -95,6 +97,7 @@ export function parsePostgres(id: string, output: string): DatabaseReading | nul
     },
     accounts: accountsOf(server, listTableless(contents, cron)),
     data: used.map(({ name, size }) => databaseItem(id, name, size)),
+    ...(server.standby != null && { standby: describeStandby(server.standby) }),
   };
 }
 

@@ -17,8 +17,12 @@ if [ "$is_superuser" = on ]; then
       'hba_file', (select text from content where name = 'hba_file'),
       'ident_file', (select text from content where name = 'ident_file'),
       'templates', array(select datname from pg_database where datistemplate and datname !~ '^template[01]' order by 1)))"
+  standby="case when pg_is_in_recovery() then jsonb_build_object(
+    'conninfo', (select setting from pg_settings where name = 'primary_conninfo'),
+    'slot', (select setting from pg_settings where name = 'primary_slot_name'),
+    'auto_conf', encode(pg_read_binary_file('postgresql.auto.conf', 0, 1000000, true), 'base64')) end"
 else
-  roles=pg_roles files=null
+  roles=pg_roles files=null standby=null
 fi
 
 each="select jsonb_build_object('database', current_database(),
@@ -38,7 +42,8 @@ names=$(run -c "select regexp_replace(encode(convert_to(datname, 'UTF8'), 'hex')
 {
   echo "select jsonb_build_object('version', current_setting('server_version'), 'user', current_user,
     'port', current_setting('port')::int, 'archiving', current_setting('archive_mode') <> 'off',
-    'files', $files, 'runs_jobs', (select setting::bool from pg_settings where name = 'cron.launch_active_jobs'),
+    'standby', $standby, 'files', $files,
+    'runs_jobs', (select setting::bool from pg_settings where name = 'cron.launch_active_jobs'),
     'available', (select jsonb_agg(name) from pg_available_extensions),
     'roles', (select jsonb_agg(to_jsonb(r) - 'oid') from $roles r where rolname !~ '^pg_'),
     'members', (select jsonb_agg(jsonb_build_object('role', pg_get_userbyid(roleid),

@@ -26,6 +26,7 @@ import { withStoredCredentials } from '../../backups/sources/s3/stored-credentia
 import { type Staging, stageBackup, judgeStaging } from '../../backups/restore/stage-backup.ts';
 import { explainNothingStaged } from '../../backups/restore/conclude-restore.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import type { BackupAccess } from '../../checks/restore-test/proof-context.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { removeAfter, createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 
@@ -37,7 +38,7 @@ export interface RestoredRoot {
   dumps: { path: string; part: string; format: BackupEngine; madeMs?: number | undefined }[];
 }
 
-export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'passphrase' | 'signal' | 'onProgress'> {
+export interface RootRequest extends Pick<RestoreRequest, 'backup' | 'by' | 'onProgress'>, BackupAccess {
   copy: DatedRestorePoint;
 }
 

@@ -14,6 +14,7 @@ import { ENTER_BACKUP, BOOT_BACKUP } from '../../sandbox/scripts/host-scripts.ts
 import { initialiseDatabases, loadDatabases } from './load-databases.ts';
 import { lostAddressOf } from '../../../contract/lost-server.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { parseResolver } from '../../platforms/server/read/resolver.ts';
 import { findRoot } from './find-root.ts';
 
 export interface RunningCopy extends ServerCopy {
@@ -23,6 +24,11 @@ export interface RunningCopy extends ServerCopy {
 interface CopyRequest extends RootRequest {
   sandbox: string | null;
   onStage(doing: string): void;
+  /**
+   * Set if the server has an earlier snapshot. It adds what the backup lacks before the copy boots. That snapshot also
+   * knows the databases, so no dump is loaded.
+   */
+  complete?: (host: CopyHost, root: RestoredRoot) => Promise<void>;
 }
 
 const ENABLED_UNIT = /^etc\/systemd\/system\/[^/]+\.wants\/[\w:@.-]+$/u;
@@ -59,6 +65,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
     hosts: await read('etc/hosts'),
     network: await read(...matching(NETWORK_FILE)),
   });
+  const resolver = parseResolver(await read('etc/resolv.conf'));
   const daemon = parseDaemonSettings(await read('etc/docker/daemon.json'));
   const enabled = matching(ENABLED_UNIT).map((path) => posix.basename(path));
   const masked = enabled.filter((name) => isOwnUnit(name) && !HARMLESS_OWN_UNIT.test(name));
@@ -70,7 +77,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
   await host.run(BOOT_BACKUP);
   const gaps = [...(await findAbsentMounts(host, root)), ...(await findAbsentSpools(host, root))];
   const loaded: LoadedDatabase[] = [];
-  for (const server of emptyServers) {
+  for (const server of request.complete === undefined ? emptyServers : []) {
     const result = await loadDatabases({ folder, host, request }, server, root);
     gaps.push(...result.gaps);
     loaded.push(...result.loaded);
@@ -85,6 +92,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
     madeAt: Date.parse(copy.made_at),
     idleUnits: [...failed, ...enabled.filter((name) => name.endsWith('.timer'))],
     largeOwners: listLargeOwners(root),
+    resolver,
     loaded,
     gaps,
   };
@@ -100,6 +108,7 @@ export async function startServerCopy(folder: DataFolder, request: CopyRequest):
   signal?.addEventListener('abort', cancel);
   try {
     const root = findRoot(await restoreRoot(folder, host, request));
+    await request.complete?.(host, root);
     return { ...(await boot(folder, host, root, request)), stop };
   } catch (thrown) {
     await stop();

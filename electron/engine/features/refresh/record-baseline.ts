@@ -42,6 +42,7 @@ export async function measureProduction(
   const now = folder.options.clock.now();
   const { works } = request.definition;
   const url = healthUrl ?? (works !== undefined && 'http' in works ? works.http : undefined);
+  const catalog = new SnapshotCatalog(folder.dataDir);
   const wanted: MeasureRequest = {
     deployment: reading.deployment,
     settings,
@@ -49,6 +50,7 @@ export async function measureProduction(
     site: 'production',
     references: previous === null ? [] : [previous.measurement],
     siteHints: findSiteHints(reading, fillerOf(request)(url)),
+    siteAddresses: catalog.systems().flatMap((known) => catalog.latest(known)?.host?.ip_addresses ?? []),
     addresses: new Map(),
     now,
     signal,

@@ -18,7 +18,7 @@ import {
   listStartable,
   paramsOfNextAttempt,
   runsOfMember,
-  listStartingTenants,
+  findAwaitedSystems,
 } from '../../recovery/incident/next-starts.ts';
 import {
   type IncidentRecord,
@@ -26,6 +26,7 @@ import {
   type PlanRecord,
   createIncidentReader,
 } from '../../recovery/incident/read-incidents.ts';
+import { NONE_AWAITED } from '../../recovery/run/state/awaited-systems.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
 import { decideCommand } from '../../recovery/run/rules/decide-command.ts';
@@ -289,10 +290,11 @@ export class IncidentConductor {
 
   #adopt({ id }: IncidentRecord, live: LiveRun): void {
     const { journal, runs } = this.#folder;
-    const { system } = live.runState.created;
     const isActive = (run: { id: string }): boolean => runs.live(run.id) !== null || this.#resuming.has(run.id);
-    live.listStartingTenants = () =>
-      this.#isClosed ? [] : listStartingTenants(findIncident(journal, id), system, runs.incidentStates(), isActive);
+    live.findAwaitedSystems = (verb) =>
+      this.#isClosed
+        ? NONE_AWAITED
+        : findAwaitedSystems(findIncident(journal, id), live.runState, verb, runs.incidentStates(), isActive);
     this.#options.onRun?.(live);
   }
 

@@ -1,4 +1,4 @@
-/** Tells each rebuild of an incident the new addresses of the other servers, which its config may name. */
+/** Tells each rebuild of an incident the new addresses and host keys of the other servers, which its config may name. */
 import { EngineError } from '../../../contract/errors.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -20,6 +20,11 @@ import { withRenamedNamespaces } from './cluster-neighbours.ts';
 
 type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
 
+interface NewHost {
+  map: AddressMap;
+  hostKey?: string | undefined;
+}
+
 const movesServer = ({ runbook, target }: Move): boolean =>
   target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
 
@@ -30,14 +35,15 @@ export async function withMovedHosts(folder: DataFolder, planned: IncidentPlan):
   const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
   if (moving.length === 0 || moves.size < 2) return plan;
   const hosts = await Promise.all(
-    [...moves].map(async ([site, move]) => ({ site, map: await readMove(folder, plan, move) })),
+    [...moves].map(async ([site, move]) => ({ site, ...(await readMove(folder, plan, move)) })),
   );
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
     if (!moving.includes(one) || given === null) return one;
     const own = new SnapshotCatalog(folder.dataDir).latest(one.system)?.host?.ip_addresses ?? [];
     const addresses = formatAddressMap({ ...mapOtherHosts(hosts, one.site, own), ...given });
-    return addresses === '' ? one : { ...one, params: { ...one.params, addresses } };
+    const hostKey = hosts.find(({ site }) => site === one.site)?.hostKey;
+    return { ...one, hostKey, params: addresses === '' ? one.params : { ...one.params, addresses } };
   });
   return { ...plan, systems };
 }
@@ -65,13 +71,13 @@ function listEarlierMoves({ library }: DataFolder, { joined }: IncidentPlan): Mo
   return moves.filter(movesServer);
 }
 
-async function readMove(folder: DataFolder, { joined }: IncidentPlan, move: Move): Promise<AddressMap> {
+async function readMove(folder: DataFolder, { joined }: IncidentPlan, move: Move): Promise<NewHost> {
   const { system, locator, params, target } = move;
   // A later snapshot may already be of the new server.
   const before = joined === undefined ? Infinity : Date.parse(joined.opened.at);
   const snapshots = new SnapshotCatalog(folder.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const snapshot = snapshots.findLast(({ taken_at }) => Date.parse(taken_at) <= before);
-  if (snapshot === undefined) return {};
+  if (snapshot === undefined) return { map: {} };
   const check = await checkRebuildTarget(folder, locator, params).catch((thrown: unknown) => {
     if (thrown instanceof EngineError) return null;
     throw thrown;
@@ -79,5 +85,6 @@ async function readMove(folder: DataFolder, { joined }: IncidentPlan, move: Move
   const reached = check?.target_address ?? (await resolveHost(parseHostAddress(target ?? '')?.host ?? null));
   const found = mapMovedHost(reachedAddresses(snapshot), check?.host_addresses ?? [], reached);
   const chosen = parseHostMap(params['addresses'] ?? '');
-  return Object.fromEntries(Object.entries(found).map(([old, now]) => [old, chosen?.[old] ?? now]));
+  const map = Object.fromEntries(Object.entries(found).map(([old, now]) => [old, chosen?.[old] ?? now]));
+  return { map, hostKey: check?.public_key };
 }

@@ -1,16 +1,16 @@
 /** Finds what orders the rebuilds of one start, apart from their dependencies. */
 import { isIP } from 'node:net';
-import { needsOf } from '../../../contract/links.ts';
+import { DNS_PORT, type Need, needsOf, servicesUsedBy } from '../../../contract/links.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isProvidedBy } from '../../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
-import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
 
 /**
- * Returns the dependencies that the system reaches without a DNS change: on its own site, or by an IP address that the
- * rebuild replaces. Users cannot be switched to such a proxy or database before the application runs.
+ * Returns the dependencies that the system reaches without a DNS change: on its own site, by an IP address that the
+ * rebuild replaces, or by a name whose DNS server is rebuilt too. Users cannot be switched to such a proxy or database before the application runs.
  */
 export function listReachedBeforeCutover(
   dataDir: string,
@@ -23,12 +23,27 @@ export function listReachedBeforeCutover(
     system,
     site: joined?.plans.get(runbook.id)?.site,
   }));
+  const used = [...needsOf(snapshot), ...servicesUsedBy(snapshot)];
+  const needsFrom = (name: string): Need[] => {
+    const provider = catalog.latest(name);
+    return used.filter((need) => provider !== null && isProvidedBy(need, snapshot, provider));
+  };
+  const hasRebuiltDns = after.flatMap(needsFrom).some(({ at }) => 'host' in at && at.port === DNS_PORT);
   return after.filter((name) => {
     if (site !== null && [...systems, ...earlier].some((one) => one.system === name && one.site === site)) return true;
-    const provider = catalog.latest(name);
-    const needs = needsOf(snapshot).filter((need) => provider !== null && isProvidedBy(need, snapshot, provider));
-    return needs.length > 0 && needs.every(({ at }) => !('host' in at) || isIP(at.host) !== 0);
+    const needs = needsFrom(name);
+    return needs.length > 0 && needs.every(({ at }) => hasRebuiltDns || !('host' in at) || isIP(at.host) !== 0);
   });
+}
+
+/**
+ * A whole server needs nothing from other hosts until its services start.
+ * @param reached The result of `listReachedBeforeCutover`.
+ */
+export function listPeers(dataDir: string, snapshot: Snapshot, reached: readonly string[]): string[] {
+  const catalog = new SnapshotCatalog(dataDir);
+  const isWholeServer = (one: Snapshot | null): boolean => one !== null && modelOf(one).isWholeServer === true;
+  return isWholeServer(snapshot) ? reached.filter((name) => isWholeServer(catalog.latest(name))) : [];
 }
 
 /** Returns the packages that the target will have from the server system. The run checks them again. */

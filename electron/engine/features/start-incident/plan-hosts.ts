@@ -1,9 +1,10 @@
 /** Assigns the systems of a rehearsal to throwaway hosts, with the addresses and names that production had. */
 import { isIP } from 'node:net';
 import { parseHostAddress } from '../../../contract/host-address.ts';
-import { needsOf } from '../../../contract/links.ts';
+import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { isPrivate, reachedAddresses } from '../../rebuild/addresses.ts';
+import { reachedAddresses } from '../../rebuild/addresses.ts';
+import { isPrivate } from '../../snapshots/sources/socket-address.ts';
 import type { PlannedHost } from '../../sandbox/host-group.ts';
 import type { Guest } from '../../sandbox/rebuild-host.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
@@ -35,7 +36,9 @@ export function planHosts(all: readonly SitedGuest[]): PlannedHost[] {
 
 /** Returns the names that production's systems resolved to one of these addresses. */
 function listResolvedNames(clients: readonly Guest[], addresses: readonly string[]): PlannedHost['names'] {
-  const needs = clients.flatMap(({ snapshots }) => snapshots.toReversed()).flatMap(needsOf);
+  const needs = clients
+    .flatMap(({ snapshots }) => snapshots.toReversed())
+    .flatMap((snapshot) => [...needsOf(snapshot), ...servicesUsedBy(snapshot)]);
   return needs.flatMap(({ at }) => {
     if (!('host' in at)) return [];
     const own = at.addresses.filter((address) => addresses.includes(address));

@@ -20,6 +20,8 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
 import { findOutageToJoin } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
+import { isBehind } from '../../rebuild/catch-up.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
@@ -33,6 +35,8 @@ export interface PlannedSystem extends SelectedSystem {
   after: string[];
   assumed_up: string[];
   isAttacked: boolean;
+  /** That of its new server, if several are replaced. */
+  hostKey?: string | undefined;
 }
 
 export interface IncidentPlan {
@@ -70,6 +74,10 @@ export async function planIncident(
   const restore_point = resolveRestorePoint(timeline, request.restore_point, { joined, incident }, now);
   const points =
     restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at, is_attack).systems;
+  const selectedFor = (system: string): Values => {
+    const { params = {} } = points.find((one) => one.system === system) ?? {};
+    return request.mode === 'live' ? withoutStaleSnapshot(folder, system, params, restore_point) : params;
+  };
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
   return {
     systems: selected.map((one) => ({
@@ -77,7 +85,7 @@ export async function planIncident(
       problem: one.problem ?? problems.get(one.system) ?? null,
       params: {
         ...one.params,
-        ...overridden(points.find(({ system }) => system === one.system)?.params ?? {}, given(one.system)),
+        ...overridden(selectedFor(one.system), given(one.system)),
       },
       after: listPredecessors(one).filter((name) => known.has(name)),
       assumed_up: one.depends_on.filter((name) => !known.has(name)),
@@ -153,6 +161,19 @@ function refuseOtherHost({ system, target }: SelectedSystem, ofTarget: Values, g
       hint: 'Remove the parameter, or change the target.',
     },
   );
+}
+
+/** The run then selects the snapshot itself, after it has looked for newer settings in the restore point. */
+function withoutStaleSnapshot(
+  { dataDir }: DataFolder,
+  system: string,
+  params: Values,
+  restorePoint: string | null,
+): Values {
+  const { snapshot: id = '', ...backups } = params;
+  const catalog = new SnapshotCatalog(dataDir);
+  const snapshot = id === '' || Object.keys(backups).length === 0 ? null : catalog.find(system, id);
+  return snapshot !== null && isBehind(catalog, snapshot, Date.parse(restorePoint ?? '')) ? backups : params;
 }
 
 /** With another backup, the run selects the snapshot that belongs to that one. */

@@ -30,7 +30,7 @@ import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { hasSandboxSite, listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
 import { withMovedHosts } from './moved-hosts.ts';
-import { listReachedBeforeCutover, listServices, listSharedData } from './order-rebuilds.ts';
+import { listPeers, listReachedBeforeCutover, listServices, listSharedData } from './order-rebuilds.ts';
 import { imageSourceOf, requireImageSource } from './image-source.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
 import { describeFailedTests } from '../../../contract/timeline/test-points.ts';
@@ -278,6 +278,7 @@ function toSystemPlan(
   const sharedData = snapshot === null ? [] : listSharedData(dataDir, plan, planned, snapshot);
   const services = snapshot === null ? [] : listServices(dataDir, plan, planned, snapshot);
   const early = snapshot === null || mode !== 'live' ? [] : listReachedBeforeCutover(dataDir, plan, planned, snapshot);
+  const peers = snapshot === null ? [] : listPeers(dataDir, snapshot, early);
   return {
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
@@ -293,6 +294,8 @@ function toSystemPlan(
     shared_data: sharedData.length === 0 ? undefined : sharedData,
     before_cutover_of: early.length === 0 ? undefined : early,
     server: planned.server,
+    starts_after: peers.length === 0 ? undefined : peers,
+    host_key: planned.hostKey,
     is_joint_rehearsal: isJointRehearsal ? true : undefined,
     fetch_on_target,
     ...reasons,

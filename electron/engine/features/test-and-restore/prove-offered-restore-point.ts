@@ -1,6 +1,12 @@
 /** Tests a restore point at the start of a recovery, before the run depends on it. */
 import { EngineError } from '../../../contract/errors.ts';
-import { type BackupProof, locationOf } from '../../../contract/prove.ts';
+import {
+  type BackupProof,
+  type DatedRestorePoint,
+  locationOf,
+  type RecognisedBackup,
+} from '../../../contract/prove.ts';
+import type { SecretStore } from '../../base/secrets/secret.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { backupsOf, type OwnBackup } from '../nightly/own-backups.ts';
@@ -13,12 +19,37 @@ import type { CopyToTest } from '../../../contract/restore-timeline.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
+export interface OpenRestorePoint {
+  own: OwnBackup;
+  backup: RecognisedBackup;
+  copy: DatedRestorePoint;
+  secrets: SecretStore;
+}
+
 /** Applies the runbook's checks. */
-export async function proveOfferedRestorePoint(
+export function proveOfferedRestorePoint(
   folder: DataFolder,
-  { id, check, copy, location, by }: CopyToTest & { by: string },
+  { by, ...offered }: CopyToTest & { by: string },
   signal?: AbortSignal,
 ): Promise<BackupProof> {
+  return withOfferedRestorePoint(folder, offered, ({ own, backup, copy, secrets }) => {
+    const forSystem = own.runbook.system?.definition.system;
+    const choice = { by: 'person', among: backup.copies.length } as const;
+    return proveCopy(
+      folder,
+      own,
+      { backup, copy, forSystem, choice, by, secrets, ...(signal && { signal }) },
+      'lowered',
+    );
+  });
+}
+
+/** @throws EngineError if the restore point is not found */
+export async function withOfferedRestorePoint<Result>(
+  folder: DataFolder,
+  { id, check, copy, location }: CopyToTest,
+  work: (point: OpenRestorePoint) => Promise<Result>,
+): Promise<Result> {
   const { runbook } = folder.library.find(id);
   const own = backupsOf(folder, runbook).find((one) => one.check.id === check);
   if (own === undefined)
@@ -39,20 +70,7 @@ export async function proveOfferedRestorePoint(
       throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, {
         hint: 'Test the backup by its path instead.',
       });
-    return proveCopy(
-      folder,
-      own,
-      {
-        backup,
-        copy: found,
-        forSystem: runbook.system?.definition.system,
-        choice: { by: 'person', among: backup.copies.length },
-        by,
-        secrets,
-        ...(signal && { signal }),
-      },
-      'lowered',
-    );
+    return work({ own, backup, copy: found, secrets });
   });
 }
 

@@ -47,7 +47,9 @@ const PRODUCTS = Object.entries({
 const SHARE = anyWord('nfs smb cifs webdavs? davs? sftp ftps?');
 const SHARE_PORTS = [445, 2049];
 const OBJECT_STORE = anyWord('s3 minio r2 b2 spaces object_?stor(?:e|age)');
-const SCHEME_PORTS = new Map(Object.entries({ http: 80, https: 443, ftp: 21, sftp: 22, smb: 445, nfs: 2049 }));
+const SCHEME_PORTS = new Map(
+  Object.entries({ http: 80, https: 443, ftp: 21, sftp: 22, smb: 445, nfs: 2049, ldap: 389, ldaps: 636 }),
+);
 
 /** The system's data is not kept there. */
 export const OF_BACKUPS = anyWord('(?:db|pg)?backups? dumps? restic borg(?:matic)? wal_?[ge] pgbackrest litestream');

@@ -81,7 +81,20 @@ export async function withLinks(
   const runningProxies = possible.filter(isRunning).map(({ name }) => name);
   const workloads = withSharedTunnels(server, deployment);
   const linked = withDeployment(reading, { workloads, links: { ...deployment.links, ...own, containers, needs } });
-  return { ...withOutsideAddresses(linked, surroundingsOf(server, opened)), runningProxies };
+  return {
+    ...(await withResolvedNames(host, withOutsideAddresses(linked, surroundingsOf(server, opened)))),
+    runningProxies,
+  };
+}
+
+/** The addresses show which other system is meant. Those of a bucket's endpoint change all the time. */
+async function withResolvedNames(host: ProductionHost, reading: Reading): Promise<Reading> {
+  const { links = NO_LINKS } = reading.deployment;
+  const resolve = async (need: Need): Promise<Need> =>
+    ['database', 'bucket'].includes(need.kind) ? need : withAddresses(host, need);
+  const needs = await Promise.all(links.needs.map(resolve));
+  const addresses = links.addresses && (await Promise.all(links.addresses.map(resolve)));
+  return withDeployment(reading, { links: { ...links, needs, ...(addresses && { addresses }) } });
 }
 
 /** A whole server has every unit itself, and a container's web port is no sign of a proxy in front of it. */

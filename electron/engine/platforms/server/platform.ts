@@ -22,6 +22,7 @@ import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { listChangesElsewhere } from './site/other-servers.ts';
 import { listOfferedKeys } from './rebuild/host-keys.ts';
 import { listRestoredFolders } from './rebuild/restored-folders.ts';
 
@@ -32,6 +33,7 @@ const MAX_ACTION_ITEMS = 8;
 /** The cutover repeats what the merge has left to do, because few operators read the output of a step that succeeded. */
 async function listActionItems(context: TaskContext): Promise<string[]> {
   if (isJobsOnly(context)) return [];
+  context.records?.raiseActionItems(await listChangesElsewhere(context));
   const raised = context.records?.listActionItems() ?? [];
   const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
   const isOffered = (await listOfferedKeys(context)).length > 0;

@@ -45,6 +45,7 @@ export function listAwaited(incident: IncidentRecord, runbook: string, runs: rea
   const {
     is_joint_rehearsal: isJoint = false,
     before_cutover_of: early = [],
+    starts_after: peers = [],
     server,
   } = incident.plans.get(runbook) ?? {};
   const isEnough = (run: RunState): boolean => {
@@ -53,7 +54,10 @@ export function listAwaited(incident: IncidentRecord, runbook: string, runs: rea
     return hasRecoveredSystem(run) || (early.includes(run.created.system) && hasHandedOver(run));
   };
   const own = runs.filter(({ created }) => created.incident?.id === incident.id);
+  const isPeer = (before: string): boolean =>
+    incident.members.some((member) => member.runbook.id === before && peers.includes(member.system));
   return after
+    .filter((before) => !isPeer(before))
     .filter((before) => !isJoint || incident.plans.get(before)?.failure == null)
     .filter((before) => !own.some((run) => run.created.runbook.id === before && isEnough(run)));
 }

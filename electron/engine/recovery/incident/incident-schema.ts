@@ -38,6 +38,10 @@ export const SystemPlan = z.object({
   before_cutover_of: z.array(z.string()).optional(),
   /** The server system of its host. It only waits until that has started its services. */
   server: z.string().optional(),
+  /** The other servers that it uses. It is rebuilt beside them, and only starts its services after theirs. */
+  starts_after: z.array(z.string()).optional(),
+  /** The SSH host key of its new server, as `TYPE KEY`. Set if the incident replaces several servers. */
+  host_key: z.string().optional(),
   /** It is part of a rehearsal that cannot be resumed, and that ends when each system has had one run. */
   is_joint_rehearsal: z.boolean().optional(),
   /** The snapshot whose changes the operator has reviewed. */

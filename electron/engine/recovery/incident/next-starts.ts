@@ -1,4 +1,5 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
+import type { AwaitedSystems } from '../run/state/awaited-systems.ts';
 import type { RunState } from '../run/state/state.ts';
 import { hasRecoveredSystem, listAwaited, hasHandedOver, hasStartedServices } from './admit-run.ts';
 import { runsOf } from './join-incident.ts';
@@ -58,20 +59,58 @@ const isServing = (run: RunState): boolean =>
   hasStartedServices(run) &&
   run.order.every(({ plan, state }) => plan.block.at?.verb !== 'health-check' || isFinalStepStatus(state));
 
+/** Whether this process drives the run. */
+type IsActive = (run: RunState) => boolean;
+
+const listWorking = (incident: IncidentRecord, runs: readonly RunState[], isActive: IsActive): RunState[] =>
+  runsOf(incident, runs).filter((run) => run.finished === null && isActive(run) && !isStuck(run));
+
+/** Returns the other systems that a step of the run waits for. */
+export function findAwaitedSystems(
+  incident: IncidentRecord,
+  { created: { system, runbook } }: RunState,
+  verb: string,
+  runs: readonly RunState[],
+  isActive: IsActive,
+): AwaitedSystems {
+  const { starts_after: peers = [], despite_dependencies: despite = '' } = incident.plans.get(runbook.id) ?? {};
+  const startable = listStartable(incident, runs).map((plan) => plan.runbook);
+  const atWork = [...listWorking(incident, runs, isActive).map(({ created }) => created.runbook.id), ...startable];
+  const unstarted = incident.members.filter(({ runbook: { id } }) =>
+    runsOfMember(incident, id, runs).every((run) => !hasStartedServices(run) && !hasRecoveredSystem(run)),
+  );
+  const starting = unstarted.filter((member) => atWork.includes(member.runbook.id)).map((member) => member.system);
+  if (verb === 'start') {
+    const needed = unstarted
+      .map((member) => member.system)
+      .filter((name) => peers.includes(name) && despite.trim() === '');
+    return {
+      starting: needed.filter((name) => starting.includes(name)),
+      stopped: needed.filter((name) => !starting.includes(name)),
+    };
+  }
+  // Servers that need each other have only one of their links in the order, so a comparison waits for the whole site.
+  const site = incident.members.flatMap((member) => {
+    const used = incident.plans.get(member.runbook.id)?.starts_after ?? [];
+    return used.length === 0 ? [] : [member.system, ...used];
+  });
+  const ofSite = site.includes(system) ? starting.filter((name) => site.includes(name)) : [];
+  return { starting: [...listStartingTenants(incident, system, runs, isActive), ...ofSite], stopped: [] };
+}
+
 /**
  * Returns the systems on a server that its comparison still waits for. It never waits for one that has failed or is
  * paused, or for one that nothing at work can unblock.
- * @param isActive Whether this process drives the run.
  */
-export function listStartingTenants(
+function listStartingTenants(
   incident: IncidentRecord,
   server: string,
   runs: readonly RunState[],
-  isActive: (run: RunState) => boolean,
+  isActive: IsActive,
 ): string[] {
-  const working = runsOf(incident, runs)
-    .filter((run) => run.finished === null && isActive(run) && !isStuck(run))
-    .filter((run) => !hasHandedOver(run) && !isStartedServer(incident, run));
+  const working = listWorking(incident, runs, isActive).filter(
+    (run) => !hasHandedOver(run) && !isStartedServer(incident, run),
+  );
   const canAdvance = working.length > 0 || listStartable(incident, runs).length > 0;
   const pending = listPendingPlans(incident, runs).filter(({ failure }) => canAdvance && failure === null);
   const starting = [

@@ -1,6 +1,15 @@
 /** Matches what each system needs with the other systems. No side effects. */
 
-import { Need, needsOf, proxiedUrlsOf, type OutsideRoute, isOfJob, isStore } from '../../../contract/links.ts';
+import {
+  DNS_PORT,
+  Need,
+  needsOf,
+  proxiedUrlsOf,
+  type OutsideRoute,
+  isOfJob,
+  isStore,
+  servicesUsedBy,
+} from '../../../contract/links.ts';
 import { dependsOnAll, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { SnapshotCertificate } from '../../../contract/snapshot.ts';
 import {
@@ -12,7 +21,8 @@ import {
   describeUnprotected,
   exclusionOf,
 } from './describe-need.ts';
-import { isProvidedBy, type Provider } from './provides.ts';
+import { isProvidedBy, isSameHost, type Provider } from './provides.ts';
+import { isPrivate } from '../sources/socket-address.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
@@ -82,27 +92,43 @@ const allNeedsOf = (deployment: Provider): Need[] => [
   ...clusterNeedsOf(deployment),
 ];
 
+const isOnPrivateNetwork = ({ at }: Need): boolean => 'host' in at && at.addresses.some(isPrivate);
+
 /** Returns the keys of `snapshot.exclude` that settle a need or a gap. */
 export const listExclusions = (deployment: Provider): string[] => [
   ...allNeedsOf(deployment).flatMap((need) => (isStore(need) ? exclusionOf(need) : exclusionsOf(need))),
+  ...servicesUsedBy(deployment).filter(isOnPrivateNetwork).map(exclusionOf),
   ...deployment.gaps.flatMap(({ exclusion }) => exclusion ?? []),
 ];
 
 const countApplications = ({ deployment }: LinkedSystem): number =>
   deployment.workloads.filter(({ role }) => role === 'application').length;
 
+/** A whole server provides whatever is at its address, unless one of its containers has the port. */
+function selectProvider({ at }: Need, providers: readonly LinkedSystem[]): LinkedSystem | undefined {
+  const ofPort = 'host' in at ? providers.find(({ deployment }) => !modelOf(deployment).isWholeServer) : undefined;
+  return ofPort ?? providers[0];
+}
+
+const isOnOtherServer = ({ client, provider }: Match): boolean =>
+  provider !== undefined && !isSameHost(client.deployment.host, provider.deployment.host);
+
 export function linkSystems(systems: readonly LinkedSystem[], provides = providesNow): Map<string, SystemLinks> {
   // A server on the host can also be part of an application's system. Its own system is preferred.
   const candidates = systems.toSorted((a, b) => countApplications(a) - countApplications(b));
-  const matches = systems.flatMap((client) =>
-    allNeedsOf(client.deployment)
+  const match = (client: LinkedSystem, needs: readonly Need[]): Match[] =>
+    needs
       .filter((need) => !isExcludedNeed(need, client.excluded ?? []))
-      .map((need): Match => {
-        const provider = candidates.find((other) => other !== client && provides(need, client, other));
-        return { client, need, provider };
-      })
-      .filter(({ need, provider }) => provider === undefined || !isOfJob(need)),
-  );
+      .map((need) => {
+        const providers = candidates.filter((other) => other !== client && provides(need, client, other));
+        return { client, need, provider: selectProvider(need, providers) };
+      });
+  const matches = systems.flatMap((client) => [
+    ...match(client, allNeedsOf(client.deployment)).filter(
+      ({ need, provider }) => provider === undefined || !isOfJob(need),
+    ),
+    ...match(client, servicesUsedBy(client.deployment)).filter(isOnOtherServer),
+  ]);
   const graph = orderSystems(systems, matches);
   return new Map(
     systems.map(({ system, deployment, copied = [] }) => {
@@ -113,7 +139,7 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
         certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
         outside_routes: deployment.links?.outside_routes,
-        outside_addresses: deployment.links?.addresses,
+        outside_addresses: deployment.links?.addresses?.filter((address) => !own.some(({ need }) => need === address)),
         covered: own.flatMap(toCovered),
         unmet: own.flatMap((match) => findUnmet(match) ?? []),
         stores: own.flatMap(({ need, provider }) =>
@@ -125,13 +151,20 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
   );
 }
 
+/** Those of Kerberos, LDAP and Vault. */
+const LOGIN_PORTS = [88, 389, 636, 8200];
+
 /**
- * Where two systems need each other, a database comes first, then a proxy. A guess comes last, and so does
- * the need of a server system, which is rebuilt before its containers.
+ * Where two systems need each other, names come first, then logins and secrets, then a database, then a proxy. A guess
+ * comes last, and so does the need of a server system for one of its containers, because it is rebuilt before them.
  */
-function rankOf({ need, client }: Match): number {
+function rankOf(match: Match): number {
+  const { need, client } = match;
   const kinds = Need.shape.kind.options;
-  if (modelOf(client.deployment).isWholeServer) return kinds.length + 1;
+  const port = 'host' in need.at ? need.at.port : null;
+  if (modelOf(client.deployment).isWholeServer && !isOnOtherServer(match)) return kinds.length + 1;
+  if (port === DNS_PORT) return -2;
+  if (port !== null && LOGIN_PORTS.includes(port)) return -1;
   return need.found_by === 'network' || need.found_by === 'port' ? kinds.length : kinds.indexOf(need.kind);
 }
 

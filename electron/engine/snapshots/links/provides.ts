@@ -66,9 +66,13 @@ function hasShareOf({ kind, name: server, files, databases }: Need, provider: Pr
   return wanted.length > 0 && wanted.every((name) => stored?.includes(name) === true);
 }
 
+/** A setting may name no port, and some ports belong to no workload, as those of SSH and NFS. */
+const comesWithServer = ({ kind, at }: Need, provider: Provider): boolean =>
+  'host' in at && ['service', 'share'].includes(kind) && modelOf(provider).isWholeServer === true;
+
 /** Ignores which host the provider is on. */
 export const offers = (provider: Provider, need: Need): boolean =>
-  runs(provider, need.at) && hasShareOf(need, provider);
+  (runs(provider, need.at) && hasShareOf(need, provider)) || comesWithServer(need, provider);
 
 export const isProvidedBy = (need: Need, client: Deployment, provider: Provider): boolean =>
   isOnHostOf(need, client, provider) && offers(provider, need);

@@ -10,6 +10,9 @@ export const FIRST_EPHEMERAL = 32_768;
 
 export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
+export const isPrivate = (address: string): boolean =>
+  /^(?:10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd])/iu.test(address);
+
 export const isWildcard = (address: string): boolean => ['', '0.0.0.0', '::', '[::]', '*'].includes(address);
 
 /** An address is printed as 32-bit words in the byte order of the processor. */

@@ -1,5 +1,6 @@
 /** Turns the `snapshot` settings of a system file into a login. */
 import { EngineError } from '../../../contract/errors.ts';
+import type { Resolver } from '../../../contract/links.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
@@ -22,6 +23,7 @@ export interface ServerCopy {
   madeAt: number;
   /** Production started these units, but the copy does not run them. */
   idleUnits: readonly string[];
+  resolver: Resolver;
   loaded: readonly LoadedDatabase[];
   /** What the backup is known to lack. */
   gaps: readonly SnapshotGap[];

@@ -9,7 +9,7 @@ import { formatStages } from '../../../../electron/engine/features/system-plan/f
 import { planIncident } from '../../../../electron/engine/features/start-incident/plan-incident.ts';
 import { listServerPackages } from '../../../../electron/engine/features/start-incident/order-rebuilds.ts';
 import { findIncident } from '../../../../electron/engine/recovery/incident/incidents.ts';
-import { listStartable, listStartingTenants } from '../../../../electron/engine/recovery/incident/next-starts.ts';
+import { findAwaitedSystems, listStartable } from '../../../../electron/engine/recovery/incident/next-starts.ts';
 
 useCheapScryptStandIn();
 
@@ -74,7 +74,9 @@ it('starts the project after the services of the server, whose comparison waits 
   }));
   const startable = listStartable(incident, started);
   expect(startable).toMatchObject([{ runbook: 'shop-rebuild' }]);
-  expect(listStartingTenants(incident, 'app1', started, () => true)).toEqual(['shop']);
+  const listAwaited = (): string[] =>
+    started.flatMap((run) => findAwaitedSystems(incident, run, 'compare', started, () => true).starting);
+  expect(listAwaited()).toEqual(['shop']);
   for (const plan of startable) plan.failure = { code: 'refused', text: '' };
-  expect(listStartingTenants(incident, 'app1', started, () => true)).toEqual([]);
+  expect(listAwaited()).toEqual([]);
 });

@@ -78,7 +78,8 @@ export class DatabaseText {
 
   describe(): Pick<DumpFindings, 'owned' | 'lateRoles'> {
     const name = this.#selected ?? UNNAMED;
-    const roles = this.#survey.section(name).roles.describe(this.#survey.section(UNNAMED).roles.logins);
+    const { logins } = this.#survey.section(UNNAMED).roles;
+    const roles = { ...this.#survey.section(name).roles.describe(logins), ...(logins.size > 0 && { logins }) };
     return { owned: { form: 'sql', database: name === UNNAMED ? null : name, ...roles }, lateRoles: this.#lateRoles };
   }
 

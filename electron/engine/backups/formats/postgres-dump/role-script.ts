@@ -27,7 +27,7 @@ export function createdEntry({ roles }: OwnedDump, role: string, login: string):
   return ` ${how}=${Buffer.from(role, 'latin1').toString('hex')}`;
 }
 
-export function roleScript(dump: OwnedDump, owner: string): string {
+export function roleScript(dump: OwnedDump, owner: string, updates = ''): string {
   const blocks = [...loginsOf(dump, owner)].map(([role, login]) => {
     const withoutPassword = login.startsWith('LOGIN') ? 'without a password' : 'without login';
     const how = login.includes('PASSWORD') ? 'with its original password' : withoutPassword;
@@ -36,5 +36,7 @@ export function roleScript(dump: OwnedDump, owner: string): string {
     return createRole(role, login, `${note} RAISE NOTICE 'The role % was created ${how}.', ${sqlText(role)};`);
   });
   const settings = [`SET client_encoding = ${sqlText(dump.encoding ?? 'UTF8')};`, 'SET client_min_messages = notice;'];
-  return [...settings, ...blocks, `SELECT 'Created:' || ${NOTED};`, ''].join('\n');
+  return [...settings, ...(updates === '' ? [] : [updates]), ...blocks, `SELECT 'Created:' || ${NOTED};`, ''].join(
+    '\n',
+  );
 }

@@ -19,6 +19,7 @@ import {
   type Excuse,
   unknown,
 } from './section.ts';
+import { compareLinks } from '../site/compare-links.ts';
 import { PORTS, UNITS } from './unit-sections.ts';
 
 const LOCKED = because('passwords and keys are locked until they are released');
@@ -198,6 +199,7 @@ export function compareServer(measured: Sides): ComparisonRow[] {
     compareFirewall(sides),
     compareSection(SSH, sides),
     compareSection(PORTS, sides),
+    ...compareLinks(sides),
     ...compareJobs(sides),
     ...compareLogin(sides),
   ];

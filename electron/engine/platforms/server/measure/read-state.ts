@@ -9,6 +9,7 @@ import { selectMounts } from '../read/server-setup.ts';
 import { ENGINE_PROGRAM } from '../list-server.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import { measureDisk } from './list-disk.ts';
+import { type LinksRequest, measureLinks } from '../site/measure-links.ts';
 import { parseFirewall } from './parse-firewall.ts';
 import { isLostAddress } from '../../../../contract/lost-server.ts';
 
@@ -93,12 +94,10 @@ export function parsePorts(output: string): HostPort[] {
   return [...new Map(lasting.map((one) => [JSON.stringify(one), one])).values()].toSorted((a, b) => a.port - b.port);
 }
 
-type ServerRequest = Pick<MeasureRequest, 'key' | 'site'> & { deployment: Pick<Deployment, 'storage'> };
+type ServerRequest = LinksRequest & Pick<MeasureRequest, 'key'> & { deployment: Pick<Deployment, 'storage'> };
 
-export async function measureServer(
-  host: ProductionHost,
-  { key, site, deployment }: ServerRequest,
-): Promise<MeasuredServer> {
+export async function measureServer(host: ProductionHost, request: ServerRequest): Promise<MeasuredServer> {
+  const { key, site, deployment } = request;
   async function read<T>(name: string, parse: (output: string) => T): Promise<T | null> {
     const { status, stdout } = await host.ask(`state_${name}`);
     return status === 0 ? parse(stdout.toString()) : null;
@@ -118,6 +117,7 @@ export async function measureServer(
     firewall: nftables === null ? null : await read('iptables', (output) => parseFirewall(nftables, output)),
     ssh: await read('ssh', (output) => parseSshPolicy(output, key)),
     ports: await read('ports', parsePorts),
+    links: isCopy ? undefined : await measureLinks(host, request),
     interfaces: [...tableOf(session, 'interface').keys()],
     login: tagged(session, 'login').join(''),
     is_locked: tagged(session, 'locked').length > 0,

@@ -108,3 +108,46 @@ do_state_disk() {
 do_state_capabilities() {
   ! command -v getcap >/dev/null || find_on_disk programs "$@" || true
 }
+
+# Prints each name with its addresses.
+do_state_names() {
+  for name; do word "$name"; done
+  for name; do
+    echo "$name $(timeout 8 getent ahosts "$name" | awk '{ print $1 }' | sort -u | tr '\n' ' ')" &
+  done
+  wait
+}
+
+# Opens a TCP connection to each HOST:PORT, and sends nothing.
+do_state_connections() {
+  for target; do word "$target"; done
+  for target; do
+    # shellcheck disable=SC2016 # The inner shell expands them.
+    if timeout 8 bash -c ': <>"/dev/tcp/${0%:*}/${0##*:}"' "$target" 2>/dev/null; then
+      echo "$target open"
+    else
+      echo "$target closed"
+    fi &
+  done
+  wait
+}
+
+# Prints the addresses to which there is a route.
+do_state_routes() {
+  for address; do
+    word "$address"
+    ! ip route get "$address" >/dev/null 2>&1 || echo "$address"
+  done
+}
+
+# Prints those of the accounts that a directory provides. Without arguments, it takes some that it lists or that have a home.
+do_state_directory() {
+  for name; do word "$name"; done
+  if [ $# -eq 0 ]; then
+    timeout 8 getent passwd
+    find /home -mindepth 1 -maxdepth 1 -printf '%U\n' | head -n 50 | xargs -r timeout 8 getent passwd
+  else
+    timeout 20 getent passwd "$@"
+  fi | awk -F: 'FILENAME != "-" { own[$1] = 1; next } !own[$1]++ && ($3 < 61184 || $3 > 65534) { print $1 }' /etc/passwd - |
+    head -n 20
+}

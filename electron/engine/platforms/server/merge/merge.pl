@@ -15,6 +15,7 @@ use Merge::Login;
 use Merge::Release;
 use Merge::Sandbox;
 use Merge::Settings;
+use Merge::Site;
 use Merge::Software;
 use Merge::Undo;
 use Merge::UserUnits;
@@ -32,6 +33,9 @@ my %VERBS = (
   'confirm'           => \&Merge::Undo::confirm,
   'undo'              => \&Merge::Undo::undo_unless_confirmed,
   'complete-data'     => \&Merge::Data::complete,
+  'list-logins'       => \&Merge::Site::list_login_files,
+  'replace-logins'    => \&Merge::Site::replace_login_files,
+  'use-resolver'      => \&Merge::Site::use_resolver,
   'list-deviations'   => \&Merge::Deviations::list,
   'start-user-units'  => \&Merge::UserUnits::start,
   'install-host-keys' => \&Merge::HostKeys::install,

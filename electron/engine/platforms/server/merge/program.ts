@@ -20,6 +20,7 @@ export const PROGRAM: Readonly<Record<string, string>> = {
   'Merge/Release.pm': scriptFile(new URL('./Merge/Release.pm', import.meta.url)),
   'Merge/Sandbox.pm': scriptFile(new URL('./Merge/Sandbox.pm', import.meta.url)),
   'Merge/Settings.pm': scriptFile(new URL('./Merge/Settings.pm', import.meta.url)),
+  'Merge/Site.pm': scriptFile(new URL('./Merge/Site.pm', import.meta.url)),
   'Merge/Software.pm': scriptFile(new URL('./Merge/Software.pm', import.meta.url)),
   'Merge/Sshd.pm': scriptFile(new URL('./Merge/Sshd.pm', import.meta.url)),
   'Merge/Stage.pm': scriptFile(new URL('./Merge/Stage.pm', import.meta.url)),

@@ -28,6 +28,10 @@ import { parseLayout } from './layout.ts';
 import { PackageFiles, readPackageAnswers } from './package-files.ts';
 import { readDisks } from './read-disks.ts';
 import { readCapabilities } from './capabilities.ts';
+import { asStandby, listPrimaries } from '../site/standbys.ts';
+import { linksWith } from '../../links/merge-needs.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import { readResolver } from './resolver.ts';
 import { findUsedCaches } from './used-caches.ts';
 import { describeSetup, selectSwapFiles } from './server-setup.ts';
 import { readServerUnits } from './server-units.ts';
@@ -39,6 +43,7 @@ import type { DatabaseReading } from '../../../databases/core/database-reading.t
 
 export interface ServerRequest {
   settings: SettingsOf<'server'>;
+  places: SystemFile['places'];
   /** The container systems that may be on this server. */
   others: readonly OtherSystem[];
   fetchFiles: FetchFiles;
@@ -119,7 +124,8 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
   const all = listed.units.map((unit) => (idle.has(unit.name) ? { ...unit, isActive: true } : unit));
   const units = await readServerUnits(host, all, [...excluded, ...jobs.flatMap(({ unit }) => unit ?? [])]);
   const { services } = units;
-  const databases = (await Promise.all(services.map((service) => readDatabaseServer(host, service)))).flat();
+  const found = await Promise.all(services.map((service) => readDatabaseServer(host, service)));
+  const databases = found.flat().map((read) => asStandby(read, request.places));
   const servers = databases.map(({ server }) => server);
   const foldersOf = (isDumped: boolean): string[] =>
     servers
@@ -181,6 +187,7 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     time_zone: timeZoneOf(ofJobs.deployment) || undefined,
     network_mounts: layout.networkMounts,
   };
+  const named = findExternalDatabases(variables, facts === null ? [] : [facts.name, ...facts.ip_addresses], excluded);
   const reading: Reading = {
     deployment: {
       runtime,
@@ -196,8 +203,10 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
       database_servers: servers,
       gaps: sortGaps(gaps.filter(({ exclusion = '' }) => !Object.hasOwn(exclude, exclusion))),
       links: {
-        ...findExternalDatabases(variables, facts === null ? [] : [facts.name, ...facts.ip_addresses], excluded),
+        ...linksWith([...named.needs, ...listPrimaries(servers)]),
         job_needs: ofJobs.deployment.links?.job_needs,
+        // The copy of a lost server has the resolver of its sandbox.
+        resolver: request.copy === undefined ? await readResolver(host) : request.copy.resolver,
       },
       storage: disks.storage,
     },

@@ -57,7 +57,14 @@ export function serverSource(access: HostAccess, request: SourceRequest<Settings
       const stored = catalog.systems().flatMap((system) => catalog.latest(system) ?? []);
       const others = [...stored, ...neighbours].filter((other) => modelOf(other).hasContainers);
       const reading = await ProductionHost.use(access, SERVER_SUBJECT, signal, (host) =>
-        readWholeServer(host, { settings, others, fetchFiles, copy: request.copy, signal }),
+        readWholeServer(host, {
+          settings,
+          places: request.definition.places,
+          others,
+          fetchFiles,
+          copy: request.copy,
+          signal,
+        }),
       );
       // While a system is being added, its small folders are still looked for in the backups.
       return measures ? reading : withBackedUp(reading, []);

@@ -12,12 +12,12 @@ export const END_OF_ARCHIVE = Buffer.alloc(1024);
 
 interface MergeCall {
   layers?: readonly StoredLayer[];
-  /** It follows the layers, so it replaces the same paths in them. */
+  /** It follows the layers, so it replaces the same paths in them. Without layers, it can be any input. */
   archive?: Buffer;
   isNewLogin?: boolean;
 }
 
-type AnswerKind = 'note' | 'todo' | 'account' | 'group' | 'copy' | 'failed' | 'undone' | 'deviation' | 'login';
+type AnswerKind = 'note' | 'todo' | 'account' | 'group' | 'copy' | 'failed' | 'undone' | 'deviation' | 'login' | 'file';
 /** Returns the lines of one kind. */
 export type MergeAnswer = (kind: AnswerKind) => string[];
 

@@ -3,9 +3,7 @@
  * does the same from a kit. Each step uploads the program first, because a run can resume on another version.
  */
 import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
-import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
 import { type RebuildTask, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { GROUP_MAP, USER_MAP } from '../../systemd/steps/systemd-target.ts';
 import { accountsArchive, type MergeRequest, programArchive, settingsArchive } from '../merge/request.ts';
@@ -16,6 +14,8 @@ import { listDeviations } from '../merge/deviations.ts';
 import { findReversion, listDropped, withAcceptedFiles, withAcceptedPackages } from './accepted-version.ts';
 import { compareDiskBeforeStart, forgetDiskComparison } from './disk-comparison.ts';
 import { isJobsOnly } from './jobs-only.ts';
+import { addressesOf } from '../site/join-site.ts';
+import { type MovedZones, moveZones } from '../site/zones.ts';
 import { listSettings } from './settings-files.ts';
 import { serverOf, setupOf, swapFilesOf } from './server-snapshot.ts';
 
@@ -40,10 +40,10 @@ export async function openRequest(context: TaskContext): Promise<MergeRequest> {
   };
 }
 
-async function openAdaptedRequest(context: TaskContext): Promise<MergeRequest> {
+async function openAdaptedRequest(context: TaskContext): Promise<MergeRequest & Pick<MovedZones, 'actionItems'>> {
   const request = await openRequest(context);
-  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
-  return { ...request, settings: request.settings.map((file) => withNewAddresses(file, addresses)) };
+  const { files: settings, actionItems } = moveZones(request.settings, addressesOf(context));
+  return { ...request, settings, actionItems };
 }
 
 export async function uploadProgram(context: TaskContext): Promise<void> {
@@ -94,7 +94,9 @@ export const createFolders: RebuildTask = async (context) => {
 export const stageSettings: RebuildTask = async (context) => {
   forgetDiskComparison(context);
   for (const path of findReversion(context)?.paths ?? []) context.print(`${path} gets its accepted version.`);
-  const archive = await settingsArchive(await openAdaptedRequest(context));
+  const request = await openAdaptedRequest(context);
+  context.records?.raiseActionItems(request.actionItems);
+  const archive = await settingsArchive(request);
   await callMerge(context, ['stage-settings'], { layers: layersOf(context, 'files'), archive });
   return {};
 };

@@ -1,8 +1,6 @@
 /** The tasks that rebuild a whole server. It shares those for units and jobs with their own platforms. */
-import { shellText } from '../../../../contract/quoting.ts';
-import { isUnitName } from '../../../../contract/snapshot.ts';
+import { isStandby, isUnitName } from '../../../../contract/snapshot.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
-import { engineOfServer } from '../../../databases/registry.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { type RebuildTask, resultOf, type Runners } from '../../../rebuild/task.ts';
 import { listSchedulers } from '../schedulers.ts';
@@ -28,6 +26,9 @@ import { setupOf } from './server-snapshot.ts';
 import { extractJobPrograms, JOBS_ONLY_TASKS } from './jobs-only.ts';
 import { installTasks } from '../../../rebuild/install-tasks.ts';
 import { withAcceptedFiles } from './accepted-version.ts';
+import { seedStandbys } from '../site/standbys.ts';
+import { initialiseDatabases } from './initialise-databases.ts';
+import { joinSite } from '../site/join-site.ts';
 import { settleHostKeys } from './host-keys.ts';
 import { JOBS } from '../../jobs/rebuild/tasks.ts';
 
@@ -38,21 +39,12 @@ const pauseUnits = withWords((context) => [
   ...listSchedulers(context.snapshot()).map(({ unit }) => unit),
 ]);
 
-const initialiseDatabases: RebuildTask = async ({ snapshot, run }) => {
-  const scripts = snapshot().database_servers.flatMap((server) => {
-    const { packaged } = engineOfServer(server).server;
-    const { data_directory: folder, version, engine } = server;
-    if (packaged === undefined || folder === undefined) return [];
-    const args = [folder, engine, String(Number.parseInt(version ?? '', 10))].map(shellText).join(' ');
-    return `(set -- ${args}\n${packaged.initialise}\n) </dev/null`;
-  });
-  return scripts.length === 0 ? {} : resultOf(await run(asInput(scripts), PATIENCE_MS));
-};
-
 const startSupport: RebuildTask = async (context) => {
   const { mounts, devices, supporting } = setupOf(await context.open());
   const snapshot = context.snapshot();
-  const databases = snapshot.workloads.filter(({ role, is_running }) => role === 'database' && is_running);
+  const databases = snapshot.workloads.filter(
+    ({ name, role, is_running }) => role === 'database' && is_running && !isStandby(snapshot, name),
+  );
   const ofUnits = (verb: string, units: readonly { name: string }[]): string[] =>
     units.length === 0 ? [] : [[verb, ...units.map(({ name }) => name).filter(isUnitName)].join(' ')];
   const lines = [
@@ -87,6 +79,8 @@ const TASKS: Runners<'server'> = {
   'server-settings': applySettings,
   'server-databases': initialiseDatabases,
   'server-complete-data': completeData,
+  'server-site': joinSite,
+  'server-standbys': seedStandbys,
   'server-compare-disk': compareDisk,
   'server-host-keys': settleHostKeys,
   'server-user-units': startUserUnits,

@@ -107,6 +107,11 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
       ),
       ...reinstallFiles(site, 'all'),
       {
+        ...merge('Point the resolver and the SSH logins at the other servers', 'server-site', ''),
+        by_hand:
+          "If the site has its own DNS server, enter it in /etc/resolv.conf. Update the accounts' known_hosts and authorized_keys.",
+      },
+      {
         ...merge("Compare the disk with production's", 'server-compare-disk', 'list-deviations'),
         by_hand: 'Skip this.',
       },
@@ -118,6 +123,10 @@ export function mergeTarget(site: RebuildSite): Omit<RebuildTarget, 'describe'> 
         [START_SUPPORT],
         'a line for each, such as "restart cron.service"',
       ),
+      {
+        ...action('Seed each standby from its primary', 'server-standbys', ['sh -s'], ''),
+        by_hand: 'Run pg_basebackup with --write-recovery-conf into the empty data directory of each standby.',
+      },
       units.release,
       units.start,
       merge('Start the units of the accounts that linger', 'server-user-units', 'start-user-units'),

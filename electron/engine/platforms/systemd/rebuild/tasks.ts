@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
-import type { Snapshot, SnapshotImage } from '../../../../contract/snapshot.ts';
+import { isStandby, type Snapshot, type SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
@@ -108,7 +108,7 @@ export function listUnitsToPause(context: TaskContext): string[] {
 const startDatabases: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
   const units = unitsOf(snapshot).filter(
-    ({ name, role }) => role === 'database' || loadedServers(context).includes(name),
+    ({ name, role }) => (role === 'database' && !isStandby(snapshot, name)) || loadedServers(context).includes(name),
   );
   if (units.length === 0) return {};
   // A whole server has production's own file, which includes the overrides if there are any.

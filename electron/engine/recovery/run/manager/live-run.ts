@@ -4,6 +4,7 @@
  * Events are always processed in the same order: persist the event, apply it to the state, notify watchers, and only
  * then execute the next actions.
  */
+import type { FindAwaitedSystems } from '../state/awaited-systems.ts';
 import { z } from 'zod';
 import { errorMessage } from '../../../../contract/error-message.ts';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -121,7 +122,7 @@ export class LiveRun implements StepExecutorContext {
   #dueCheckpoint: string | null = null;
   #waiters: (() => void)[] = [];
   checkpointWords: string | null = null;
-  listStartingTenants?: () => string[];
+  findAwaitedSystems?: FindAwaitedSystems;
 
   constructor(runState: RunState, deps: LiveRunDeps) {
     this.id = runState.id;

@@ -16,6 +16,7 @@ import type { HealthCheck } from '../../../../contract/application.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
 import { readSizes } from '../../../rebuild/read-sizes.ts';
+import { type AwaitedSystems, NONE_AWAITED } from '../state/awaited-systems.ts';
 import { requireStep } from '../state/state.ts';
 import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
@@ -141,6 +142,7 @@ async function createTaskContext(
     },
     run: commandOf(context, execution, { attempt, print }, mask),
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
+    listRestorePoints: () => context.offerRestorePoints(),
     async measure() {
       const slots = isLive ? await context.offerRestorePoints() : [];
       return readSizes(store, { runbook, slots, checks: context.checksOf(runbook.front.id) }, snapshot());
@@ -153,13 +155,24 @@ async function createTaskContext(
   };
 }
 
-/** The ports and sites of a server include those of its containers. */
-async function waitForTenants(context: RunContext, signal: AbortSignal, { print }: ActionAttempt): Promise<void> {
-  const list = (): string[] => context.listStartingTenants?.() ?? [];
-  const names = list().map(systemName);
-  if (names.length === 0) return;
-  print(`Waiting for ${joinWithAnd(names)} to start.\n`);
-  while (!signal.aborted && list().length > 0) await context.clock.sleep(TENANT_POLL_MS, signal);
+/**
+ * A server's services need those of the servers that it uses, and its ports and sites include those of its containers.
+ * @returns Why the step cannot begin, or undefined.
+ */
+async function waitForOtherSystems(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  { attempt, print }: ActionAttempt,
+): Promise<string | undefined> {
+  const verb = requireStep(context.runState, step.plan.path).plan.block.at?.verb;
+  if (verb !== 'start' && verb !== 'compare' && verb !== 'health-check') return undefined;
+  const find = (): AwaitedSystems => context.findAwaitedSystems?.(verb) ?? NONE_AWAITED;
+  const { starting } = find();
+  if (starting.length > 0) print(`Waiting for ${joinWithAnd(starting.map(systemName))} to start.\n`);
+  while (!signal.aborted && find().starting.length > 0) await context.clock.sleep(TENANT_POLL_MS, signal);
+  const stopped = joinWithAnd(find().stopped.map(systemName));
+  if (stopped === '' || attempt.number > 1) return undefined;
+  return `The recovery of ${stopped} has stopped, and this server needs it. Continue that one first. A retry of this step starts the services in any case.`;
 }
 
 export async function executeTaskAction(
@@ -172,7 +185,9 @@ export async function executeTaskAction(
   const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
   const { step, signal } = execution;
   const verb = requireStep(context.runState, step.plan.path).plan.block.at?.verb;
-  if (verb === 'compare' || verb === 'health-check') await waitForTenants(context, signal, action);
+  const result = emptyResult(step, action.attempt.number, 'work');
+  const obstacle = await waitForOtherSystems(context, execution, action);
+  if (obstacle !== undefined) return { ...result, ok: false, how: 'judged', reason: obstacle };
   if (verb === 'compare') await waitForRebuiltHost(context, execution, action.attempt.prepared.stages);
   const task = await createTaskContext(context, execution, args, action);
   const { recordSecrets } = await import('./record-secrets.ts');
@@ -184,8 +199,8 @@ export async function executeTaskAction(
   );
   const { captures = {}, problem } = withinLimit(outcome);
   const reason = signal.aborted ? 'The step was stopped.' : problem && task.mask(problem).slice(0, REASON_CHARACTERS);
-  const result = { ...emptyResult(step, action.attempt.number, 'work'), captures };
-  return reason === undefined ? result : { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason };
+  if (reason === undefined) return { ...result, captures };
+  return { ...result, captures, ok: false, how: signal.aborted ? 'killed' : 'judged', reason };
 }
 
 /** Polls the command of a health check, and gives up as soon as the service behind it has failed. */

@@ -39,6 +39,7 @@ import { NO_TARGET } from '../../../backups/restore/for-step/discarding-target.t
 import type { ResultData } from '../rules/common-events.ts';
 import { BACKUP_REPLACED, PinnedBackup } from './pinned-backup.ts';
 import { selectsRoot } from '../../../backups/names/selection.ts';
+import { prepareLoginUpdate } from './later-logins.ts';
 import { jointReadOf } from './joint-reads.ts';
 import { recordCaveats } from './record-findings.ts';
 
@@ -105,6 +106,7 @@ export async function readBackup(
     joint: jointReadOf(context, step, attempt),
     onOpened,
     beforeLoading,
+    updateLogins: forRebuild === null ? undefined : await prepareLoginUpdate(context, step, print),
     productionOwners: () => production?.owners() ?? null,
     digestsFile: observer?.digestsFile,
     fetchesOnTarget: context.runState.created.fetch_on_target,

@@ -1,4 +1,5 @@
 /** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
+import type { FindAwaitedSystems } from '../state/awaited-systems.ts';
 import type { CopySlot } from '../../../../contract/copies.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../state/state.ts';
@@ -36,8 +37,8 @@ export interface RunContext {
   checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
-  /** Returns the systems that have yet to start on this run's server. The conductor of an incident sets it. */
-  listStartingTenants?: () => string[];
+  /** The conductor of an incident sets it. */
+  findAwaitedSystems?: FindAwaitedSystems;
   /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void;
   /** When this returns, the events are durable and applied to the state. */

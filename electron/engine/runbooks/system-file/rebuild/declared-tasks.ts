@@ -165,6 +165,8 @@ const SERVER = {
   'server-settings': { args: None, printed: 'steps' },
   'server-complete-data': { args: None, printed: 'steps' },
   'server-compare-disk': { args: None, printed: 'never' },
+  'server-standbys': { args: None, printed: 'recorded' },
+  'server-site': { args: None, printed: 'never' },
   'server-host-keys': { args: z.object({ host_keys: Unread }), printed: 'never' },
   'server-user-units': { args: None, printed: 'steps' },
   'server-databases': { args: None, printed: 'recorded' },

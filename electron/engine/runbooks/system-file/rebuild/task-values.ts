@@ -22,6 +22,9 @@ type CaptureName =
   | `pinned_${'database' | 'others'}`
   | `${'tool' | 'probe'}_image`
   | `operator_${'instructions' | 'snapshots'}`
+  | 'newer_settings'
+  /** Set if the restore point is newer than the last look at production: `current` or `older`. */
+  | 'settings_age'
   | 'jobs_only'
   | 'jobs_only_warning'
   | 'missing_services'

@@ -15,6 +15,8 @@ export interface MeasureRequest<Settings extends SnapshotSettings = SnapshotSett
   references: readonly Measurement[];
   /** Only for production. Without them, a site is requested under the host's address. */
   siteHints?: SiteHints;
+  /** Only for production: the addresses of all known servers. */
+  siteAddresses?: readonly string[];
   /** Only for a rebuilt site. If set, each database server also checks its data, for at most this long. */
   integrityMs?: number;
   /** The new address for each address of the old site. */

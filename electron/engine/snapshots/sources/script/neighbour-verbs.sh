@@ -126,7 +126,7 @@ do_proxy_files() {
 
 do_host_addresses() {
   word "$1"
-  member "$1" "$routing"
+  [ -n "${whole_server:-}" ] || member "$1" "$routing"
   timeout 5 getent ahosts "$1"
 }
 

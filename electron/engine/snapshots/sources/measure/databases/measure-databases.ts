@@ -117,7 +117,8 @@ async function measureServer(
   digest: KeyedDigest,
 ): Promise<DatabaseEntry[]> {
   const { id: engine, measuring } = engineOfServer(server);
-  if (measuring.kind !== 'server') return [];
+  // A standby has what its primary has, and that is measured there.
+  if (measuring.kind !== 'server' || server.standby_of !== undefined) return [];
   const items = itemsOf(server, deployment);
   const unmeasured = (reason: string): DatabaseEntry[] => items.map((item) => unmeasuredDatabase(item, reason));
   const names = items.filter(({ is_whole_server }) => is_whole_server !== true).map(({ name }) => name);

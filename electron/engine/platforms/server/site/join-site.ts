@@ -1,0 +1,77 @@
+/** Points a rebuilt server at the rest of its site: its DNS servers, and the addresses and host keys of its logins. */
+import { posix } from 'node:path';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { type AddressMap, parseAddressMap, reachedAddresses, replaceAddresses } from '../../../rebuild/addresses.ts';
+import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { callMerge } from '../rebuild/call-merge.ts';
+import { isJobsOnly } from '../rebuild/jobs-only.ts';
+import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hosts.ts';
+
+export const addressesOf = ({ values }: TaskContext): AddressMap =>
+  parseAddressMap(readValue(values, 'address_map')) ?? {};
+
+function listReplacedServers({ records, store }: TaskContext): ReplacedServer[] {
+  return (records?.listNewHostKeys() ?? []).map(({ system, key }) => {
+    // A server that has been cut over may already have a snapshot of its new host.
+    const snapshots = store.list(system);
+    return {
+      key,
+      fingerprints: snapshots.flatMap(({ host }) => host?.host_keys ?? []),
+      names: snapshots.flatMap((snapshot) => [snapshot.host?.name ?? '', ...reachedAddresses(snapshot)]),
+    };
+  });
+}
+
+async function adaptLogins(context: TaskContext): Promise<void> {
+  const { records, snapshot } = context;
+  const moves: SiteMoves = {
+    addresses: addressesOf(context),
+    servers: listReplacedServers(context),
+    isAttack: records?.isAttack() === true,
+  };
+  if (Object.keys(moves.addresses).length + moves.servers.length === 0) return;
+  const listed = await callMerge(context, ['list-logins']);
+  const changed = listed('file').flatMap((line) => {
+    const [, hex = '', path = ''] = /^(\w*) (.*)/u.exec(line) ?? [];
+    const before = Buffer.from(hex, 'hex').toString('latin1');
+    const isInstalled = snapshot().files.some((file) => file.path === path);
+    // A file of the snapshot was installed with its new addresses.
+    const own = isInstalled ? { ...moves, addresses: {} } : moves;
+    const isKnownHosts = posix.basename(path).endsWith('known_hosts');
+    const after = isKnownHosts ? moveKnownHosts(before, own) : replaceAddresses(before, own.addresses);
+    return after === before ? [] : `${Buffer.from(after, 'latin1').toString('hex')} ${path}\n`;
+  });
+  if (changed.length > 0) await callMerge(context, ['replace-logins'], { archive: Buffer.from(changed.join('')) });
+}
+
+/** A provider's resolver may only answer in its own network, so the new server then keeps the one that it has. */
+export function usesOwnDns({ links }: Snapshot, site: readonly Snapshot[]): boolean {
+  const addresses = site.flatMap(reachedAddresses);
+  return links?.resolver?.servers.some((server) => isLoopback(server) || addresses.includes(server)) === true;
+}
+
+async function adaptResolver(context: TaskContext): Promise<void> {
+  const { store, snapshot, isLive } = context;
+  const addresses = addressesOf(context);
+  const { servers = [], search = [] } = snapshot().links?.resolver ?? {};
+  const site = [snapshot(), ...store.systems().flatMap((system) => store.latest(system) ?? [])];
+  if (!usesOwnDns(snapshot(), site) && !servers.some((server) => server in addresses)) return;
+  // In a rehearsal, containers rely on the sandbox's resolver.
+  if (!isLive && servers.every(isLoopback)) return;
+  await callMerge(context, [
+    'use-resolver',
+    ...servers.map((server) => addresses[server] ?? server),
+    'search',
+    ...search,
+  ]);
+}
+
+/** It runs just before the services start. Until then, a restore may need the target's own resolver. */
+export const joinSite: RebuildTask = async (context) => {
+  if (isJobsOnly(context)) return {};
+  await adaptLogins(context);
+  await adaptResolver(context);
+  return {};
+};

@@ -1,0 +1,52 @@
+/** Lists what a rebuild cannot change, because it is on a server that has survived or on the site's clients. */
+import { DNS_PORT } from '../../../../contract/links.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { systemName } from '../../../../contract/wording.ts';
+import { filesWithAddress, ownAddresses } from '../../../rebuild/addresses.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import { listNames } from '../../../snapshots/links/describe-need.ts';
+import { isSameHost } from '../../../snapshots/links/provides.ts';
+import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { addressesOf } from './join-site.ts';
+
+const MAX_FILES = 3;
+
+function listMoves(context: TaskContext): [old: string, now: string][] {
+  const own = ownAddresses(context.snapshot());
+  return Object.entries(addressesOf(context)).filter(([old]) => own.includes(old));
+}
+
+function listSurvivors({ store, records, snapshot }: TaskContext): Snapshot[] {
+  const recovered = [snapshot().system, ...(records?.listOtherSystems() ?? [])];
+  const others = store.systems().flatMap((system) => (recovered.includes(system) ? [] : (store.latest(system) ?? [])));
+  return others.filter(({ host }) => !isSameHost(host, snapshot().host));
+}
+
+async function listChangesOnSurvivors(context: TaskContext): Promise<string[]> {
+  const moves = listMoves(context);
+  const items: string[] = [];
+  for (const survivor of moves.length === 0 ? [] : listSurvivors(context)) {
+    // Its own checks report a snapshot that cannot be opened.
+    const { files = [] } = (await context.open(survivor).catch(() => null)) ?? {};
+    for (const [old, now] of moves) {
+      const asksIt = survivor.links?.resolver?.servers.includes(old) === true;
+      const paths = [...(asksIt ? ['its resolver'] : []), ...filesWithAddress(files, old)];
+      if (paths.length > 0)
+        items.push(`On ${systemName(survivor.system)}, replace ${old} with ${now} in ${listNames(paths, MAX_FILES)}`);
+    }
+  }
+  return items;
+}
+
+function listChangesOnClients(context: TaskContext): string[] {
+  const ports = context.snapshot().workloads.flatMap((workload) => workload.ports);
+  if (!ports.some(({ port, address }) => port === DNS_PORT && !isLoopback(address))) return [];
+  return listMoves(context).map(
+    ([old, now]) => `Give the clients of the DNS server ${old} its new address ${now}, for example in DHCP`,
+  );
+}
+
+export const listChangesElsewhere = async (context: TaskContext): Promise<string[]> => [
+  ...listChangesOnClients(context),
+  ...(await listChangesOnSurvivors(context)),
+];

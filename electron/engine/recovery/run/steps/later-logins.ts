@@ -1,0 +1,45 @@
+/**
+ * A dump can have newer passwords than the snapshot. They are used if the settings are as new, because the applications
+ * then have them too. Otherwise they are only named.
+ */
+import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
+import type { BackupContext } from '../../../backups/core/context.ts';
+import { findLaterLogins } from '../../../backups/formats/postgres-dump/later-logins.ts';
+import { restoredTargetOf, serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { listNames } from '../../../snapshots/links/describe-need.ts';
+import { SnapshotStore } from '../../../snapshots/store/store.ts';
+import { runbookOf } from '../state/plan.ts';
+import type { StepState } from '../state/state.ts';
+import type { RunContext } from './run-context.ts';
+
+/** Returns undefined unless the step loads a dump that is newer than the snapshot of its live rebuild. */
+export async function prepareLoginUpdate(
+  context: RunContext,
+  { plan }: StepState,
+  print: (text: string) => void,
+): Promise<BackupContext['updateLogins']> {
+  const { values } = context.templateVariables(plan.scope);
+  const age = readValue(values, 'settings_age');
+  const { system, front } = runbookOf(context.runState.plan, plan.scope);
+  const target = system && restoredTargetOf(system.definition, plan.block.at?.name ?? '');
+  if (age === '' || system === undefined || target?.kind !== 'postgres') return undefined;
+  const store = new SnapshotStore(context.dataDir);
+  const snapshot = store.get(system.definition.system, readValue(values, 'snapshot_id'));
+  const [server] = serversOf(snapshot, target);
+  const opened = await store.open(snapshot, context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
+  const accounts = opened.values.database_accounts[server?.id ?? ''];
+  // Without statements, the scan could not read the passwords.
+  if (server === undefined || accounts === undefined || accounts.sql === '') return undefined;
+  return (logins) => {
+    const { roles, sql } = findLaterLogins(logins, accounts.hashes, server.administrator);
+    if (roles.length === 0) return '';
+    if (age === 'current') {
+      print(`The passwords of ${listNames(roles)} are taken from the dump, which is newer than the snapshot.\n`);
+      return sql;
+    }
+    const item = `Change the database password of ${listNames(roles)}, also in the settings. The backup has a newer one than the snapshot`;
+    context.rebuildRecords(front.id)?.raiseActionItems([item]);
+    return '';
+  };
+}
