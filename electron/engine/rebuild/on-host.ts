@@ -24,6 +24,7 @@ import { ownAddresses } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
+import { withoutServedRecords } from './site-records.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { ContextOf, Runners, SiteMove, TaskContext, TaskResult } from './task.ts';
@@ -95,6 +96,7 @@ export function onHost(
     probeOldSite: probeOldHost,
     handOver: async (context) => ({
       ...listRemainingWork(context),
+      dns: await withoutServedRecords(context, listDnsRecords(context)),
       kept: await listKeptFiles(context),
       action_items: (await listActionItems?.(context)) ?? [],
     }),

@@ -115,6 +115,8 @@ export interface BackupContext {
   refuseCopy?: ((copy: DatedRestorePoint) => CheckVerdict | null) | undefined;
   /** Called with what the start of a dump says, before it is sent to its target. It throws to prevent that. */
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
+  /** Receives the paths of a repository's snapshot, before a restore reads any of them. */
+  onListed?: ((names: readonly string[]) => void) | undefined;
   /** Receives `OwnedDump.logins`, and returns statements that run before the dump's roles are created. */
   updateLogins?: ((logins: ReadonlyMap<string, string>) => string) | undefined;
   /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */

@@ -26,6 +26,7 @@ export interface SelectableSnapshot extends PassSource {
  */
 export async function streamSelection(task: ReadTask, snapshot: SelectableSnapshot, by: string): Promise<boolean> {
   const { reading } = task;
+  task.context.onListed?.(snapshot.entries.map(({ name }) => name));
   reading.begin('restored');
   try {
     return await withStreamedFiles(await planPass(task, snapshot), task, (files) => {

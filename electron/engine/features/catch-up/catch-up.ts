@@ -2,6 +2,7 @@
  * Looks for settings and software in a restore point that are newer than the server's snapshot. A backup of the root is
  * then started in a sandbox and stored as a new snapshot, as for a lost server. Of any other backup, they are only named.
  */
+import { isIPv4 } from 'node:net';
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
@@ -12,6 +13,7 @@ import { BaselineStore } from '../../baselines/store.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { openSource } from '../../platforms/open-source.ts';
+import { ownAddresses } from '../../rebuild/addresses.ts';
 import { type CatchUpRequest, type CaughtUp, lastMatchOf } from '../../rebuild/catch-up.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';
@@ -30,7 +32,7 @@ import { hasSameDatabaseServers, listNewData, mergeMeasurements, mergeReadings }
 import { findNewerFiles, type KnownServer } from './newer-files.ts';
 
 /** Reading a larger backup twice would delay the recovery by too much. */
-const MAX_BYTES = 50e9;
+const MAX_BYTES = 20e9;
 const PACKAGE_DATABASE = '/var/lib/dpkg/status';
 
 function describeKnown(store: SnapshotStore, snapshot: Snapshot): KnownServer {
@@ -59,7 +61,11 @@ async function readRoot(
     ...root,
     sandbox: null,
     onStage: (doing) => print(`${doing}.`),
-    complete: (host, restored) => completeCopy({ store, snapshot: earlier, opened }, host, restored),
+    known: {
+      addresses: ownAddresses(earlier).filter((address) => isIPv4(address)),
+      interface: opened.values.server?.interface || 'eth0',
+      complete: (host, restored) => completeCopy({ store, snapshot: earlier, opened }, host, restored),
+    },
   });
   try {
     const ofCopy: SourceRequest = { settings, definition, baseDir: dirname(own.runbook.path), copy };

@@ -1,31 +1,46 @@
-/** Lists a restore point's files. Only those in /etc are restored for that, into a temporary folder. */
-import { join } from 'node:path';
+/** Lists a restore point's files. Of a repository, only /etc is read for that. */
 import { EngineError } from '../../../contract/errors.ts';
 import { FILES } from '../../backups/contents/content.ts';
-import type { OpenedContent } from '../../backups/core/context.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
 import { listWholeBackup, type RestoredFile } from '../../backups/core/restored-files.ts';
+import type { BackupSpec } from '../../backups/core/spec.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
+import { judgeNode } from '../../backups/judge/judge-node.ts';
+import { openForRestore } from '../../backups/open/open-for-restore.ts';
+import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { restoreToSandbox, type RootRequest, stagePart } from '../lost-server/restore-root.ts';
+import { restoreToSandbox, type RootRequest } from '../lost-server/restore-root.ts';
 import type { BackupListing } from './newer-files.ts';
 
 const SETTINGS = 'etc';
+
+/** @throws EngineError `bad` if the backup cannot be read */
+async function listFiles(spec: BackupSpec, given: BackupContext): Promise<readonly RestoredFile[]> {
+  const withoutSettings = new AbortController();
+  const context: BackupContext = {
+    ...given,
+    passwordSecret: spec.cipher?.secret ?? given.passwordSecret,
+    signal: AbortSignal.any([given.signal, withoutSettings.signal]),
+    onListed(names) {
+      if (!names.some((name) => name.startsWith(`${SETTINGS}/`))) withoutSettings.abort();
+    },
+  };
+  let files: readonly RestoredFile[] | undefined;
+  const opening = { spec: { ...spec, level: 'restored' }, context, isPart: false, enclosure: undefined } as const;
+  const node = await openForRestore({ ...opening, only: SETTINGS, paths: [SETTINGS] }, async ({ restored }) => {
+    files = restored?.files && listWholeBackup(restored.files);
+  });
+  if (withoutSettings.signal.aborted) return [];
+  if (files === undefined) throw new EngineError('bad', judgeNode(node, { isCheck: true }).summary);
+  return files;
+}
 
 /** Returns null if the backup has no /etc at its top. */
 export function listBackup(folder: DataFolder, request: RootRequest): Promise<BackupListing | null> {
   return restoreToSandbox(folder, request, SETTINGS, async (spec, context) => {
     if (FORMATS[spec.engine].content !== FILES) return null;
-    let files: readonly RestoredFile[] | undefined;
-    const onOpened = async ({ origin, restored }: OpenedContent): Promise<void> => {
-      if (origin.depth === 0 && restored?.files !== undefined) files = listWholeBackup(restored.files);
-    };
-    const target = { kind: 'folder', at: join(context.scratchDir, SETTINGS) } as const;
-    const order = { target, only: SETTINGS, database: undefined, takesOwners: () => false };
-    await stagePart(request, spec, order, { ...context, onOpened }).catch((thrown: unknown) => {
-      // Nothing is staged of a backup without settings.
-      if (!(thrown instanceof EngineError) || files === undefined) throw thrown;
-    });
-    const all = (files ?? []).map((file) => ({ ...file, name: `/${file.name}` }));
+    const files = await withStoredCredentials(spec, context, (withKeys) => listFiles(spec, withKeys));
+    const all = files.map((file) => ({ ...file, name: `/${file.name}` }));
     const { settings, others = [] } = Object.groupBy(all, ({ name }) =>
       name.startsWith('/etc/') ? 'settings' : 'others',
     );

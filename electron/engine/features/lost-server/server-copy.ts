@@ -21,14 +21,18 @@ export interface RunningCopy extends ServerCopy {
   stop(): Promise<void>;
 }
 
+interface KnownServer {
+  addresses: string[];
+  interface: string;
+  /** Adds what the backup lacks, before the copy boots. */
+  complete(host: CopyHost, root: RestoredRoot): Promise<void>;
+}
+
 interface CopyRequest extends RootRequest {
   sandbox: string | null;
   onStage(doing: string): void;
-  /**
-   * Set if the server has an earlier snapshot. It adds what the backup lacks before the copy boots. That snapshot also
-   * knows the databases, so no dump is loaded.
-   */
-  complete?: (host: CopyHost, root: RestoredRoot) => Promise<void>;
+  /** Set if the server has an earlier snapshot. That also knows its databases, so no dump is loaded. */
+  known?: KnownServer;
 }
 
 const ENABLED_UNIT = /^etc\/systemd\/system\/[^/]+\.wants\/[\w:@.-]+$/u;
@@ -70,14 +74,15 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
   const enabled = matching(ENABLED_UNIT).map((path) => posix.basename(path));
   const masked = enabled.filter((name) => isOwnUnit(name) && !HARMLESS_OWN_UNIT.test(name));
   onStage(`Starting ${network.name} in a sandbox`);
-  const args = [root.folder, network.name, network.interface, network.addresses.join(' '), masked.join(' ')];
+  const { interface: device, addresses } = request.known ?? network;
+  const args = [root.folder, network.name, device, addresses.join(' '), masked.join(' ')];
   await host.run(ENTER_BACKUP, args, JSON.stringify(daemon));
   const containers = await listRunning(host, daemon['data-root']);
   const emptyServers = await initialiseDatabases(host);
   await host.run(BOOT_BACKUP);
   const gaps = [...(await findAbsentMounts(host, root)), ...(await findAbsentSpools(host, root))];
   const loaded: LoadedDatabase[] = [];
-  for (const server of request.complete === undefined ? emptyServers : []) {
+  for (const server of request.known === undefined ? emptyServers : []) {
     const result = await loadDatabases({ folder, host, request }, server, root);
     gaps.push(...result.gaps);
     loaded.push(...result.loaded);
@@ -108,7 +113,7 @@ export async function startServerCopy(folder: DataFolder, request: CopyRequest):
   signal?.addEventListener('abort', cancel);
   try {
     const root = findRoot(await restoreRoot(folder, host, request));
-    await request.complete?.(host, root);
+    await request.known?.complete(host, root);
     return { ...(await boot(folder, host, root, request)), stop };
   } catch (thrown) {
     await stop();

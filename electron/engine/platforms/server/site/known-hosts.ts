@@ -44,12 +44,6 @@ function findServers(hosts: string, key: string, servers: SiteMoves['servers']):
   return named.length > 0 ? named : holders;
 }
 
-export const listTrustedKeys = (text: string): string[] =>
-  text
-    .split('\n')
-    .flatMap((line) => ENTRY.exec(line)?.[2] ?? [])
-    .map(fingerprintOf);
-
 export function moveKnownHosts(text: string, { addresses, servers, isAttack }: SiteMoves): string {
   const lines = text.split('\n');
   const present = new Set(lines);
