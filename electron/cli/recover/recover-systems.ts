@@ -74,7 +74,7 @@ export async function recoverSystems(
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
-    conductor.start(draft.request),
+    conductor.start(draft.request, draft.listings),
   );
 }
 

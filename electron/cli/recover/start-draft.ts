@@ -22,7 +22,7 @@ export class StartDraft {
   readonly isSeveral: boolean;
   /** From the options, for a new server that refuses this laptop's keys. */
   credential: LoginCredential | null = null;
-  readonly #listings: RestorePointListings = new Map();
+  readonly listings: RestorePointListings = new Map();
 
   constructor({ io }: Session, folder: DataFolder, request: IncidentStart, isSeveral: boolean) {
     this.questions = new Questions(io);
@@ -32,11 +32,11 @@ export class StartDraft {
   }
 
   plan(): Promise<IncidentPlan> {
-    return this.folder.library.withOneListing(() => planIncident(this.folder, this.request, this.#listings));
+    return this.folder.library.withOneListing(() => planIncident(this.folder, this.request, this.listings));
   }
 
   outlook(): Promise<IncidentOutlook> {
-    return prepareIncident(this.folder, this.request, this.#listings);
+    return prepareIncident(this.folder, this.request, this.listings);
   }
 
   async outlookOf(system: string): Promise<SystemOutlook | undefined> {
@@ -44,7 +44,7 @@ export class StartDraft {
   }
 
   check(): Promise<IncidentCheck> {
-    return checkIncident(this.folder, this.request, this.#listings);
+    return checkIncident(this.folder, this.request, this.listings);
   }
 
   timeline(): Promise<RestoreTimeline> {
@@ -54,7 +54,7 @@ export class StartDraft {
     return readRestoreTimeline(
       this.folder,
       { runbooks, mode: 'live', params, locations: this.request.locations },
-      this.#listings,
+      this.listings,
     );
   }
 

@@ -22,6 +22,7 @@ import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.
 import { describeJob } from '../../contract/host-jobs.ts';
 import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
 import { listUnreviewedPackages } from '../rebuild/unreviewed-packages.ts';
+import { listNames } from '../snapshots/links/describe-need.ts';
 import { listRevertible } from '../rebuild/revertible.ts';
 import { listBaselineGaps } from './measure-system.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
@@ -29,6 +30,7 @@ import { findValue, readValue } from '../runbooks/system-file/rebuild/task-value
 const SUMMARY_BYTES = 4_000;
 /** The reason of a failed step is truncated soon after this. */
 const PROBLEM_BYTES = 1_650;
+const MAX_NEWER = 20;
 const NOTICE_CHARACTERS = 1_000;
 const REVERT_OFFER =
   'Keys, start files or programs have changed. For their accepted version, set the parameter revert to all, or to their paths.';
@@ -71,7 +73,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const suspicions = records?.listSuspicions(system.system) ?? [];
   const stored = selectSnapshot(store, system.system, chosen, madeAt, { suspicions, isAttack: records?.isAttack() });
   const isLater = isLive && madeAt !== null && lastMatchOf(store, stored) < madeAt;
-  const { snapshot, isCurrent = false, lacking = '' } = await catchUp(context, stored, madeAt);
+  const { snapshot, isCurrent = false, newer = [], lacking = '' } = await catchUp(context, stored, madeAt);
   const age = isCurrent ? 'current' : 'older';
   const why =
     chosen === '' && madeAt !== null
@@ -90,6 +92,9 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
   if (packages.length > 0)
     changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
+  // The comparison of snapshots does not name every edited file.
+  const unnamed = newer.filter((path) => !changes.some((change) => change.includes(`${path} `)));
+  if (unnamed.length > 0) changes.unshift(`The restore point has newer versions of ${listNames(unnamed, MAX_NEWER)}.`);
   if (canRevert) changes.unshift(REVERT_OFFER);
   const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
   if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);

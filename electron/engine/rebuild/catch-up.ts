@@ -20,6 +20,8 @@ export interface CatchUpRequest {
 export interface CaughtUp {
   /** A new one, if the restore point has been read. */
   snapshot: Snapshot;
+  /** The paths that the new snapshot has taken from the restore point. */
+  newer?: string[];
   /** Its settings are known to be those of the restore point. */
   isCurrent?: boolean;
   /** Says what the restore point has, or may have, that this snapshot lacks. */

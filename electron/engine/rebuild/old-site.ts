@@ -4,6 +4,7 @@ import type { OldSiteProbe } from '../../contract/rebuild.ts';
 import { errorCode } from '../base/platform/attempt.ts';
 import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
 import { ownAddresses } from './addresses.ts';
+import { resolveHost } from './inspect-host.ts';
 import type { ProbeRequest } from './platform.ts';
 import { answerTimeoutSignal } from '../base/platform/answer-timeout.ts';
 import { BEHIND_JUMP_HOST, findSshRoute } from '../base/tool/ssh/ssh-route.ts';
@@ -94,11 +95,13 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
     const results = await Promise.all(ports.map((port) => probeOldPort(host, port, signal)));
     return { host, isTold: !results.includes('unknown'), open: ports.filter((_, index) => results[index] === 'open') };
   };
-  const byName = await probe(old.host);
+  // A lookup that gets no answer must not pass for a silent host.
+  const isResolved = (await resolveHost(old.host)) !== null;
+  const byName = isResolved ? await probe(old.host) : null;
   const targetAddress = await request.findTargetAddress();
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
-  const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MAX_ADDRESSES).map(probe));
+  const probed = byName?.isTold === true ? [byName] : await Promise.all(known.slice(0, MAX_ADDRESSES).map(probe));
   // Stopping the containers has always been enough for a config that publishes a port, so SSH does not block that.
   const isHiddenByEngine =
     published.length === 0 &&

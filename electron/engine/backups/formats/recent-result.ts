@@ -1,27 +1,30 @@
 /** Shares the listing of a snapshot between the steps that each restore one folder from it. */
 
-/** A listing can be large, so only the last one is kept, and not for long. */
+/** A listing can be large, so only a few are kept, and not for long. Several servers are rebuilt side by side. */
 const KEPT_MS = 120_000;
+const MAX_KEPT = 4;
 
 export class RecentResult<T> {
-  #kept: { key: string; result: Promise<T> } | null = null;
+  readonly #kept = new Map<string, Promise<T>>();
   #expiry: NodeJS.Timeout | undefined;
 
   /** @param key It must identify the content. The caller must have opened the repository with its own password. */
   async of(key: string, read: () => Promise<T>): Promise<T> {
-    const kept = this.#kept;
+    const kept = this.#kept.get(key);
     try {
       // The step that began the read may have been cancelled.
-      if (kept?.key === key) return await kept.result.catch(() => this.#start(key, read));
+      if (kept !== undefined) return await kept.catch(() => this.#start(key, read));
       return await this.#start(key, read);
     } finally {
       clearTimeout(this.#expiry);
-      this.#expiry = setTimeout(() => (this.#kept = null), KEPT_MS).unref();
+      this.#expiry = setTimeout(() => this.#kept.clear(), KEPT_MS).unref();
     }
   }
 
   #start(key: string, read: () => Promise<T>): Promise<T> {
-    this.#kept = { key, result: read() };
-    return this.#kept.result;
+    const result = read();
+    this.#kept.set(key, result);
+    for (const earlier of [...this.#kept.keys()].slice(0, -MAX_KEPT)) this.#kept.delete(earlier);
+    return result;
   }
 }

@@ -19,7 +19,6 @@ import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-reb
 import { listNames } from '../../snapshots/links/describe-need.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
 import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
-import type { Reading } from '../../snapshots/store/source.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { RootRequest } from '../lost-server/restore-root.ts';
 import { startServerCopy } from '../lost-server/server-copy.ts';
@@ -28,7 +27,13 @@ import { takeSnapshot } from '../refresh/take-snapshot.ts';
 import { type OpenRestorePoint, withOfferedRestorePoint } from '../test-and-restore/prove-offered-restore-point.ts';
 import { completeCopy } from './complete-copy.ts';
 import { listBackup } from './list-backup.ts';
-import { hasSameDatabaseServers, listNewData, mergeMeasurements, mergeReadings } from './merge-readings.ts';
+import {
+  hasSameDatabaseServers,
+  listNewData,
+  mergeMeasurements,
+  mergeReadings,
+  withKnownPrograms,
+} from './merge-readings.ts';
 import { findNewerFiles, type KnownServer } from './newer-files.ts';
 
 /** Reading a larger backup twice would delay the recovery by too much. */
@@ -73,13 +78,11 @@ async function readRoot(
     const found = await source.read(signal);
     if (!hasSameDatabaseServers(found.deployment, earlier))
       throw new EngineError('refused', 'It has other database servers.');
-    const reading = mergeReadings(found, earlier, opened);
-    const measure = async ({ deployment }: Reading) => {
-      const measured =
-        baseline && (await measureProduction(folder, { system, request: ofCopy, reading: found, signal }));
-      if (baseline === undefined || measured == null) return null;
-      return { ...baseline, measurement: mergeMeasurements(measured.measurement, baseline.measurement, deployment) };
-    };
+    const measured = await measureProduction(folder, { system, request: ofCopy, reading: found, signal });
+    const sides = baseline && measured && { copy: measured.measurement, earlier: baseline.measurement };
+    const reading = withKnownPrograms(mergeReadings(found, earlier, opened), earlier, sides ?? null);
+    const merged = sides && baseline && { ...baseline, measurement: mergeMeasurements(sides, reading.deployment) };
+    const measure = async () => merged ?? null;
     const taken = { system, source, reading, measure, by, signal, at: copy.madeAt, exclude: settings.exclude };
     const result = await takeSnapshot(folder, taken);
     const snapshot = store.get(system, result.snapshot?.id ?? '');
@@ -112,7 +115,7 @@ async function examine(folder: DataFolder, request: CatchUpRequest, point: OpenR
   if (!listing.others.some(({ name }) => name === PACKAGE_DATABASE)) return { snapshot, lacking: `${found} ${advice}` };
   print(`${found} Reading it in a sandbox.`);
   try {
-    return await readRoot(folder, request, point, root);
+    return { ...(await readRoot(folder, request, point, root)), newer };
   } catch (thrown) {
     signal.throwIfAborted();
     return { snapshot, lacking: `${found} It could not be used. ${describeError(thrown)} ${advice}` };

@@ -1,6 +1,8 @@
 /** The copy of a backup shows files, accounts and packages. What only production could show comes from earlier. No side effects. */
 import { NO_LINKS } from '../../../contract/links.ts';
 import type { Deployment, Snapshot, Workload } from '../../../contract/snapshot.ts';
+import { type ListedPath, unpackListing } from '../../baselines/host/disk-listing.ts';
+import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { MeasuredServer, UnitState } from '../../baselines/host/measured.ts';
 import type { Measurement } from '../../baselines/measurement.ts';
 import type { OpenedSnapshot, Reading } from '../../snapshots/store/source.ts';
@@ -47,6 +49,31 @@ export function mergeReadings(copy: Reading, earlier: Snapshot, { values }: Open
   };
 }
 
+export interface Measurements {
+  copy: Measurement;
+  earlier: Measurement;
+}
+
+/** A program's digest includes its inode's change time, which is new in every copy. The plain listings tell instead. */
+export function withKnownPrograms(reading: Reading, earlier: Snapshot, sides: Measurements | null): Reading {
+  const { runtime } = reading.deployment;
+  const before = sides?.earlier.server?.disk;
+  const after = sides?.copy.server?.disk;
+  if (runtime.kind !== 'server' || earlier.runtime.kind !== 'server' || before === undefined || after === undefined)
+    return reading;
+  const listings = [before, after].map(({ entries }) => unpackListing(entries).filter(({ type }) => type !== 'd'));
+  const describe = (listing: readonly ListedPath[], folder: string): string =>
+    listing
+      .filter(({ path }) => isInside(path, folder))
+      .map(({ path, size, modified, mode }) => [path, size, modified, mode].join(' '))
+      .toSorted()
+      .join('\n');
+  const isSame = (folder: string): boolean => new Set(listings.map((listing) => describe(listing, folder))).size === 1;
+  const known = earlier.runtime.programs.filter(({ path }) => isSame(path));
+  const programs = runtime.programs.map((program) => known.find(({ path }) => path === program.path) ?? program);
+  return { ...reading, deployment: { ...reading.deployment, runtime: { ...runtime, programs } } };
+}
+
 function mergeServers(copy: MeasuredServer, earlier: MeasuredServer): MeasuredServer {
   const withKnownState = (unit: UnitState): UnitState =>
     earlier.units?.find(({ name, is_enabled }) => name === unit.name && is_enabled === unit.is_enabled) ?? unit;
@@ -67,7 +94,7 @@ function mergeServers(copy: MeasuredServer, earlier: MeasuredServer): MeasuredSe
 }
 
 /** The pages and the data of the copy say nothing, because it has neither its databases nor the other servers. */
-export function mergeMeasurements(copy: Measurement, earlier: Measurement, { workloads }: Deployment): Measurement {
+export function mergeMeasurements({ copy, earlier }: Measurements, { workloads }: Deployment): Measurement {
   const services = earlier.services.filter((service) => workloads.some(({ name }) => name === service.name));
   const server = copy.server && earlier.server && mergeServers(copy.server, earlier.server);
   return { ...earlier, services, server: server ?? earlier.server };

@@ -55,7 +55,7 @@ async function checkAll(
   request: IncidentRequest,
   listings: RestorePointListings,
 ): Promise<IncidentCheck> {
-  const { systems } = await withMovedHosts(folder, await planIncident(folder, request, listings));
+  const { systems } = await withMovedHosts(folder, await planIncident(folder, request, listings), listings);
   const inLane = createTurns();
   const checks = new Map<string | undefined, Promise<Checked>>();
   for (const [index, planned] of (request.mode === 'live' ? systems : []).entries()) {
@@ -110,7 +110,7 @@ async function checkSystem(
         ...listServerPackages(folder.dataDir, all, planned),
       ];
       const hasTenants = all.some(({ server }) => server === system);
-      const rebuild = await checkRebuildTarget(folder, id, params, { provided, hasTenants });
+      const rebuild = await checkRebuildTarget(folder, id, params, listings, { provided, hasTenants });
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
       return { ...empty, targets: [asTargetTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
     }

@@ -26,6 +26,7 @@ import {
   type PlanRecord,
   createIncidentReader,
 } from '../../recovery/incident/read-incidents.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { NONE_AWAITED } from '../../recovery/run/state/awaited-systems.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
@@ -83,9 +84,14 @@ export class IncidentConductor {
     });
   }
 
-  /** If one system is selected and its run cannot be created, that error is thrown. */
-  async start(request: IncidentStart): Promise<IncidentView> {
-    const started = await this.#folder.library.withOneListing(() => recordStart(this.#folder, request, this.#options));
+  /**
+   * If one system is selected and its run cannot be created, that error is thrown.
+   * @param listings Those that the operator was shown. Each run lists its backups again.
+   */
+  async start(request: IncidentStart, listings?: RestorePointListings): Promise<IncidentView> {
+    const started = await this.#folder.library.withOneListing(() =>
+      recordStart(this.#folder, request, this.#options, listings),
+    );
     const { incident, systems } = started;
     if (started.isJointRehearsal) this.#rehearsals.begin(incident, systems);
     const runbooks = systems.map(({ runbook }) => runbook.front.id);

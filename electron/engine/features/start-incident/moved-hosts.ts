@@ -12,6 +12,7 @@ import {
 } from '../../rebuild/addresses.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
@@ -29,13 +30,17 @@ const movesServer = ({ runbook, target }: Move): boolean =>
   target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
 
 /** It only connects to the targets if more than one server is replaced. The operator's own pairs take precedence. */
-export async function withMovedHosts(folder: DataFolder, planned: IncidentPlan): Promise<IncidentPlan> {
+export async function withMovedHosts(
+  folder: DataFolder,
+  planned: IncidentPlan,
+  listings: RestorePointListings,
+): Promise<IncidentPlan> {
   const plan = withRenamedNamespaces(folder.dataDir, planned);
   const moving = plan.systems.filter((one) => one.problem === null && movesServer(one));
   const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
   if (moving.length === 0 || moves.size < 2) return plan;
   const hosts = await Promise.all(
-    [...moves].map(async ([site, move]) => ({ site, ...(await readMove(folder, plan, move)) })),
+    [...moves].map(async ([site, move]) => ({ site, ...(await readMove(folder, plan, move, listings)) })),
   );
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
@@ -71,14 +76,19 @@ function listEarlierMoves({ library }: DataFolder, { joined }: IncidentPlan): Mo
   return moves.filter(movesServer);
 }
 
-async function readMove(folder: DataFolder, { joined }: IncidentPlan, move: Move): Promise<NewHost> {
+async function readMove(
+  folder: DataFolder,
+  { joined }: IncidentPlan,
+  move: Move,
+  listings: RestorePointListings,
+): Promise<NewHost> {
   const { system, locator, params, target } = move;
   // A later snapshot may already be of the new server.
   const before = joined === undefined ? Infinity : Date.parse(joined.opened.at);
   const snapshots = new SnapshotCatalog(folder.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const snapshot = snapshots.findLast(({ taken_at }) => Date.parse(taken_at) <= before);
   if (snapshot === undefined) return { map: {} };
-  const check = await checkRebuildTarget(folder, locator, params).catch((thrown: unknown) => {
+  const check = await checkRebuildTarget(folder, locator, params, listings).catch((thrown: unknown) => {
     if (thrown instanceof EngineError) return null;
     throw thrown;
   });

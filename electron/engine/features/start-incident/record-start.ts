@@ -53,10 +53,10 @@ export async function recordStart(
   folder: DataFolder,
   request: IncidentStart,
   options: StartOptions,
+  listings: RestorePointListings = new Map(),
 ): Promise<{ incident: string; systems: PlannedSystem[]; isJointRehearsal: boolean }> {
   const { journal, people } = folder;
-  const listings: RestorePointListings = new Map();
-  const plan = await withMovedHosts(folder, await planIncident(folder, request, listings));
+  const plan = await withMovedHosts(folder, await planIncident(folder, request, listings), listings);
   requireSelection(folder, request, plan);
   const systems = await validateSystems(plan.systems, async (one) => {
     if (options.isTolerant === true || one.isDependency === true) return { ...one, reasons: {}, reviewed: undefined };

@@ -32,6 +32,7 @@ import { fillCommand, nullIfInconclusive } from './place-access.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
 import { hasTask, parseTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import type { CheckRequest } from '../../rebuild/platform.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -56,11 +57,12 @@ export async function checkRebuildTarget(
   folder: DataFolder,
   id: string,
   params: Values,
+  listings: RestorePointListings = new Map(),
   neighbours: Neighbours = {},
 ): Promise<RebuildCheck> {
   const runbook = withExposedParams(folder.library.find(id).runbook);
   const values = valuesFor(folder, runbook, paramsOfScope(params, '')).known;
-  const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params });
+  const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params }, listings);
   return withRunbookSecrets(
     folder,
     runbook,

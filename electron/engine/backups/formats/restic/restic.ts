@@ -51,15 +51,20 @@ export const restic: RepositoryFormat = {
   },
 };
 
+/** Keyed by a snapshot's id, which is the digest of its content. Counting one walks all its folders. */
+const sizes = new Map<string, number>();
+
 async function listRepository(repository: Repository): Promise<RepositoryListing | CheckVerdict> {
   const listed = await fetchSnapshots(repository);
   if ('ok' in listed) return notListable(repository.spec, listed);
   const [latest] = listed.copies;
   // Before restic 0.17, snapshots do not record their size.
-  if (latest?.size === 0) {
+  if (latest?.size !== 0) return listed;
+  if (!sizes.has(latest.id)) {
     const stats = await askStats(repository, latest);
-    if (!('ok' in stats)) latest.size = stats.total_size;
+    if (!('ok' in stats)) sizes.set(latest.id, stats.total_size);
   }
+  latest.size = sizes.get(latest.id) ?? 0;
   return listed;
 }
 
