@@ -33,6 +33,7 @@ import { describeLaptopNeeds } from '../contract/disk-space.ts';
 import { printRequirements } from './print-requirements.ts';
 import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.ts';
 import { formatColumns } from './format-columns.ts';
+import { printMap } from './print-map.ts';
 import { printStorage } from './print-storage.ts';
 
 const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
@@ -258,6 +259,7 @@ export function printSystems(
     servers: home.servers,
     clusters: clusters.length === 0 ? undefined : clusters,
     findings: home.all_findings,
+    map: home.map,
     single_points: toSinglePoints(home.all_findings),
     incidents,
     normal: home.normal,
@@ -286,6 +288,7 @@ export function printSystems(
   printMissingPaths({ terminal, command }, home.missing_paths);
   printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);
   printFindings({ terminal, command }, home.all_findings.filter(isToDo), { ...home, title: 'To do' });
+  printMap(terminal, home.map);
   printTable({ terminal, command }, systems);
   for (const { cluster, requirements } of clusters)
     printRequirements(terminal, `cluster in place of ${cluster}`, requirements);

@@ -2,10 +2,8 @@
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import { codeCacheFolder } from '../engine/base/tool/code-cache.ts';
 import { readSystems, type SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
-import { loadKitStatus } from '../engine/features/recovery-plan/load-kit-status.ts';
-import { readPlanStatus } from '../engine/features/recovery-plan/plan-status.ts';
+import { completeHome } from '../engine/features/recovery-plan/complete-home.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
-import { loadOpenNormalLists } from '../engine/features/status/open-normal-lists.ts';
 import { enableParseCache } from '../engine/runbooks/format/parse-cache.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
@@ -19,12 +17,7 @@ function openSystems(session: BasicSession): SystemsReader {
 export async function showSystems(session: BasicSession): Promise<ExitStatus> {
   const folder = openSystems(session);
   const now = Date.now();
-  const home = await folder.library.withOneListing(async () => ({
-    ...(await loadHome(folder, now)),
-    ...(await loadOpenNormalLists(folder.journal)),
-    kit_status: await loadKitStatus(folder, now),
-    plan: await readPlanStatus(folder, now),
-  }));
+  const home = await folder.library.withOneListing(async () => completeHome(folder, await loadHome(folder, now), now));
   return printSystems(session, home, folder);
 }
 

@@ -47,6 +47,7 @@ const OF_READINESS = [
   'not-rehearsed',
   'rehearsal-failed',
   'dependency',
+  'loop',
   'kit-locked',
   'laptop-disk',
   'exceeds-rto',

@@ -13,6 +13,7 @@ import { Suspicion } from './suspicion.ts';
 import { KitStatus } from './kit.ts';
 import { TransferForecast } from './transfer-forecast.ts';
 import { DiskSpace } from './disk-space.ts';
+import { RecoveryMap } from './recovery-map.ts';
 import { Finding } from './findings.ts';
 
 const DrillResult = z.object({
@@ -107,6 +108,8 @@ export const HomeView = z.object({
   systems: z.array(SystemRow), // the user's own systems, without the examples
   /** The findings of those systems and their servers, with each cause once. `findings` has the action items. */
   all_findings: z.array(Finding),
+  /** What the recovery of those systems needs. */
+  map: RecoveryMap.optional(),
   /** The scanned servers of those systems, with what else runs there. */
   servers: z.array(ServerStatus).optional(),
   /** Whether the printed recovery plan is current. */

@@ -69,7 +69,17 @@ it('shows ten systems, their findings and the setup at once, and each button doe
   expect(await page.locator('h1').innerText()).toBe('8 of 10 systems are ready');
   expect(await primaryLabel(page)).toBe(HOME.recover([]));
   expect(await page.locator('.sys tbody th b').allInnerTexts()).toEqual(['app2.invalid', 'app1.invalid']);
-  expect(await page.locator('.sys').evaluate((table) => table.getBoundingClientRect().bottom)).toBeLessThanOrEqual(800);
+  expect(
+    await page
+      .locator('.sys tbody th')
+      .first()
+      .evaluate((row) => row.getBoundingClientRect().bottom),
+  ).toBeLessThanOrEqual(800);
+  expect((await page.locator('.map-item b').allInnerTexts()).toSorted()).toEqual([
+    'This laptop',
+    'app1.invalid',
+    'app2.invalid',
+  ]);
 
   await press(page, button(FINDINGS.accept.button).first());
   await typeHere(page, 'The laptop has a backup');
@@ -89,5 +99,34 @@ it('shows ten systems, their findings and the setup at once, and each button doe
   await goTo(page, 'Systems');
   await press(page, button('Rehearse the recovery of Proxy'));
   await page.getByRole('heading', { level: 1, name: /^Rehearse.* Proxy/u }).waitFor();
+  expect(opened.complaints).toEqual([]);
+});
+
+it('shows on the map what a loss would cost, and plans a tabletop about it, by keyboard', async () => {
+  const env = { PATH: pathWithSshStandIn() };
+  const cli = commandFolder(env);
+  onTestFinished(cli.remove);
+  const needs = { core: [], db: ['core'], mail: ['core'], shop: ['db', 'core'], wiki: ['db'] };
+  for (const [system, dependsOn] of Object.entries(needs)) {
+    const places = { server: { ssh: `root@${system}.invalid` }, site: { folder: '/srv/pages', on: 'server' } };
+    const remote = system === 'core' ? {} : { backups: { pages: { at: `sftp://nas.invalid/${system}` } } };
+    await addSmallSystem(cli, system, { places, depends_on: dependsOn, not_needed: NOT_NEEDED, ...remote });
+  }
+  await cli.run('ready', 'core');
+  const opened = await launchConsole({ dataDir: cli.data, env });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+
+  await page.locator('.map-item').first().focus();
+  for (const key of ['ArrowRight', 'Enter']) await page.keyboard.press(key);
+  await page.getByText(/Without it, .*Wiki.* cannot be recovered/u).waitFor();
+  await page.locator('.map-selection').scrollIntoViewIfNeeded();
+  await takePictures(opened, join(ROOT, 'screenshots', 'start-page'), 'map');
+  await expectAccessible(page, 'map');
+
+  for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  await page
+    .getByText(/one thing that it needs is gone too: (?:every backup of Core|the backup store “nas.invalid”)/u)
+    .waitFor();
   expect(opened.complaints).toEqual([]);
 });

@@ -10,8 +10,8 @@ import type { StartDraft } from './start-draft.ts';
 import { askPackages } from './ask-packages.ts';
 import { askImageSource } from './ask-image-source.ts';
 import { askLogin } from './ask-login.ts';
-import { describeReplacements } from '../../engine/rebuild/server-spec.ts';
-import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
+import { listReplacements } from '../../contract/recovery-map.ts';
+import { readRecoveryMap } from '../../engine/features/status/collect-home.ts';
 
 interface Setting {
   id: string;
@@ -29,9 +29,9 @@ export async function askTargets(draft: StartDraft): Promise<void> {
 async function askTarget(draft: StartDraft, { site, kind, systems }: SiteOutlook): Promise<void> {
   const { questions, folder } = draft;
   const form = kind === 'cluster' ? 'kubernetes://CONTEXT' : 'USER@HOST';
-  const runbooks = ownRunbooksIn(folder.library.list()).filter(({ front }) => systems.includes(front.system));
+  const { items } = await readRecoveryMap(folder.options);
   questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
-  for (const text of describeReplacements(folder.dataDir, runbooks, [])) questions.say(text);
+  for (const text of listReplacements(items, systems)) questions.say(text);
   for (;;) {
     const address = (await questions.line(`New ${kind} (${form}; Enter to restore in place): `)).trim();
     draft.setTarget(site, address);

@@ -2,7 +2,16 @@
 import { z } from 'zod';
 
 /** Facts that the user can enter. All others are measured or recorded and cannot be entered. */
-export const AskedFact = z.enum(['organisation', 'system', 'administrator', 'region', 'supplier', 'insurer']);
+export const AskedFact = z.enum([
+  'organisation',
+  'system',
+  'administrator',
+  'region',
+  'supplier',
+  'insurer',
+  'lost',
+  'affected',
+]);
 export type AskedFact = z.infer<typeof AskedFact>;
 
 export const FactName = z.enum([
@@ -31,6 +40,8 @@ export const FACT_LABELS: Readonly<Record<FactName, string>> = {
   region: 'your region or data centre',
   supplier: 'your most important IT supplier',
   insurer: 'your insurer',
+  lost: 'the lost item',
+  affected: 'the systems that need the lost item',
   systems: 'your systems',
   copy_age: 'the age of the latest verified backup',
   restore_time: 'the measured recovery time',

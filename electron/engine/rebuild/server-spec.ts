@@ -5,7 +5,7 @@ import type { Runbook } from '../../contract/runbook.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { siteOfSystem } from '../runbooks/system-file/site-of.ts';
-import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
+import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfPlatform } from '../snapshots/store/processors.ts';
 
 export function serverSpecOf(snapshot: Snapshot, bytes: number): ServerSpec {
@@ -13,23 +13,18 @@ export function serverSpecOf(snapshot: Snapshot, bytes: number): ServerSpec {
   return { ...runtimeFacts(snapshot).serverSoftware, processor, bytes };
 }
 
-/** Returns one sentence for each production server of these runbooks. */
+/** Returns the sentence about the server to order, keyed by system. Systems on one server share it. */
 export function describeReplacements(
-  dataDir: string,
+  catalog: SnapshotCatalog,
   runbooks: readonly Runbook[],
   rows: readonly SystemRow[],
-): string[] {
-  const catalog = new SnapshotCatalog(dataDir);
+): Map<string, string> {
   const systems = [...Map.groupBy(runbooks, ({ front }) => front.system)].flatMap(([system, own]) => {
     const snapshot = catalog.latest(system);
     if (snapshot === null || modelOf(snapshot).site !== 'server') return [];
     const bytes = rows.find((row) => row.system === system)?.disk_space?.target_bytes ?? 0;
-    return { site: siteOfSystem(own) ?? `the host of ${system}`, spec: serverSpecOf(snapshot, bytes) };
+    return { system, site: siteOfSystem(own) ?? `the host of ${system}`, spec: serverSpecOf(snapshot, bytes) };
   });
-  return [...Map.groupBy(systems, ({ site }) => site)].map(([site, hosted]) =>
-    describeReplacement(
-      site,
-      hosted.map(({ spec }) => spec),
-    ),
-  );
+  const specsOn = (site: string): ServerSpec[] => systems.filter((one) => one.site === site).map(({ spec }) => spec);
+  return new Map(systems.map(({ system, site }) => [system, describeReplacement(site, specsOn(site))]));
 }

@@ -15,7 +15,7 @@ import { createExerciseCalendar } from '../data-folder/exercises/calendar.ts';
 import { listDueExercises } from '../data-folder/exercises/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { readTimer } from '../data-folder/open/read-timer.ts';
-import { createHomeView, type HomeFacts } from '../features/status/home-view.ts';
+import { judgeHome, toHomeView, type HomeFacts } from '../features/status/home-view.ts';
 import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
 import { systemRow } from '../features/status/system-row.ts';
@@ -38,10 +38,8 @@ import { timerHandlers } from './timer-handlers.ts';
 import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
 import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
-import { loadKitStatus } from '../features/recovery-plan/load-kit-status.ts';
-import { readPlanStatus } from '../features/recovery-plan/plan-status.ts';
+import { completeHome } from '../features/recovery-plan/complete-home.ts';
 import { normalHandlers } from './normal-handlers.ts';
-import { loadOpenNormalLists } from '../features/status/open-normal-lists.ts';
 import { refreshHandlers } from './refresh-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
@@ -360,14 +358,11 @@ export class ConsoleEngine implements PageEngine {
     return library.withOneListing(async () => {
       const all = library.list();
       const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
-      const home = createHomeView({
+      const home = judgeHome({
         ...this.#homeFacts(withoutHiddenExamples(dataDir, all)),
         examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
       });
-      const { real } = this.#folders;
-      const now = this.#options.clock.now();
-      const lists = await loadOpenNormalLists(real.journal);
-      return { ...home, ...lists, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
+      return toHomeView(await completeHome(this.#folders.real, home, this.#options.clock.now()));
     });
   }
 

@@ -6,6 +6,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { waitAtMost } from '../../base/platform/answer-timeout.ts';
@@ -24,6 +25,13 @@ const failedAt = new Map<string, number>();
 
 export function readStoreAddresses(dataDir: string): Map<string, string> {
   return new Map(Object.entries(Addresses.safeParse(parseJson(tryReadText(join(dataDir, FILE)) ?? '')).data ?? {}));
+}
+
+/** Returns true if the reader of this location uses a remembered address. */
+export function hasFallbackAddress(at: string, endpoint = ''): boolean {
+  const repository = parseRepositoryAddress(at);
+  if (repository === null) return at.startsWith('s3://') && !endpoint.startsWith('http:');
+  return isOverSsh(repository) || /^(?:rest:https:|s3:(?!http:))/u.test(at);
 }
 
 function remember(dataDir: string, host: string, address: string): void {

@@ -60,7 +60,7 @@ import { signRecoveryPlan } from '../recovery-plan/build-plan.ts';
 import { locatePackedBackups } from '../test-and-restore/locate-backups.ts';
 import { formatBackupList } from '../printed-steps/script/site-scripts.ts';
 import { addScripts } from './pack-scripts.ts';
-import { describeReplacements } from '../../rebuild/server-spec.ts';
+import { listReplacements } from '../../../contract/recovery-map.ts';
 import { readDataFolder } from '../../data-folder/open/read-data-folder.ts';
 import { loadHome } from '../status/collect-home.ts';
 
@@ -185,10 +185,10 @@ async function gather(
   const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];
   const scripts = addScripts(folder, draft, { runbooks, steps, key: opener.key });
   const reader = readDataFolder(folder.options);
-  const { systems: rows } = await loadHome(reader, folder.options.clock.now()).finally(() => reader.close());
+  const { systems: rows, mapWith } = await loadHome(reader, folder.options.clock.now()).finally(() => reader.close());
   const timings = collectTimings(folder, rows);
   return {
-    replacements: describeReplacements(folder.dataDir, runbooks, rows),
+    replacements: listReplacements(mapWith(undefined).items, [...steps.keys()]),
     groups,
     backups: { ...backups, copies },
     contents: { format: 1, recipient, opened_by: opener.key, systems, scripts, timings, missing, ...carried },

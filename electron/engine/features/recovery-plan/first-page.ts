@@ -1,6 +1,7 @@
 /** The plan's first page: what to do first, and the contents. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
+import { listReplacements } from '../../../contract/recovery-map.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
@@ -68,7 +69,8 @@ function describeBackups(facts: PlanFacts): string {
   return `${sentences.join(' ')} Section ${sectionNumber('backups')} has the details.`;
 }
 
-function describeServers({ replacements }: PlanFacts): string {
+function describeServers({ map }: PlanFacts): string {
+  const replacements = listReplacements(map.items);
   return replacements.length < MAX_NAMED
     ? replacements.join(' ')
     : `Section ${sectionNumber('scope')} says which servers to order.`;

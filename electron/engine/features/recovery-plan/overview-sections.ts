@@ -14,6 +14,8 @@ import type { PlannedKey, PlannedShare } from './plan-keys.ts';
 import { describeQuorum, SECTIONS, sectionNumber, titleOf } from './shared-parts.ts';
 import { viewFindings } from './plan-findings.ts';
 import { renderBackups } from './backups-section.ts';
+import { renderMap } from './map-drawing.ts';
+import { listReplacements } from '../../../contract/recovery-map.ts';
 import { renderScripts } from './scripts-section.ts';
 
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
@@ -40,7 +42,8 @@ function renderScope(facts: PlanFacts): Element[] {
       `This plan covers only the systems below. ${rows.length > 1 ? order : ''}You provide the replacement hosts, the network and DNS.`,
     ),
     renderTable(['System', 'Owner', 'Production host', 'Depends on', 'Recovery'], rows, 'scope'),
-    ...facts.replacements.map((text) => h('p', text)),
+    ...listReplacements(facts.map.items).map((text) => h('p', text)),
+    ...renderMap(facts),
   ];
 }
 

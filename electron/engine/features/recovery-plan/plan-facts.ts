@@ -8,10 +8,11 @@ import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../status/collect-home.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 import { readOrganisation } from './organisation.ts';
-import { listPlannedRunbooks, type PlanContent, readPlanContent } from './plan-content.ts';
+import { type PlanContent, readPlanContent } from './plan-content.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
 import type { Finding } from '../../../contract/findings.ts';
-import { describeReplacements } from '../../rebuild/server-spec.ts';
+import type { RecoveryMap } from '../../../contract/recovery-map.ts';
+import { loadKitStatus } from './load-kit-status.ts';
 
 export interface PlanFacts extends PlanContent {
   kit: PlanKit | null;
@@ -20,8 +21,7 @@ export interface PlanFacts extends PlanContent {
   hostname: string;
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
-  /** One sentence for each server to order. */
-  replacements: readonly string[];
+  map: RecoveryMap;
   findings: readonly Finding[];
   keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
@@ -36,7 +36,7 @@ export async function readPlanFacts(
   keyWarnings: readonly PaperWarning[],
 ): Promise<PlanFacts> {
   const entries = folder.library.list().filter((entry) => !isExample(entry));
-  const { systems, all_findings: findings } = await loadHome(folder, now);
+  const { systems, all_findings: findings, mapWith } = await loadHome(folder, now);
   return {
     ...readPlanContent(folder, now),
     kit: readPlanKit(folder, now),
@@ -44,7 +44,7 @@ export async function readPlanFacts(
     organisation: readOrganisation(folder),
     hostname: hostname(),
     rows: new Map(systems.map((row) => [row.system, row])),
-    replacements: describeReplacements(folder.dataDir, listPlannedRunbooks(folder), systems),
+    map: mapWith(await loadKitStatus(folder, now)),
     findings,
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,

@@ -10,6 +10,8 @@ const PLAN_CSS = `
 .plan .lead{break-after:avoid} .plan table+table{margin-top:.8rem} .script{break-inside:avoid}
 .first{font-size:13px;margin:.3rem 0;padding-left:1.4rem} .first li{margin:.35rem 0} .first li::marker{font-weight:700}
 .contents{columns:2;column-gap:2rem;list-style:none;margin:0 0 .8rem;padding:0} .contents li{break-inside:avoid;padding:1px 0} .contents a{color:inherit;text-decoration:none}
+.map{margin:.8rem 0;break-inside:avoid} .map svg{max-width:100%;max-height:22cm;font-size:13px;fill:currentColor} .map .name{font-weight:700} .map figcaption{color:var(--t2)}
+.map :is(path,rect){fill:none;stroke:currentColor} .map path:not(.ok){stroke-dasharray:5 4} .map :is(.failed,.at-risk) rect{stroke-width:3}
 .gap{border:1.5px solid var(--t1);border-left-width:5px;padding:.25rem .6rem;margin:.4rem 0;break-inside:avoid}
 .plan :is(code,pre){font-variant-ligatures:none;font-size:12px;overflow-wrap:anywhere} .plan pre{background:none;border:1px solid var(--t2);border-radius:0;padding:3px 6px;margin:4px 0}
 `;

@@ -9,6 +9,7 @@ import {
   siteOfHost,
 } from '../../runbooks/system-file/site-of.ts';
 import { nameOfBackup } from '../../runbooks/system-file/backups.ts';
+import { hasFallbackAddress } from '../../backups/sources/store-addresses.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { parseRepositoryAddress } from '../../../contract/repository-address.ts';
 
@@ -16,6 +17,10 @@ export interface BackupPlace {
   /** Equal names are the same place. */
   name: string;
   isOn(site: Site): boolean;
+  /** The name or address of its server. */
+  host?: string;
+  /** It is still reached if that name does not resolve, once its address is known. */
+  hasFallback?: boolean;
 }
 
 export interface PlacedBackup {
@@ -29,7 +34,9 @@ const named = (name: string): BackupPlace => ({ name, isOn: () => false });
 /** A mount or an HTTP server has no SSH port to compare. A loopback address may be a tunnel to anywhere. */
 function onHost(address: string, name?: string): BackupPlace | null {
   const host = siteOfHost(address);
-  return host === null ? null : { name: name ?? host, isOn: (site) => hostOfSite(site) === host && !isLoopback(host) };
+  return host === null
+    ? null
+    : { name: name ?? host, host, isOn: (site) => hostOfSite(site) === host && !isLoopback(host) };
 }
 
 function locationOfUrl(at: string, endpoint: string): BackupPlace | null {
@@ -49,9 +56,13 @@ export function placeOfBackup(
 ): BackupPlace | null {
   if (at === '' || `${at}${endpoint}`.includes('{{')) return null;
   const site = siteOfBackup(at);
-  if (site !== null) return { name: site, isOn: (other) => other === site };
+  const hasFallback = hasFallbackAddress(at, endpoint);
+  if (site !== null) return { name: site, host: hostOfSite(site), hasFallback, isOn: (other) => other === site };
   // A single letter before the colon is a Windows drive.
-  if (/^[a-z][a-z\d]+:/iu.test(at)) return locationOfUrl(at, endpoint);
+  if (/^[a-z][a-z\d]+:/iu.test(at)) {
+    const place = locationOfUrl(at, endpoint);
+    return place && { ...place, hasFallback };
+  }
   const storage = findStorage(filled.pathOf(at), mounts);
   if (storage === null) return null;
   if (storage.kind === 'server') return onHost(storage.host);

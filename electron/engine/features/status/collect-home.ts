@@ -1,4 +1,5 @@
 /** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
+import type { RecoveryMap } from '../../../contract/recovery-map.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
@@ -56,6 +57,16 @@ export async function readFindings(options: DataFolderOptions): Promise<Finding[
   try {
     const { systems, all_findings: all } = await loadHome(reader, options.clock.now());
     return [...systems.flatMap(({ findings }) => findings), ...all.filter((one) => one.systems.length === 0)];
+  } finally {
+    reader.close();
+  }
+}
+
+/** The kit's state is not read. */
+export async function readRecoveryMap(options: DataFolderOptions): Promise<RecoveryMap> {
+  const reader = readSystems(options);
+  try {
+    return (await loadHome(reader, options.clock.now())).mapWith(undefined);
   } finally {
     reader.close();
   }

@@ -13,7 +13,11 @@ import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
+import type { KitStatus } from '../../../contract/kit.ts';
+import type { RecoveryMap } from '../../../contract/recovery-map.ts';
+import { buildRecoveryMap } from './map/recovery-map.ts';
 import {
+  chainOf,
   idsByTitle,
   type JudgedSystem,
   lastExercise,
@@ -39,12 +43,13 @@ export interface HomeFacts extends SystemFacts {
 
 export interface JudgedHome extends HomeView {
   systems: JudgedSystem[];
+  /** The kit's status takes long to read, so it is not one of the facts. */
+  mapWith(kit: KitStatus | undefined): RecoveryMap;
 }
 
 /** Returns the view for the window. */
-export function createHomeView(facts: HomeFacts): HomeView {
-  const home = judgeHome(facts);
-  return { ...home, systems: home.systems.map(withoutInputs) };
+export function toHomeView({ mapWith: _mapWith, systems, ...home }: JudgedHome): HomeView {
+  return { ...home, systems: systems.map(withoutInputs) };
 }
 
 export function judgeHome(facts: HomeFacts): JudgedHome {
@@ -74,6 +79,15 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     systems,
+    mapWith: (kit) =>
+      buildRecoveryMap({
+        chain: chainOf(facts),
+        systems,
+        escrowed: facts.escrowed ?? [],
+        kitKey: facts.kitKey,
+        kit,
+        replacements: facts.replacementsOf?.(own, systems) ?? new Map(),
+      }),
     all_findings: findingsFor('status', [...systems.flatMap((row) => row.findings), ...ofServers]),
     ...(servers && { servers }),
     ...unloaded,

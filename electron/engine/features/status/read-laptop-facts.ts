@@ -1,5 +1,5 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
-import type { HomeView } from '../../../contract/home.ts';
+import type { HomeView, SystemRow } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type Deployment, type RefreshResult, SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
@@ -7,7 +7,11 @@ import { readCredentialsState } from '../../audit-log/credentials/credentials-st
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
-import { fillLastingValues } from './filled-runbook.ts';
+import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
+import { describeReplacements } from '../../rebuild/server-spec.ts';
+import type { LinkedFacts } from './linked-facts.ts';
+import { buildChain, type Chain } from './map/chain.ts';
+import { fillLastingValues, fillRunbook } from './filled-runbook.ts';
 import {
   type NightlyRehearsal,
   readMissedRehearsals,
@@ -53,6 +57,10 @@ export interface LaptopFacts {
   comparisonsOf(system: string): ComparisonReader;
   storedFindings(system: string, runbooks: readonly Runbook[]): Finding[];
   serverFindings(server: ServerStatus): Finding[];
+  chainOf?(linked: LinkedFacts): Chain;
+  escrowed?: readonly EscrowedKey[];
+  /** Keyed by system. */
+  replacementsOf?(runbooks: readonly Runbook[], rows: readonly SystemRow[]): Map<string, string>;
   firstSeen: FirstSeen;
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): MissingBackup[];
   /** @param runbooks Those of all the user's own systems. */
@@ -93,7 +101,22 @@ export function readLaptopFacts(
       escrowed.filter(hasEnoughShares).map(({ key }) => key),
     ),
   };
+  let chain: Chain | undefined;
+  const chainOf = ({ runbooks, links }: LinkedFacts): Chain =>
+    (chain ??= buildChain({
+      runbooks: Map.groupBy(
+        runbooks.map((runbook) => fillRunbook(runbook, dataDir)),
+        ({ runbook }) => runbook.front.system,
+      ),
+      links,
+      known,
+      storeAddresses: readStoreAddresses(dataDir),
+      searchDomainsOf: (system) => catalog.latest(system)?.links?.resolver?.search ?? [],
+    }));
   return {
+    chainOf,
+    escrowed,
+    replacementsOf: (runbooks, rows) => describeReplacements(catalog, runbooks, rows),
     capacity: {
       // The data folder may not exist yet.
       freeBytes: attempt(() => freeBytes(dataDir)) ?? Infinity,

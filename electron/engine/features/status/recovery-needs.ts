@@ -49,7 +49,7 @@ export interface KnownWays {
 
 export const THIS_LAPTOP: NeedSource = { kind: 'laptop', name: 'this laptop' };
 
-const RECOVERY_KIT: NeedSource = { kind: 'place', name: 'the recovery kit' };
+export const RECOVERY_KIT: NeedSource = { kind: 'place', name: 'the recovery kit' };
 
 export function listRecoveryNeeds(runbooks: readonly FilledRunbook[], known: KnownWays): SystemNeeds[] {
   return [...Map.groupBy(runbooks, ({ runbook }) => runbook.front.system)].map(([system, own]) => {

@@ -49,6 +49,8 @@ import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
+import type { Chain } from './map/chain.ts';
+import { findLoops } from './map/loops.ts';
 import { findUnstoredServer } from './unstored-server.ts';
 import type { Need } from '../../../contract/links.ts';
 import { acceptancesFor, findServerShare, limitToShare, type ServerShare, usesBackup } from './server-share.ts';
@@ -188,6 +190,7 @@ function buildRow(
       ...findExceededRto(system, figures),
       ...findNeverMeasured(system, lostServerOf(deploymentOf(system, facts))),
       ...findUnstoredServer(system, allRunbooksOf(facts)),
+      ...findLoops(system, chainOf(facts)),
     ],
     shortages,
     hasSandbox: hasSandbox(definition),
@@ -242,6 +245,9 @@ function buildRow(
     },
   };
 }
+
+export const chainOf = (facts: SystemFacts): Chain =>
+  (facts.linked && facts.chainOf?.(facts.linked)) ?? { items: [], links: [] };
 
 const allRunbooksOf = ({ linked, runbooks }: SystemFacts) => linked?.runbooks ?? runbooks;
 

@@ -34,6 +34,7 @@ import './home.css';
 // Their forms would delay the first screen.
 const ToDo = lazyScreen(async () => (await import('./ToDo.tsx')).ToDo);
 const SettledFindings = lazyScreen(async () => (await import('./ToDo.tsx')).SettledFindings);
+const RecoveryMapCard = lazyScreen(async () => (await import('./RecoveryMapCard.tsx')).RecoveryMapCard);
 const NightlyDialog = lazyScreen(async () => (await import('../laptop/NightlyDialog.tsx')).NightlyDialog);
 
 function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
@@ -118,6 +119,7 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
       ))}
       <Suspense>
         <ToDo view={view} showsSetup={outage === null && systems.length > 0} />
+        {view.map !== undefined && view.map.links.length > 0 && <RecoveryMapCard map={view.map} />}
         {/* If the table came first, the list would push it away from under a click. */}
         {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
       </Suspense>

@@ -1,4 +1,5 @@
 /** UI strings for the home screen. The headline comes from the engine. */
+import type { MapItem, MapState } from '../../../../electron/contract/recovery-map.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
   PREREQUISITE_LABELS,
@@ -161,4 +162,31 @@ export const OPEN_WORK = {
     if (target === null) return 'Downtime';
     return `${since > target ? 'RTO exceeded' : 'RTO remaining'} (target ${formatDuration(target)})`;
   },
+};
+
+export const MAP_LOOKS = {
+  failed: { shape: 'failed', tone: 'red' },
+  'at-risk': { shape: 'needs', tone: 'amber' },
+  unknown: { shape: 'unknown', tone: 'grey' },
+  ok: { shape: 'sensed', tone: 'green' },
+} as const satisfies Record<MapState, unknown>;
+
+export const MAP = {
+  title: 'If everything is lost',
+  hint: 'Select an item to see its evidence, and what needs it.',
+  items: 'Recovery map',
+  tabletop: 'Plan a tabletop about its loss',
+  needs: (name: string) => `Needs ${name}`,
+  neededBy: (name: string) => `Needed by ${name}`,
+  systems: (count: number) => `${count} systems`,
+  lost: ({ kind, name }: MapItem): string =>
+    ({
+      shares: 'the set of key shares',
+      kit: 'the recovery kit',
+      secret: `the store of secrets “${name}”`,
+      store: `the backup store “${name}”`,
+      outside: `the service at ${name}`,
+      system: `every backup of ${name}`,
+      server: `every backup of ${name}`,
+    })[kind],
 };

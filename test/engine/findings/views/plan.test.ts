@@ -15,7 +15,7 @@ const EMPTY: PlanFacts = {
   organisation: null,
   hostname: 'laptop',
   rows: new Map(),
-  replacements: [],
+  map: { items: [], links: [] },
   findings: [],
   keyProblems: [],
   keyWarnings: [],

@@ -1,14 +1,13 @@
 /** Leads restic and Borg to a repository whose name no longer resolves. The host key or the certificate is still verified. */
-import type { RepositoryAddress } from '../../../../contract/repository-address.ts';
+import { isOverSsh, type RepositoryAddress } from '../../../../contract/repository-address.ts';
 import { proxyAddresses } from '../../../base/platform/network-environment.ts';
 import { findSshRoute } from '../../../base/tool/ssh/ssh-route.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { knownHostName } from '../remote/known-hosts.ts';
-import { findFallbackAddress } from '../store-addresses.ts';
+import { findFallbackAddress, hasFallbackAddress } from '../store-addresses.ts';
 import { withTunnel } from '../with-tunnel.ts';
 
 const HTTPS_PORT = 443;
-const OVER_HTTPS = /^(?:rest:https:|s3:(?!http:))/u;
 
 /** Returns options for `ssh`. The user's configuration may give the host another name, or a jump host that resolves it. */
 export async function listSshFallback(
@@ -25,11 +24,13 @@ export async function listSshFallback(
 /** @param work Receives the variables that lead a program to the remembered address, if that is needed. */
 export async function withHttpsFallback<Result>(
   at: string,
-  { host, port }: RepositoryAddress,
+  repository: RepositoryAddress,
   context: BackupContext,
   work: (variables: Record<string, string>) => Promise<Result>,
 ): Promise<Result> {
-  const address = OVER_HTTPS.test(at) ? await findFallbackAddress(context.dataDir, host) : undefined;
+  const { host, port } = repository;
+  const isOverHttps = hasFallbackAddress(at) && !isOverSsh(repository);
+  const address = isOverHttps ? await findFallbackAddress(context.dataDir, host) : undefined;
   if (address === undefined || usesProxy(host, context.env)) return work({});
   return withTunnel({ host, port: Number(port ?? HTTPS_PORT), address }, (proxy) =>
     work({ HTTPS_PROXY: proxy, https_proxy: proxy, NO_PROXY: '', no_proxy: '' }),

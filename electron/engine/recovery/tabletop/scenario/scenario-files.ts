@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { LOST_ITEM_SCENARIO } from '../../../../contract/recovery-map.ts';
 import { basename, join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../../contract/errors.ts';
 import { Id } from '../../../../contract/scalars.ts';
@@ -15,7 +16,7 @@ import { createFreeId, parseScenario } from './parse-scenario.ts';
 import { writeScenario } from './write-scenario.ts';
 
 /** Built-in scenario IDs, in display order. */
-const BUILT_IN_IDS = ['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'];
+const BUILT_IN_IDS = ['ransomware', 'region-lost', 'administrator-gone', 'supplier-down', LOST_ITEM_SCENARIO];
 const LARGEST_FILE = 256 * 1024;
 
 export interface ScenarioFile {

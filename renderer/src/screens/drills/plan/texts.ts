@@ -69,6 +69,8 @@ export const FACTS = {
     region: 'Region or data centre',
     supplier: 'Supplier',
     insurer: 'Insurer',
+    lost: 'Lost item',
+    affected: 'Systems that need it',
   } satisfies Record<AskedFact, string>,
   recorded: 'From the audit log',
   label: (name: FactName) => capitalize(FACT_LABELS[name]),

@@ -4,7 +4,7 @@ import { compareCodeUnits } from '../../../../../electron/contract/compare-code-
 import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
 import { listDueExercises } from '../../../../../electron/engine/data-folder/exercises/due-drills.ts';
-import { createHomeView } from '../../../../../electron/engine/features/status/home-view.ts';
+import { judgeHome, toHomeView } from '../../../../../electron/engine/features/status/home-view.ts';
 import { selectLatestRuns } from '../../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { loadRunbook } from '../../../../support/load-runbook.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
@@ -34,7 +34,7 @@ describe('the latest runs', () => {
     if (real === undefined) throw new Error('The run is missing.');
     const home = (given: readonly RunSummary[]) => {
       const runs = given.toSorted((a, b) => compareCodeUnits(b.id, a.id));
-      return createHomeView({
+      const judged = judgeHome({
         snapshotOf: () => ({ latest: null }),
         comparisonsOf: () => ({ acceptances: new Map(), load: () => null }),
         nightlyRehearsals: () => [],
@@ -54,6 +54,7 @@ describe('the latest runs', () => {
         marks: [],
         now: NOW,
       });
+      return toHomeView(judged);
     };
     fc.assert(
       fc.property(fc.array(finishedRun, { maxLength: 80, size: 'max' }), (drawn) => {

@@ -95,7 +95,7 @@ it('keeps any input in a text field as literal text', () => {
   );
 });
 
-describe.each(['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'])(
+describe.each(['ransomware', 'region-lost', 'administrator-gone', 'supplier-down', 'link-lost'])(
   'the built-in scenario %s',
   (id) => {
     const file = findScenario(join(ROOT, 'no-data-folder'), id);
