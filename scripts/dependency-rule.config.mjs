@@ -31,7 +31,8 @@ const LAYERS = [
   ['features', 'server-login test-targets start-incident rehearsal'],
   ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
   ['features', 'escrow test-and-restore editing after-incident'],
-  ['features', 'lost-server catch-up add-system system-settings kit plan-tabletop rebuilt-site return-to-normal'],
+  ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],
+  ['features', 'plan-tabletop rebuilt-site return-to-normal'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

@@ -77,6 +77,12 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./commands/timer.ts')).timerCommand(),
   },
   {
+    name: 'nightly-server',
+    group: 'Systems:',
+    summary: 'run the nightly tests on another machine',
+    load: async () => (await import('./commands/nightly-server.ts')).nightlyServerCommand(),
+  },
+  {
     name: 'examples',
     group: 'Systems:',
     summary: 'show or hide the built-in example systems',

@@ -33,6 +33,7 @@ import { describeLaptopNeeds } from '../contract/disk-space.ts';
 import { printRequirements } from './print-requirements.ts';
 import { type Finding, findingsFor, isOpen, isToDo } from '../contract/findings.ts';
 import { formatColumns } from './format-columns.ts';
+import { describeFetchedKit, describeUnreviewed } from '../contract/nightly-server.ts';
 import { printMap } from './print-map.ts';
 import { printStorage } from './print-storage.ts';
 
@@ -202,6 +203,12 @@ function printWrongClock(terminal: Terminal, { wrong_clock: warning }: HomeView)
   if (warning !== undefined) terminal.line(terminal.paint('amber', warning), '');
 }
 
+function printNightlyServer({ terminal, command }: Output, server: HomeView['nightly_server']): void {
+  if (server === undefined) return;
+  terminal.line(`${describeFetchedKit(server, Date.now())} To look for a newer one, run: ${command(['kit', 'fetch'])}`);
+  if (server.unreviewed.length > 0) terminal.line(terminal.paint('amber', describeUnreviewed(server)));
+}
+
 function printOutdatedPlan({ terminal, command }: Output, plan: HomeView['plan']): void {
   if (plan?.state === 'outdated')
     terminal.line('', terminal.paint('amber', plan.summary), 'To print a new one, run:', `  ${command(['plan'])}`);
@@ -266,6 +273,7 @@ export function printSystems(
     open_runs: open,
     last_tested: home.last_tested ?? null,
     kit: home.kit_status ?? null,
+    nightly_server: home.nightly_server,
     plan: home.plan ?? null,
     missing_paths: home.missing_paths,
     invalid_runbooks: home.invalid_runbooks,
@@ -278,12 +286,13 @@ export function printSystems(
     terminal.line(
       terminal.paint('amber', pause.headline),
       pause.detail,
-      'To test them now, run:',
-      `  ${command(['prove', '--all'])}`,
+      home.nightly_server === undefined ? 'To test them now, run:' : 'To fetch it, run:',
+      `  ${command(home.nightly_server === undefined ? ['prove', '--all'] : ['kit', 'fetch'])}`,
       '',
     );
   terminal.line(terminal.paint('bold', headline));
   if (detail !== '') terminal.line(detail);
+  printNightlyServer({ terminal, command }, home.nightly_server);
   printOpenNormalLists({ terminal, command }, home.normal);
   printMissingPaths({ terminal, command }, home.missing_paths);
   printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);

@@ -13,6 +13,7 @@ export interface RunOptions extends RebuildOptions {
   time?: string;
   restorePoint?: string;
   attack?: boolean;
+  promote?: boolean;
   incidentStart?: string;
   declaredAt?: string;
   description?: string;
@@ -54,6 +55,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         'restore from the backups in this folder or kit, instead of their usual location',
       )
       .option('--attack', 'find the last good restore point before the incident start, and list the secrets to rotate')
+      .option('--promote', 'promote the surviving PostgreSQL standby of a lost server, instead of restoring a backup')
       .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")
       .option('--serve-images', "serve a cluster's images from this laptop instead, until you stop it")
       .option(

@@ -13,6 +13,7 @@ import { Suspicion } from './suspicion.ts';
 import { KitStatus } from './kit.ts';
 import { TransferForecast } from './transfer-forecast.ts';
 import { DiskSpace } from './disk-space.ts';
+import { NightlyServerStatus } from './nightly-server.ts';
 import { RecoveryMap } from './recovery-map.ts';
 import { Finding } from './findings.ts';
 
@@ -40,6 +41,8 @@ export const SystemRow = z.object({
   site: z.string().nullable(),
   /** When a full rehearsal or a live rebuild last passed. */
   rehearsed_at: z.string().nullable(),
+  /** Set if the results are those of the nightly server, because they are newer than this laptop's. */
+  tested_by: z.object({ host: z.string(), at: z.string() }).optional(),
   /** Worst first. The verdict and the prerequisites follow from them. */
   findings: z.array(Finding),
   verdict: SystemVerdict,
@@ -94,7 +97,7 @@ export const describeProgress = ({ done, total }: NormalProgress): string =>
 export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
-  /** When a backup of the user's own systems last passed or failed a test on this laptop. Absent if none has. */
+  /** When a backup of the user's own systems last passed or failed a test, here or on the nightly server. Absent if none has. */
   last_tested: z.object({ at: z.string(), has_timer: z.boolean() }).optional(),
   /** The warning that this laptop's clock may be wrong. */
   wrong_clock: z.string().optional(),
@@ -105,6 +108,7 @@ export const HomeView = z.object({
     kit_key: z.object({ key: z.string(), doubt: z.string().nullable() }).optional(),
   }),
   kit_status: KitStatus.optional(),
+  nightly_server: NightlyServerStatus.optional(),
   systems: z.array(SystemRow), // the user's own systems, without the examples
   /** The findings of those systems and their servers, with each cause once. `findings` has the action items. */
   all_findings: z.array(Finding),

@@ -1,4 +1,5 @@
 /** One start for all systems of an incident: the request, its preview, and the RPC methods that conduct it. */
+import { SurvivingStandby } from './failover.ts';
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { IncidentCheck } from './incident-check.ts';
@@ -192,6 +193,8 @@ export const INCIDENT_START_METHODS = {
   'incident.prepare': { params: IncidentRequest, result: IncidentOutlook },
   /** Tests the targets and probes the old sites. Changes nothing. Accept host keys with `run.accept-host-key`. */
   'incident.check': { params: IncidentRequest, result: IncidentCheck },
+  /** Asks the standbys of these systems that are not among them. It changes nothing on any server. */
+  'incident.standbys': { params: z.strictObject({ systems: z.array(z.string()) }), result: z.array(SurvivingStandby) },
   /** Records nothing unless every system passes the checks of a start. Returns when the first runs have started. */
   'incident.start': { params: IncidentStart, result: IncidentView },
   /** Resumes all unfinished runs, and starts the other systems when they are due. */

@@ -1,6 +1,7 @@
 /** RPC methods that create, import and open a recovery kit. Progress arrives as `kit.progress` events. */
 import { z } from 'zod';
 import { InstalledKit, KitImportPlan, OpenedKit, PackedKit } from './kit.ts';
+import { FetchedKit, KitReview } from './nightly-server.ts';
 import { KitView } from './kit-view.ts';
 import { none } from './method-shapes.ts';
 import { LabelledShare } from './sheet-methods.ts';
@@ -12,6 +13,10 @@ const KitSource = z.strictObject({ folder: z.string(), trust: z.string().optiona
 
 export const KIT_METHODS = {
   'kit.view': { params: none, result: KitView },
+  /** @param before After an attack, its start. */
+  'kit.fetch': { params: z.strictObject({ before: z.iso.datetime({ offset: true }).optional() }), result: FetchedKit },
+  'kit.review': { params: none, result: KitReview },
+  'kit.accept': { params: z.strictObject({ digest: z.string(), by: z.string().trim().min(1) }), result: z.object({}) },
   /** Reads the drive in full, and records the result. */
   'kit.verify': {
     params: z.strictObject({ folder: z.string().min(1) }),

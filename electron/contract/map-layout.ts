@@ -1,5 +1,5 @@
 /** Places the items of the recovery map from left to right, for the window and the printed plan. */
-import { Graph, layout } from '@dagrejs/dagre';
+import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel } from '@dagrejs/dagre';
 import { listDependents, type MapItem, type MapLink, type RecoveryMap } from './recovery-map.ts';
 
 export const ITEM_SIZE = { width: 168, height: 48 } as const;
@@ -42,16 +42,16 @@ function toPath(points: readonly Point[]): string {
 export function layOutMap(map: RecoveryMap): MapLayout {
   const { width, height } = ITEM_SIZE;
   const links = withoutImplied(map.links);
-  const graph = new Graph().setGraph({ rankdir: 'LR', nodesep: 14, ranksep: 36, edgesep: 10, marginx: 4, marginy: 4 });
+  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ rankdir: 'LR', nodesep: 14, ranksep: 36, edgesep: 10, marginx: 4, marginy: 4 });
   for (const { id } of map.items) graph.setNode(id, { width, height });
   for (const { from, to } of links) graph.setEdge(from, to, {});
   layout(graph);
-  const centreOf = (id: string): Point => graph.node(id);
+  const centreOf = (id: string): Point => ({ x: graph.node(id).x ?? 0, y: graph.node(id).y ?? 0 });
   const route = ({ from, to }: MapLink): Point[] => {
     const start = centreOf(from);
     const end = centreOf(to);
     const side = (Math.sign(end.x - start.x) * width) / 2;
-    const { points }: { points: Point[] } = graph.edge(from, to);
+    const { points = [] } = graph.edge(from, to);
     // Every second point is in a column that the link passes. It crosses that straight.
     const passed = points.slice(1, -1).filter((_, index) => index % 2 === 1);
     const crossings = passed.flatMap(({ x, y }) => [

@@ -84,6 +84,8 @@ export const NightlyResult = z.object({
   findings: z.array(NightlyFinding).optional(),
   /** What else runs on the systems' servers. Absent if no system is read from a server. */
   servers: z.array(ServerStatus).optional(),
+  /** Set on a nightly server that has published its kit. `uploaded_bytes` is before compression. */
+  published: z.object({ number: z.int(), uploaded_bytes: z.number() }).optional(),
   /** Escrowed keys that are not reliable, or may not decrypt the backups. Absent if there are none. */
   keys: z.array(z.object({ key: z.string(), text: z.string() })).optional(),
 });

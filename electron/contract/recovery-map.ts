@@ -10,7 +10,7 @@ export const MAP_STATE_LABELS: Readonly<Record<MapState, string>> = {
   failed: 'Failed',
   'at-risk': 'At risk',
   unknown: 'No evidence',
-  ok: 'Proven',
+  ok: 'Verified',
 };
 
 export const MapItem = z.object({

@@ -10,6 +10,7 @@ import { kitImportCommand, printMissingItems, kitSignCommand, kitVerifyCommand }
 import { kitProgramCommand, kitRollbackCommand, kitUpdateCommand } from './kit-program.ts';
 import { kitSetupCommand } from './kit-setup.ts';
 import { CliCommand } from '../cli-command.ts';
+import { kitFetchCommand } from './kit-fetch.ts';
 import { kitOpenCommand } from './kit-open.ts';
 import { kitPackCommand } from './kit-pack.ts';
 import { printKitStatus } from '../print-kit-status.ts';
@@ -26,6 +27,7 @@ export function kitCommand(): CliCommand {
     .addCommand(kitImportCommand())
     .addCommand(kitSetupCommand())
     .addCommand(kitOpenCommand())
+    .addCommand(kitFetchCommand())
     .addCommand(kitProgramCommand())
     .addCommand(kitUpdateCommand())
     .addCommand(kitRollbackCommand());

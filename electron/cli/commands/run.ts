@@ -136,6 +136,7 @@ function refuseLiveOptions(options: RunOptions): void {
     ...(options.restorePoint === undefined ? [] : ['--restore-point']),
     ...(options.backups?.[0] === undefined ? [] : ['--backups']),
     ...(options.attack === true ? ['--attack'] : []),
+    ...(options.promote === true ? ['--promote'] : []),
   ];
   if (option !== undefined)
     throw new EngineError('usage', `${option} is only for a live recovery.`, { hint: `Remove ${option}.` });

@@ -20,20 +20,24 @@ import {
   type TimerRequest,
 } from '../../engine/features/nightly/schedule.ts';
 
-interface SetOptions extends TimerRequest {
+export interface SetOptions extends TimerRequest {
   print?: boolean;
   devicePassphraseEnv?: string;
   vaultPassphraseEnv?: string;
-  vaultPassphraseFile?: string;
+  vaultPassphraseFile?: string | undefined;
 }
 
 const NO_TIMER = 'No nightly run is scheduled for this data folder.';
 
-export function timerCommand(): CliCommand {
-  const set = new CliCommand('set')
-    .description('schedule "prove --all" to run nightly, replacing any existing schedule')
+export function withScheduleOptions(command: CliCommand): CliCommand {
+  return command
     .option('--at <time>', 'start time, in local time', '03:30')
-    .choiceOption('--system <name>', 'scheduler to use (default: detected automatically)', TimerSystem.options)
+    .choiceOption('--system <name>', 'scheduler to use (default: detected automatically)', TimerSystem.options);
+}
+
+export function timerCommand(): CliCommand {
+  const set = withScheduleOptions(new CliCommand('set'))
+    .description('schedule "prove --all" to run nightly, replacing any existing schedule')
     .option('--print', 'print the files and commands without changing anything');
   return new CliCommand('timer')
     .description('schedule nightly restore tests with systemd, cron, launchd or Task Scheduler')
@@ -41,7 +45,7 @@ export function timerCommand(): CliCommand {
     .addCommand(
       withNightlyOptions(set)
         .example('blackstart timer set --at 04:00 --mail ops@example.com')
-        .handle((session) => setUp(session, set.optsWithGlobals<SetOptions>())),
+        .handle((session) => setSchedule(session, set.optsWithGlobals<SetOptions>())),
     )
     .addCommand(
       new CliCommand('status')
@@ -61,7 +65,7 @@ export function timerCommand(): CliCommand {
     );
 }
 
-async function setUp(session: Session, options: SetOptions): Promise<void> {
+export async function setSchedule(session: Session, options: SetOptions): Promise<void> {
   const { terminal, path, folderOptions: host } = session;
   if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
     throw new EngineError('usage', 'A scheduled job does not inherit the environment variables of your shell.', {

@@ -12,6 +12,7 @@ import type { AuditorPick } from '../../engine/features/nightly/auditor-pick.ts'
 import { deliverResult } from '../../engine/features/nightly/deliver-result.ts';
 import { loadNetworkFile, NO_NETWORK_FILE } from '../../engine/features/nightly/network-file.ts';
 import { emptyNightlyResult, proveAll } from '../../engine/features/nightly/prove-all.ts';
+import { withPublishedKit } from '../../engine/features/nightly-server/publish-kit.ts';
 import { reachBackups } from '../../engine/features/nightly/reach-backups.ts';
 import { killedRunResult, withTimeLimit } from '../../engine/features/nightly/time-limit.ts';
 import { recordUnfinishedNightlyRun } from '../../engine/features/nightly/untested-nights.ts';
@@ -147,7 +148,8 @@ export async function runNightlyTests(session: Session, options: Options, signal
   let result: NightlyResult;
   let failure: ExitStatus = EXIT.bad;
   const prove = async (limited: AbortSignal): Promise<NightlyResult> => {
-    const night = await proveAll(await session.signing(), {
+    const folder = await session.signing();
+    const night = await proveAll(folder, {
       ...options,
       signal: limited,
       onBackup: ({ runbook, check }) => terminal.progress(`  Testing ${runbook.front.id}, ${check.id}…`),
@@ -155,7 +157,7 @@ export async function runNightlyTests(session: Session, options: Options, signal
       onSnapshot: (system, doing) => terminal.progress(`  ${SNAPSHOT_WORK[doing]} the snapshot of ${system}…`),
     });
     if (night.backups.length === 0) failure = EXIT.notFound;
-    return night;
+    return withPublishedKit(folder, night, limited);
   };
   try {
     const limitS = options.timeLimit ?? Infinity;

@@ -1,4 +1,5 @@
 /** Prompts for the new address of each old site, and checks all targets before anything starts. */
+import { isFailover } from '../../contract/failover.ts';
 import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { type IncidentCheck, judgePreflight } from '../../contract/incident-check.ts';
 import type { IncidentOutlook, SiteOutlook } from '../../contract/incident-start.ts';
@@ -20,8 +21,9 @@ interface Setting {
 }
 
 export async function askTargets(draft: StartDraft): Promise<void> {
-  const { sites, choices } = await draft.outlook();
-  for (const site of sites)
+  const { sites, choices, systems } = await draft.outlook();
+  const promoted = systems.flatMap(({ system, runbook: id }) => (isFailover({ system, id }) ? system : []));
+  for (const site of sites.filter((one) => !one.systems.some((system) => promoted.includes(system))))
     if (site.target === null && choices.some(({ system, can_move }) => can_move && site.systems.includes(system)))
       await askTarget(draft, site);
 }

@@ -18,6 +18,7 @@ import {
   askWhyUnsigned,
   listUnsigned,
 } from './ask-confirmations.ts';
+import { askFailovers } from './ask-failovers.ts';
 import { askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
@@ -33,6 +34,7 @@ import { consentToPackages } from './ask-packages.ts';
 import { askImageSources } from './ask-image-source.ts';
 import { describeSearch } from '../../contract/copies.ts';
 import { locateBackups } from '../../engine/features/test-and-restore/locate-backups.ts';
+import { fetchPublishedKit } from './fetch-published-kit.ts';
 import { findDefaultPoint } from './find-default-point.ts';
 import { findingsFor, nameOwners } from '../../contract/findings.ts';
 import { logInUnattended, readLoginOptions } from './ask-login.ts';
@@ -40,10 +42,13 @@ import { LATEST } from '../../contract/incident-start.ts';
 
 export async function recoverSystems(
   session: Session,
-  names: readonly string[],
+  named: readonly string[],
   options: RecoverOptions,
 ): Promise<ExitStatus> {
   const folder = await session.signing();
+  const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
+  // After an attack, its start must be known first.
+  if (options.attack !== true) await fetchPublishedKit(session, folder, { mayAsk: isAttended });
   const locations = (options.backups ?? [])
     .map((named) => session.path(named))
     .flatMap((path) => {
@@ -51,6 +56,7 @@ export async function recoverSystems(
       session.terminal.progress(describeSearch(search, path));
       return search.found;
     });
+  const names = await askFailovers(session, folder, named, { ...options, isAttended });
   const isSeveral = isForSeveral(names, options);
   const request = await readRequest(session, folder, names, options);
   const draft = new StartDraft(session, folder, { ...request, locations }, isSeveral);
@@ -66,16 +72,26 @@ export async function recoverSystems(
   const leftOut = servers.flatMap((server) => findingsOfServer(folder.journal, server));
   for (const finding of findingsFor('return-to-normal', leftOut))
     draft.questions.say(`${nameOwners(finding)}: ${finding.text}`);
-  const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
   if (isInteractiveSession(session))
     await failIfCancelled(() => askBeforeRecovery(session, draft, options, { isAttended }));
-  else await findDefaultPoint(draft, options, { isAttended });
+  else await prepareRestorePoint(session, draft, options, { isAttended });
   if (!isAttended) await logInUnattended(draft, answersOf);
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
     conductor.start(draft.request, draft.listings),
   );
+}
+
+async function prepareRestorePoint(
+  session: Session,
+  draft: StartDraft,
+  options: RecoverOptions,
+  { isAttended }: { isAttended: boolean },
+): Promise<void> {
+  if (draft.request.is_attack === true)
+    await fetchPublishedKit(session, draft.folder, { attackedAt: draft.incidentStart(), mayAsk: false });
+  await findDefaultPoint(draft, options, { isAttended });
 }
 
 /** Returns the members of the open incident in which one of the systems was started together with others. */
@@ -102,7 +118,7 @@ async function askBeforeRecovery(
   if (isAttended) await askImageSources(draft);
   await askIncidentStart(draft, { isScripted: !isAttended });
   if (isAttended && isSeveral) await askWhetherAttack(draft);
-  await findDefaultPoint(draft, options, { isAttended });
+  await prepareRestorePoint(session, draft, options, { isAttended });
   if (!isAttended) {
     await askWhyUnsigned(draft);
     return askReasons(draft);

@@ -66,6 +66,26 @@ async function catchUp(
   return caughtUp;
 }
 
+/** @param newer The paths that the snapshot has taken from the restore point. */
+function listChangesToReview(context: ContextOf<'select-snapshot'>, snapshot: Snapshot, newer: readonly string[]) {
+  const { store, isLive } = context;
+  const unreviewed = changesSinceAccepted(store, snapshot);
+  const canRevert = isLive && listRevertible(snapshot, unreviewed ?? []).length > 0;
+  const changes = unreviewed?.map(describeChange) ?? [
+    'No person has accepted a snapshot of this system.',
+    ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
+  ];
+  const consent = findValue(context.values, INSTALL_PACKAGES);
+  const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
+  if (packages.length > 0)
+    changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
+  // The comparison of snapshots does not name every edited file.
+  const unnamed = newer.filter((path) => !changes.some((change) => change.includes(`${path} `)));
+  if (unnamed.length > 0) changes.unshift(`The restore point has newer versions of ${listNames(unnamed, MAX_NEWER)}.`);
+  if (canRevert) changes.unshift(REVERT_OFFER);
+  return { changes, canRevert };
+}
+
 export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const { args, store, system, isLive, findRestorePoint, records, print } = context;
   const chosen = args.snapshot;
@@ -82,20 +102,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
   const upgrade = madeAt === null ? null : describeUpgrade(store, snapshot, madeAt);
   if (upgrade !== null) print(upgrade);
-  const unreviewed = changesSinceAccepted(store, snapshot);
-  const canRevert = isLive && listRevertible(snapshot, unreviewed ?? []).length > 0;
-  const changes = unreviewed?.map(describeChange) ?? [
-    'No person has accepted a snapshot of this system.',
-    ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
-  ];
-  const consent = findValue(context.values, INSTALL_PACKAGES);
-  const packages = listUnreviewedPackages(store, snapshot).filter((name) => isConsented(name, consent));
-  if (packages.length > 0)
-    changes.unshift(`New packages, which are installed if the target lacks them: ${packages.join(', ')}.`);
-  // The comparison of snapshots does not name every edited file.
-  const unnamed = newer.filter((path) => !changes.some((change) => change.includes(`${path} `)));
-  if (unnamed.length > 0) changes.unshift(`The restore point has newer versions of ${listNames(unnamed, MAX_NEWER)}.`);
-  if (canRevert) changes.unshift(REVERT_OFFER);
+  const { changes, canRevert } = listChangesToReview(context, snapshot, newer);
   const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
   if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);

@@ -15,7 +15,7 @@ import { CHECK_VERBS } from '../snapshots/sources/measure/databases/verbs.ts';
 import { findSshRoute } from '../base/tool/ssh/ssh-route.ts';
 import type { Reachability } from '../baselines/host/measured.ts';
 import { answers } from '../rebuild/old-site.ts';
-import { isLoopback, type SocketAddress } from '../snapshots/sources/socket-address.ts';
+import { isLoopback, type SocketAddress } from '../base/platform/socket-address.ts';
 import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';
 import { EarlyHealth } from './early-health.ts';
 

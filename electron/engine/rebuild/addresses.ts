@@ -8,7 +8,7 @@ import { failed, passed, warning } from './findings.ts';
 import type { HostFacts } from './host-facts.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { needsOf } from '../../contract/links.ts';
-import { isPrivate } from '../snapshots/sources/socket-address.ts';
+import { isPrivate } from '../base/platform/socket-address.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 
 export type AddressMap = Record<string, string>;

@@ -10,12 +10,12 @@ import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/c
 import { UNVERIFIED_MARK } from '../runbooks/system-file/rebuild/health-actions.ts';
 import { findProxyPort, portOfUrl } from '../snapshots/links/proxy-ports.ts';
 import { findProxySnapshots } from '../snapshots/links/stored-links.ts';
-import { isLoopback } from '../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../base/platform/socket-address.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
-import { isWildcard } from '../snapshots/sources/socket-address.ts';
+import { isWildcard } from '../base/platform/socket-address.ts';
 import { serviceOnPort, ServiceWatch } from './service-watch.ts';
 import { type CommandResult, type ContextOf, type Runner, waitUntil } from './task.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';

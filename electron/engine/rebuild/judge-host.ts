@@ -1,5 +1,5 @@
 /** Compares a target with what a snapshot needs on every platform: processor, programs, disk space and ports. */
-import { isWildcard } from '../snapshots/sources/socket-address.ts';
+import { isWildcard } from '../base/platform/socket-address.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import type { DiskUse, RebuildFinding } from '../../contract/rebuild.ts';
 import { formatBytes } from '../../contract/wording.ts';

@@ -15,7 +15,7 @@ import {
   withHost,
   wordsOf,
 } from '../runbooks/system-file/health-check-address.ts';
-import { isLoopback, isPrivate } from '../snapshots/sources/socket-address.ts';
+import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
 import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';

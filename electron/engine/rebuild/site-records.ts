@@ -2,7 +2,7 @@
 import { Resolver } from 'node:dns/promises';
 import type { SiteHandover } from '../../contract/rebuild.ts';
 import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
-import { isPrivate } from '../snapshots/sources/socket-address.ts';
+import { isPrivate } from '../base/platform/socket-address.ts';
 import { parseAddressMap } from './addresses.ts';
 import type { TaskContext } from './task.ts';
 

@@ -28,6 +28,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['escrow.card', 'escrow.write', 'escrow.report', 'escrow.system-backups'] as const),
   ...(['sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),
   ...(['kit.view', 'kit.look', 'kit.signer', 'kit.cancel', 'outage.view', 'finding.plan'] as const),
+  ...(['kit.fetch', 'kit.review'] as const), // A fetch locks to save.
   ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock'] as const),
   ...(['comms.contacts', 'comms.write', 'contacts.view', 'contacts.tree', 'people.list', 'people.roles'] as const),
   ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
@@ -35,7 +36,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
   ...(['summary.html', 'summary.write', 'pack.export', 'pack.verify'] as const),
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
-  ...(['incident.prepare', 'incident.check'] as const),
+  ...(['incident.prepare', 'incident.check', 'incident.standbys'] as const),
   ...(['run.snapshots', 'incident.timeline', 'cluster.contexts', 'ssh.public-key', 'kit.label'] as const),
   ...(['recovery-plan.view', 'recovery-plan.build', 'recovery-plan.printed', 'recovery-plan.write'] as const),
   ...(['site.list', 'site.open', 'site.remove', 'site.preview', 'ssh.log-in'] as const),

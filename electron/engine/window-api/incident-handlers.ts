@@ -1,4 +1,5 @@
 /** IPC handlers for incidents and for taking over a run from another laptop. Both use the main audit log. */
+import { offerFailovers } from '../features/start-incident/failover/offer-failovers.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { isDemoId } from '../../contract/demo.ts';
@@ -25,6 +26,7 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.view': ({ id }) => conductor.show(id),
     'incident.prepare': (request) => prepareIncident(folder, request),
     'incident.check': (request) => checkIncident(folder, request),
+    'incident.standbys': ({ systems }) => offerFailovers(folder, systems),
     'incident.start': (request) => {
       refuseExercise(request.systems);
       return conductor.start(request);

@@ -11,6 +11,8 @@ import { packKit } from '../features/kit/pack-kit.ts';
 import { bytesOf, openKit, setUpKit } from '../features/kit/set-up-kit.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+import { fetchKit } from '../features/nightly-server/fetch-kit.ts';
+import { acceptKitChanges, reviewKit } from '../features/nightly-server/review-kit.ts';
 import { matchSigner, readKitLabel } from '../features/kit/kit-signer.ts';
 
 interface Watch {
@@ -42,6 +44,10 @@ class KitCopy {
       this.#now = null;
       this.#say.emitWithHomeChange({ event: 'runbooks.changed' });
     }
+  }
+
+  get isBusy(): boolean {
+    return this.#now !== null;
   }
 
   stop(): void {
@@ -96,6 +102,20 @@ export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
           setUpKit(real, { ...request, trust: trust === undefined ? [] : [trust], ...watch }),
         );
         return { kit, overridden };
+      },
+      'kit.fetch': async ({ before }) => {
+        refuseDuringRuns(folders);
+        // The start form asks again when the operator reports an attack.
+        while (copy.isBusy) await copy.ended();
+        return copy.run(({ signal }) =>
+          fetchKit(real, { signal, before: before === undefined ? undefined : Date.parse(before) }),
+        );
+      },
+      'kit.review': () => reviewKit(real),
+      'kit.accept': async (request) => {
+        refuseDuringRuns(folders);
+        await acceptKitChanges(real, request).finally(() => say.emitWithHomeChange({ event: 'runbooks.changed' }));
+        return {};
       },
       'kit.cancel': () => {
         copy.stop();

@@ -34,6 +34,11 @@ export function hasFallbackAddress(at: string, endpoint = ''): boolean {
   return isOverSsh(repository) || /^(?:rest:https:|s3:(?!http:))/u.test(at);
 }
 
+/** Adds those that another machine has seen. The next lookup that succeeds corrects an outdated one. */
+export function rememberStoreAddresses(dataDir: string, addresses: Readonly<Record<string, string>> = {}): void {
+  for (const [host, address] of Object.entries(addresses)) if (isIP(address) !== 0) remember(dataDir, host, address);
+}
+
 function remember(dataDir: string, host: string, address: string): void {
   const known = readStoreAddresses(dataDir);
   if (known.get(host) === address) return;

@@ -5,6 +5,7 @@
 import { constants, copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { rememberStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { createPrivateFolder, syncFile, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
@@ -44,6 +45,7 @@ export function adoptKit(journal: Journal, dataDir: string): void {
   withDiskErrors('copying the snapshots of the kit', () => {
     copySnapshots(new SnapshotStore(kit), new SnapshotStore(dataDir));
   });
+  rememberStoreAddresses(dataDir, contents.store_addresses);
   const copy = readRegisterCopy(kit);
   for (const publicKey of copy.public_keys) journal.blobs.put(Buffer.from(publicKey, 'base64'));
   const { events, ids } = planRegisterCopy([...journal.events({ types: ESCROW_EVENT_TYPES })], copy);
@@ -84,7 +86,7 @@ function* addMissingLayers(from: SnapshotStore, to: SnapshotStore): Generator<[s
   }
 }
 
-function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
+export function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
   const snapshots = from.listAll();
   if (snapshots.length === 0) return;
   for (const copy of addMissingLayers(from, to)) copyFileSync(...copy);

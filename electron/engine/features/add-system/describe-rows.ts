@@ -16,7 +16,7 @@ import { sourceKindOf } from '../../../contract/system.ts';
 import { formatBytes, joinWithAnd, pluralize, systemName, capitalize } from '../../../contract/wording.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
-import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../base/platform/socket-address.ts';
 import type { ServerLinks } from './row-links.ts';
 import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 import { listNames } from '../../snapshots/links/describe-need.ts';

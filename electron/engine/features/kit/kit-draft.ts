@@ -1,5 +1,5 @@
 /** The files of a kit that is being packed. The kit has no manifest until all of them are on the drive. */
-import { chmodSync, existsSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -37,7 +37,7 @@ interface Watch {
 }
 
 const NOTICE = 'This kit is incomplete. Run "blackstart kit pack" again. It may replace or delete these files:';
-const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
+export const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
 /** For the manifest, block rounding and the temporary copy of a file that is replaced. */
 const RESERVE_BYTES = 1024 * 1024;
 
@@ -57,6 +57,11 @@ export class KitDraft {
   /** Leaves out the image layers, which are known by their folder. */
   get paths(): string[] {
     return [...this.written.keys(), ...this.copied.keys()].filter((path) => !path.startsWith(LAYERS));
+  }
+
+  /** Returns what an earlier pack has written there. */
+  readEarlier(path: string): Buffer | null {
+    return attempt(() => readFileSync(join(this.#kit, path)));
   }
 
   /** Ignores case, because a manifest cannot list two names that differ only in it. */

@@ -54,6 +54,7 @@ import { listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
 import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './pack-runbooks.ts';
 import { addSnapshots } from './pack-snapshots.ts';
 import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
+import { collectRoutes } from './repository-access.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
 import { signRecoveryPlan } from '../recovery-plan/build-plan.ts';
@@ -140,6 +141,7 @@ async function gather(
     current.runbooks.map(({ front }) => front.system),
   );
   await collectSecrets(folder, selected.groups, secrets);
+  const routes = await collectRoutes(folder, secrets);
   const screened = selected.groups.map((group) => withoutSecretFiles(group, secrets));
   const accepted = screened.filter(({ refusal }) => refusal === null);
   const refused = screened.flatMap(({ group, refusal }) =>
@@ -191,7 +193,17 @@ async function gather(
     replacements: listReplacements(mapWith(undefined).items, [...steps.keys()]),
     groups,
     backups: { ...backups, copies },
-    contents: { format: 1, recipient, opened_by: opener.key, systems, scripts, timings, missing, ...carried },
+    contents: {
+      format: 1,
+      recipient,
+      opened_by: opener.key,
+      systems,
+      scripts,
+      timings,
+      missing,
+      ...carried,
+      ...routes,
+    },
     sources: {
       systems: systems.map((one) => ({
         ...one,
@@ -345,7 +357,11 @@ function toToolGap({ program, why }: { program: string; why: string }): KitGap {
   return { kind: 'tool', system: null, text, command: null };
 }
 
-function addRegister({ journal, dataDir, escrow, options }: DataFolder, draft: KitDraft, canSign: boolean): void {
+export function addRegister(
+  { journal, dataDir, escrow, options }: DataFolder,
+  draft: KitDraft,
+  canSign: boolean,
+): void {
   draft.written.set(
     KIT_PATHS.register,
     formatRegisterCopy(journal, ({ samples }) => samples === null || pathBelow(dataDir, samples) === null),

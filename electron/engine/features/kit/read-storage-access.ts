@@ -160,11 +160,10 @@ function readSftp(folder: DataFolder, { backup, base }: Request, carried: string
   return withHostKeys(folder, { ...access, files: file === undefined ? [] : [file] }, readSftpAddress(backup.at));
 }
 
-function withHostKeys(
-  folder: DataFolder,
-  access: StorageAccess,
-  { host, port = '22' }: Pick<RepositoryAddress, 'host' | 'port'>,
-): StorageAccess {
+type SshServer = Pick<RepositoryAddress, 'host' | 'port'>;
+
+/** Returns lines for `known_hosts`. */
+export function listHostKeys(folder: DataFolder, { host, port = '22' }: SshServer): string[] {
   const name = knownHostName(host.replace(/[[\]]/gu, ''), port);
   const accepted = readHostKeys(folder.journal).map((key) => `${key.host} ${key.type} ${key.key}`);
   const [own = [], carried = [], latest = []] = [
@@ -172,7 +171,12 @@ function withHostKeys(
     tryReadText(folder.credentials.kit?.knownHosts ?? ''),
     accepted.join('\n'),
   ].map((text) => findKnownHost(text ?? '', name));
-  const hostKeys = [...new Set([...(own.length > 0 ? own : carried), ...latest])];
+  return [...new Set([...(own.length > 0 ? own : carried), ...latest])];
+}
+
+function withHostKeys(folder: DataFolder, access: StorageAccess, server: SshServer): StorageAccess {
+  const hostKeys = listHostKeys(folder, server);
+  const name = knownHostName(server.host.replace(/[[\]]/gu, ''), server.port ?? '22');
   const unknown = `The host key is not in the kit, because ${name} is not in ~/.ssh/known_hosts.`;
   return { ...access, hostKeys, problems: [...access.problems, ...(hostKeys.length === 0 ? [unknown] : [])] };
 }

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { KIT_PATHS, rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
-import { encryptTo, findIdentity } from '../../snapshots/store/key.ts';
+import { decryptWithKey, encryptTo, findIdentity } from '../../snapshots/store/key.ts';
 import { saltPath } from '../../snapshots/store/paths.ts';
 import type { SystemSteps } from '../printed-steps/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -56,14 +56,28 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
       for (const [path, bytes] of baselinesToPack(folder.dataDir, systems)) plaintexts.set(path, bytes);
     }
     draft.written.set(KIT_PATHS.recipient, `${recipient}\n`);
-    for (const [path, plaintext] of plaintexts) draft.written.set(path, await encryptTo(recipient, plaintext));
     const key = snapshots.length > 0 ? stored : await readSnapshotKey(folder);
     const identity = key && (await findIdentity(key, recipient));
     key?.fill(0);
+    for (const [path, plaintext] of plaintexts)
+      draft.written.set(path, await encryptIfChanged(plaintext, draft.readEarlier(path), { recipient, identity }));
     return { recipient, identity, gaps };
   } finally {
     for (const bytes of [stored, ...plaintexts.values()]) bytes?.fill(0);
   }
+}
+
+/** age gives other bytes each time, which a repository would have to store again. */
+async function encryptIfChanged(
+  plaintext: Uint8Array,
+  earlier: Buffer | null,
+  { recipient, identity }: { recipient: string; identity: string | null },
+): Promise<Uint8Array> {
+  if (earlier === null || identity === null) return encryptTo(recipient, plaintext);
+  const former = await decryptWithKey(earlier, identity, recipient).catch(() => null);
+  const isSame = former?.equals(plaintext) === true;
+  former?.fill(0);
+  return isSame ? earlier : encryptTo(recipient, plaintext);
 }
 
 async function addRebuildFiles(

@@ -35,6 +35,6 @@ export function renderMap(facts: PlanFacts): Element[] {
     ...items.map(renderItem),
   ]);
   const caption =
-    'Each item needs those that are linked to its left side. A solid line is proven, and a dashed one is not.';
+    'Each item needs those that are linked to its left side. A solid line is verified, and a dashed one is not.';
   return [h('figure.map', [drawing, h('figcaption', caption)])];
 }

@@ -3,7 +3,7 @@ import type { TargetConflict } from '../../../contract/incident-check.ts';
 import type { DiskUse } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { formatBytes, systemName } from '../../../contract/wording.ts';
-import { isWildcard } from '../../snapshots/sources/socket-address.ts';
+import { isWildcard } from '../../base/platform/socket-address.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { Claim } from '../../platforms/platform.ts';
 

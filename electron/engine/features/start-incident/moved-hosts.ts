@@ -17,6 +17,8 @@ import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveHost } from '../../rebuild/inspect-host.ts';
+import { isFailover } from '../../../contract/failover.ts';
+import { addressesAfterFailover } from './failover/failover-runbook.ts';
 import { withRenamedNamespaces } from './cluster-neighbours.ts';
 
 type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
@@ -29,13 +31,25 @@ interface NewHost {
 const movesServer = ({ runbook, target }: Move): boolean =>
   target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
 
+/** The server of a promoted standby takes the place of the primary's. */
+function withPromotedHosts(plan: IncidentPlan): IncidentPlan {
+  const failovers = plan.systems.filter(({ runbook }) => isFailover(runbook.front));
+  const promoted = parseHostMap(failovers.map(({ runbook }) => addressesAfterFailover(runbook)).join(','));
+  const systems = plan.systems.map((one) => {
+    const given = parseHostMap(one.params['addresses'] ?? '');
+    if (failovers.length === 0 || !movesServer(one) || given === null) return one;
+    return { ...one, params: { ...one.params, addresses: formatAddressMap({ ...promoted, ...given }) } };
+  });
+  return { ...plan, systems };
+}
+
 /** It only connects to the targets if more than one server is replaced. The operator's own pairs take precedence. */
 export async function withMovedHosts(
   folder: DataFolder,
   planned: IncidentPlan,
   listings: RestorePointListings,
 ): Promise<IncidentPlan> {
-  const plan = withRenamedNamespaces(folder.dataDir, planned);
+  const plan = withPromotedHosts(withRenamedNamespaces(folder.dataDir, planned));
   const moving = plan.systems.filter((one) => one.problem === null && movesServer(one));
   const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
   if (moving.length === 0 || moves.size < 2) return plan;

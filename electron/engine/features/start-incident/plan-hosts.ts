@@ -4,7 +4,7 @@ import { parseHostAddress } from '../../../contract/host-address.ts';
 import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { reachedAddresses } from '../../rebuild/addresses.ts';
-import { isPrivate } from '../../snapshots/sources/socket-address.ts';
+import { isPrivate } from '../../base/platform/socket-address.ts';
 import type { PlannedHost } from '../../sandbox/host-group.ts';
 import type { Guest } from '../../sandbox/rebuild-host.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';

@@ -26,6 +26,7 @@ import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { namespaceOfRun } from './cluster-plans.ts';
+import { refuseUnsafeFailover } from './failover/offer-failovers.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { hasSandboxSite, listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
@@ -58,6 +59,7 @@ export async function recordStart(
   const { journal, people } = folder;
   const plan = await withMovedHosts(folder, await planIncident(folder, request, listings), listings);
   requireSelection(folder, request, plan);
+  await refuseUnsafeFailover(folder, request, plan);
   const systems = await validateSystems(plan.systems, async (one) => {
     if (options.isTolerant === true || one.isDependency === true) return { ...one, reasons: {}, reviewed: undefined };
     return validateSystem(folder, { request, listings, answers: options.answersOf?.(one.system) }, one);

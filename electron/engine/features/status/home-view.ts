@@ -57,7 +57,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
   const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
   const systems = systemRows({ ...facts, runbooks: own });
-  const tested = facts.marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook));
+  const tested = findLastTest(facts, own);
   const samples = examples.runbooks.filter(({ front }) => front.id !== DEMO_ID);
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
   const hasOwnRun = facts.runs.some(({ runbook }) => !isDemoId(runbook.id));
@@ -72,7 +72,8 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
       : headline(systems, open, isFresh, unloaded)),
-    ...(tested === undefined ? {} : { last_tested: { at: tested.at, has_timer: facts.hasTimer === true } }),
+    ...(tested && { last_tested: tested }),
+    ...(facts.nightlyServer && { nightly_server: facts.nightlyServer.status }),
     ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
     setup: {
       is_key_locked: facts.isKeyLocked,
@@ -119,6 +120,16 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
     open_runs: open,
     incidents,
   };
+}
+
+function findLastTest(
+  { marks, nightlyServer, hasTimer = false }: HomeFacts,
+  own: readonly Runbook[],
+): HomeView['last_tested'] {
+  const here = marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook))?.at;
+  const there = nightlyServer?.results?.systems.flatMap(({ result }) => result.backup?.at ?? []) ?? [];
+  const at = [here ?? [], there].flat().toSorted().at(-1);
+  return at === undefined ? undefined : { at, has_timer: hasTimer || nightlyServer !== undefined };
 }
 
 function systemsOf(runbooks: readonly Runbook[]): string[] {

@@ -9,6 +9,7 @@ import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
 import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { describeReplacements } from '../../rebuild/server-spec.ts';
+import { type NightlyServerFacts, readNightlyServerFacts } from './published-results.ts';
 import type { LinkedFacts } from './linked-facts.ts';
 import { buildChain, type Chain } from './map/chain.ts';
 import { fillLastingValues, fillRunbook } from './filled-runbook.ts';
@@ -61,6 +62,7 @@ export interface LaptopFacts {
   escrowed?: readonly EscrowedKey[];
   /** Keyed by system. */
   replacementsOf?(runbooks: readonly Runbook[], rows: readonly SystemRow[]): Map<string, string>;
+  nightlyServer?: NightlyServerFacts | undefined;
   firstSeen: FirstSeen;
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): MissingBackup[];
   /** @param runbooks Those of all the user's own systems. */
@@ -116,6 +118,7 @@ export function readLaptopFacts(
   return {
     chainOf,
     escrowed,
+    nightlyServer: readNightlyServerFacts(journal, dataDir),
     replacementsOf: (runbooks, rows) => describeReplacements(catalog, runbooks, rows),
     capacity: {
       // The data folder may not exist yet.

@@ -50,6 +50,7 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
 import type { Chain } from './map/chain.ts';
+import { withPublishedResults } from './published-results.ts';
 import { findLoops } from './map/loops.ts';
 import { findUnstoredServer } from './unstored-server.ts';
 import type { Need } from '../../../contract/links.ts';
@@ -218,7 +219,7 @@ function buildRow(
     rpoSeconds: objectives.rpo_s,
   };
   const judged = judgeSystem(limitToShare(share, verdictFacts));
-  return {
+  const row: JudgedSystem = {
     system,
     ...namesOf(system, inherited, runbooks, links),
     checked: checks.some(({ checked_at }) => checked_at !== null),
@@ -244,6 +245,13 @@ function buildRow(
       };
     },
   };
+  return withPublishedResults(row, facts.nightlyServer, { runbooks, testedAt: findLastTest(checks), now });
+}
+
+/** Any check counts for a system without backups. */
+function findLastTest(checks: readonly CheckResult[]): string {
+  const { backups = checks } = Object.groupBy(checks, ({ kind }) => (kind === 'backup' ? 'backups' : 'others'));
+  return backups.flatMap(({ checked_at }) => checked_at ?? []).toSorted().at(-1) ?? '';
 }
 
 export const chainOf = (facts: SystemFacts): Chain =>

@@ -6,7 +6,7 @@ import type { Location } from '../../../contract/links.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { Instance } from '../../snapshots/sources/measure/services/instance.ts';
 import { portsOnHost } from '../../snapshots/sources/measure/sites/request-site.ts';
-import { parseSocketAddress } from '../../snapshots/sources/socket-address.ts';
+import { parseSocketAddress } from '../../base/platform/socket-address.ts';
 import { isPartOfOs } from '../systemd/read/operating-system.ts';
 import { isCreatedByCompose } from '../compose/read/container-labels.ts';
 import { FORWARDERS, isForwarder } from '../../snapshots/inventory/tunnels.ts';

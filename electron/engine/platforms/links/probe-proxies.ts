@@ -10,7 +10,7 @@ import { proxiedSite, requestSite, type SiteRequest } from '../../snapshots/sour
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { isTls } from '../../snapshots/sources/site/web-ports.ts';
-import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../base/platform/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { PROXY_PROGRAM, type Neighbour, isTunnel } from './neighbours.ts';
 import { boundAddress, selectUrls, type RoutedProxy } from './routed-proxy.ts';

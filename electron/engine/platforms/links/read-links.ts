@@ -10,7 +10,7 @@ import type { Instances } from '../../snapshots/sources/measure/services/instanc
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { isTls } from '../../snapshots/sources/site/web-ports.ts';
-import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../base/platform/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { findServices } from './find-services.ts';
 import { mergeNeeds, withinLimits } from './merge-needs.ts';

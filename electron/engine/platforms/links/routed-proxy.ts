@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { createNeed, type Need, type ProxiedUrl, type SharedProxy } from '../../../contract/links.ts';
 import type { Neighbour } from './neighbours.ts';
 import type { Route, Routing, Upstream } from './routes/route.ts';
-import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../base/platform/socket-address.ts';
 import type { ServerMap } from './server-map.ts';
 
 const HOST_NAME = /^[a-z\d][\w.-]{0,200}$/iu;

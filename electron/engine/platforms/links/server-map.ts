@@ -2,7 +2,7 @@
 
 import type { Location } from '../../../contract/links.ts';
 import type { SnapshotHost } from '../../../contract/snapshot.ts';
-import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../base/platform/socket-address.ts';
 import { isRunning, type Neighbour } from './neighbours.ts';
 
 export interface Address {

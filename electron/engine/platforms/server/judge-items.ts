@@ -1,7 +1,7 @@
 /** Decides which things on a server are part of the operating system, and which belong together. No side effects. */
 import { posix } from 'node:path';
 import { pluralize } from '../../../contract/wording.ts';
-import { FIRST_EPHEMERAL, isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { FIRST_EPHEMERAL, isLoopback } from '../../base/platform/socket-address.ts';
 import { HOST_FILE, isPartOfOs } from '../systemd/read/operating-system.ts';
 import { kindOfUnit, type Unit } from '../systemd/read/units.ts';
 import { ENGINE_PROGRAM, type ListedContainer, type Listener, PROVIDED, type ServerListing } from './list-server.ts';

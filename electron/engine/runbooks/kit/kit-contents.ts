@@ -51,6 +51,10 @@ export const KitContents = z.object({
       step_ms: z.record(z.string(), z.number().nonnegative()),
     })
     .catch({ recoveries: [], step_ms: {} }),
+  /** Where the nightly server publishes, and the key that signs its kits. */
+  nightly_server: z.object({ repository: z.string(), vkey: z.string() }).optional(),
+  /** The last known IP address of each backup store, by its name. */
+  store_addresses: z.record(z.string(), z.string()).optional(),
   /** What a recovery needs and the kit did not get. */
   missing: z.array(z.string()).default([]),
   /** The files that the next pack may replace or delete. Image layers and backups are not listed. */

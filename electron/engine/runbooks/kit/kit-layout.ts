@@ -30,6 +30,10 @@ export const KIT_PATHS = {
   secrets: 'secrets',
   /** What another laptop needs to continue the snapshots: their salt, and the keys of snapshots from other kits. */
   snapshotSecrets: 'secrets/snapshots.json.age',
+  /** The password and the login of the nightly server's repository. */
+  repositoryAccess: 'secrets/kit-repository.json.age',
+  /** Only a published kit has them. */
+  results: 'results.json',
   /** The SSH host keys of the backup stores, in OpenSSH format. */
   knownHosts: 'known_hosts',
   escrow: 'escrow',

@@ -1,6 +1,7 @@
 /** Reads a kit in full, and compares it with its signed manifest. */
 import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import type { KitFile } from '../../../contract/kit.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { isOnLaptop } from '../../base/files/mount-table.ts';
@@ -9,7 +10,7 @@ import type { Verifier } from '../../base/signed-note/note.ts';
 import { findKitFolder } from './find-kit-folder.ts';
 import { createProgressReporter, type KitImportHost, type KitImportRequest } from './import-kit.ts';
 import { KIT_VERIFIED, type KitPacked, readLastPacked } from './kit-events.ts';
-import { readKitFile, requireFilesMatchList } from './kit-files.ts';
+import { type KitReadOptions, readKitFile, requireFilesMatchList } from './kit-files.ts';
 import { existingKitNumber, openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
 
 type Watch = Pick<KitImportHost, 'clock'> & Pick<KitImportRequest, 'signal' | 'onProgress'>;
@@ -21,14 +22,25 @@ export async function verifyKit(
   { clock, signal, onProgress }: Watch,
 ): Promise<SignedKit> {
   const kit = openKitManifest(readKitManifestNote(folder), verifiers);
-  await requireFilesMatchList(folder, kit.files);
-  const onBytes = createProgressReporter(clock, kit, onProgress, 'reading');
-  for (const { path, sha256 } of kit.files) {
-    const read = await readKitFile(folder, path, { signal, onBytes });
+  await requireSignedFiles(folder, kit.files, {
+    signal,
+    onBytes: createProgressReporter(clock, kit, onProgress, 'reading'),
+  });
+  return kit;
+}
+
+/** @throws EngineError `refused` unless the folder has exactly these files */
+export async function requireSignedFiles(
+  folder: string,
+  files: readonly KitFile[],
+  reading: KitReadOptions,
+): Promise<void> {
+  await requireFilesMatchList(folder, files);
+  for (const { path, sha256 } of files) {
+    const read = await readKitFile(folder, path, reading);
     if (read.sha256 !== sha256)
       refuseKit(`${path} was modified after it was signed.`, 'Restore the original file, or sign the folder again.');
   }
-  return kit;
 }
 
 /**

@@ -22,7 +22,7 @@ import {
   exclusionOf,
 } from './describe-need.ts';
 import { isProvidedBy, isSameHost, type Provider } from './provides.ts';
-import { isPrivate } from '../sources/socket-address.ts';
+import { isPrivate } from '../../base/platform/socket-address.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';

@@ -74,7 +74,7 @@ export function addressOf(access: HostAccess | ShellAccess): string {
   return place === 'laptop' ? 'this laptop' : place.ssh;
 }
 
-export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
+export const keyPathOf = ({ folder, baseDir = '.' }: Pick<HostAccess, 'folder' | 'baseDir'>, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
 
 export function loginTo({ ssh, via, port }: TargetOf<'ssh'>, keyPath?: string): SshLogin {

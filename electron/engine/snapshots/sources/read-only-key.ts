@@ -1,6 +1,6 @@
 /** Prepares an SSH key that can only read one system, for scheduled refreshes. */
 import { existsSync } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
+import { dirname, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
@@ -13,6 +13,7 @@ import { type HostAccess, type HostRequest, keyPathOf, type SourceFolder } from 
 import { isInside } from './host-files.ts';
 import { proxyPageOf } from './measure/sites/request-site.ts';
 import { PATH_VERBS, type ReadScope, readScript, type Subject } from './script/read-script.ts';
+import { ownReadOnlyLogin } from './source-request.ts';
 import { shellCommand } from '../../../contract/quoting.ts';
 
 export interface ReadOnlyKey {
@@ -61,7 +62,7 @@ export async function prepareReadOnlyKey(request: KeyRequest, signal: AbortSigna
   const { folder } = access;
   const scope = await findScope(request, access);
   const identity =
-    access.identity === undefined ? join(folder.dataDir, 'ssh', system) : keyPathOf(access, access.identity);
+    access.identity === undefined ? ownReadOnlyLogin(folder.dataDir, system) : keyPathOf(access, access.identity);
   const scriptPath = `/usr/local/bin/blackstart-read-${system}`;
   const command = `${access.place.sudo === true ? 'sudo -n ' : ''}${scriptPath}`;
   return {

@@ -1,4 +1,6 @@
 /** Turns the `snapshot` settings of a system file into a login. */
+import { join, resolve } from 'node:path';
+import { isFile } from '../../base/files/file-access.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Resolver } from '../../../contract/links.ts';
 import type { DatabaseId } from '../../../contract/databases.ts';
@@ -54,6 +56,18 @@ export const fillerOf =
       return String((typeof value === 'object' ? value.default : value) ?? whole);
     });
 
+export const ownReadOnlyLogin = (dataDir: string, system: string): string => join(dataDir, 'ssh', system);
+
+/** Returns `snapshot.identity`. That is a path on the laptop, so a nightly server has the file in its own data folder. */
+export function readOnlyLoginOf(
+  { dataDir }: Pick<SourceFolder, 'dataDir'>,
+  request: SourceRequest,
+): string | undefined {
+  const named = fillerOf(request)(request.settings.identity);
+  const own = ownReadOnlyLogin(dataDir, request.definition.system ?? '');
+  return named !== undefined && !isFile(resolve(request.baseDir, named)) && isFile(own) ? own : named;
+}
+
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
   const { settings, definition, baseDir, onTime, onOutdatedScript } = request;
@@ -74,7 +88,7 @@ export function accessTo(folder: SourceFolder, request: SourceRequest): HostAcce
   return {
     folder,
     place: { ...place, ...login },
-    identity: fill(settings.identity),
+    identity: readOnlyLoginOf(folder, request),
     baseDir,
     onTime,
     onOutdatedScript,

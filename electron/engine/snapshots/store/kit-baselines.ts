@@ -38,14 +38,21 @@ export async function adoptBaselines(dataDir: string, system: string, key: Uint8
   if (kit === null || tryReadText(marker) === kit) return;
   const recipient = readKitContents(kitRoot(dataDir))?.recipient;
   if (recipient == null || (await findIdentity(key, recipient)) === null) return;
+  await copyBaselines(dataDir, { kit: kitRoot(dataDir), system, key, recipient });
+  // The marker's folder does not exist if there is no baseline.
+  attempt(() => writeFileDurably(marker, kit));
+}
+
+export async function copyBaselines(
+  dataDir: string,
+  { kit, system, key, recipient }: { kit: string; system: string; key: Uint8Array | string; recipient: string },
+): Promise<void> {
   const store = new BaselineStore(dataDir);
-  const folder = join(kitRoot(dataDir), KIT_PATHS.baselines, system);
+  const folder = join(kit, KIT_PATHS.baselines, system);
   for (const name of namesInFolder(folder)) {
     const encrypted = readBaselineFile(join(folder, name), MAX_ENCRYPTED_BYTES);
     const bytes = encrypted && (await decryptWithKey(encrypted, key, recipient).catch(() => null));
     const baseline = bytes && decodeBaseline(bytes);
     if (baseline?.system === system) store.save(baseline);
   }
-  // The marker's folder does not exist if there is no baseline.
-  attempt(() => writeFileDurably(marker, kit));
 }

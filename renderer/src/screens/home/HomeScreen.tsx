@@ -35,6 +35,7 @@ import './home.css';
 const ToDo = lazyScreen(async () => (await import('./ToDo.tsx')).ToDo);
 const SettledFindings = lazyScreen(async () => (await import('./ToDo.tsx')).SettledFindings);
 const RecoveryMapCard = lazyScreen(async () => (await import('./RecoveryMapCard.tsx')).RecoveryMapCard);
+const PublishedKit = lazyScreen(async () => (await import('../kit/PublishedKit.tsx')).PublishedKitOnRequest);
 const NightlyDialog = lazyScreen(async () => (await import('../laptop/NightlyDialog.tsx')).NightlyDialog);
 
 function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
@@ -118,6 +119,7 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
         <RehearsalLine key={rehearsal.id} rehearsal={rehearsal} />
       ))}
       <Suspense>
+        {view.nightly_server !== undefined && <PublishedKit status={view.nightly_server} />}
         <ToDo view={view} showsSetup={outage === null && systems.length > 0} />
         {view.map !== undefined && view.map.links.length > 0 && <RecoveryMapCard map={view.map} />}
         {/* If the table came first, the list would push it away from under a click. */}
@@ -168,7 +170,7 @@ function LongPause({ view }: { view: HomeView }) {
   const pause = describeLongPause(view, useNow());
   return pause === null ? null : (
     <Notice tone="amber">
-      <b className="semi">{pause.headline}</b> {pause.detail} {HOME.afterPause}
+      <b className="semi">{pause.headline}</b> {pause.detail} {view.nightly_server === undefined && HOME.afterPause}
     </Notice>
   );
 }

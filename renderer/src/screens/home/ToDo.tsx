@@ -84,7 +84,7 @@ function useSetup(view: HomeView, isWanted: boolean) {
       <Button to={{ screen: 'system', runbook, tab: 'runbooks' }}>{signing.action}</Button>,
     );
 
-  const warning = findNightlyGap(timer.result);
+  const warning = view.nightly_server === undefined ? findNightlyGap(timer.result) : null;
   if (warning !== null) add('nightly', warning, <Button onPress={() => setOpen('nightly')}>{nightly.action}</Button>);
 
   const unreachable = listWithoutContacts(view.systems, books.result.books);

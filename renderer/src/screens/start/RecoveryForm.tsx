@@ -23,12 +23,14 @@ import { OperatorPicker } from './OperatorPicker.tsx';
 import { Parameters } from './parameters/Parameters.tsx';
 import type { Selection } from './plan-systems.ts';
 import { asksWhyNotReady, type DraftProps, filled, missingToStart, reasonsOf, type StartDraft } from './start-draft.ts';
+import { Standbys } from './Standbys.tsx';
 import { StartWarnings } from './StartWarnings.tsx';
 import { TargetCard } from './target/TargetCard.tsx';
 import { SERVER } from './target/texts.ts';
 import { HEADLINE, JOIN, MISSING, MODES, START, FETCH, ESTIMATE, REVIEW } from './texts.ts';
 import { RestorePointCard } from './timeline/RestorePointCard.tsx';
 import { type PreparedPlan, runsOf, useRecoveryPlan } from './use-recovery-plan.ts';
+import { PublishedKit, useFetchedKit } from '../kit/PublishedKit.tsx';
 import { BackupLocations } from './BackupLocations.tsx';
 import { type StartPreset, usePresetLogin } from './start-preset.ts';
 import '../runbooks/runbooks.css';
@@ -101,6 +103,9 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
   usePresetLogin(preset, operator);
   const begin = useBegin(plan, draft, operator);
   const [isTimeInvalid, setTimeInvalid] = useState(false);
+  const server = mode === 'live' ? home.nightly_server : undefined;
+  const before = plan.outlook.is_attack ? plan.since : undefined;
+  const fetching = useFetchedKit(server === undefined ? null : { before }, plan.reload);
   const runs = runsOf(plan);
   const by = outlook.operators.find(({ id }) => id === operator.person)?.name ?? draft.by.trim();
   const { title, detail, loss } = describePlan(plan);
@@ -113,6 +118,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
       <WrongClock warning={home?.wrong_clock} />
       {preset?.lead}
       <IncidentFields {...form} />
+      {mode === 'live' && <Standbys {...form} />}
       <BackupLocations
         plan={plan}
         isAlwaysShown={preset !== undefined}
@@ -125,6 +131,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
         onSelect={(point) => onChange({ point, confirmed: false })}
         onInvalid={setTimeInvalid}
       />
+      {server !== undefined && <PublishedKit status={server} fetching={fetching} onAccepted={plan.reload} />}
       {mode === 'live' && <TargetCard {...form} operator={operator} />}
       {outlook.systems.map(({ system, problem }) => (
         <ErrorMessage key={system} error={problem} />
@@ -156,7 +163,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
           id={`start ${mode}`}
           label={begin.busy ? START.starting : MODES[mode].start}
           missing={isTimeInvalid ? MISSING.point : (findMissing(plan, draft, operator) ?? undefined)}
-          busy={begin.busy || !plan.isListed}
+          busy={begin.busy || !plan.isListed || fetching.isBusy}
           onPress={begin.run}
         />
       </footer>

@@ -19,6 +19,8 @@ export interface StartDraft {
   /** Keyed by old site. A site that is absent has its default. */
   servers: Keyed<'new' | 'original'>;
   addresses: Keyed<string>;
+  /** Keyed by system: the runbook that promotes its standby, in place of a restore. */
+  failovers: Keyed<string>;
   fenced: readonly string[];
   oldSiteReasons: Keyed<string>;
   /** Keyed by system: the snapshot whose changes the user has reviewed. */
@@ -47,6 +49,7 @@ export const EMPTY_START_DRAFT: StartDraft = {
   locations: [],
   servers: {},
   addresses: {},
+  failovers: {},
   fenced: [],
   oldSiteReasons: {},
   reviewed: {},

@@ -385,3 +385,8 @@ export const LOCATE = {
   line: (backups: readonly { system: string; title: string }[], state: string) =>
     `${backups.map(({ system, title }) => `${systemName(system)} (${title})`).join(', ')}: ${state}`,
 };
+
+export const STANDBY = {
+  promote: (system: string) => `Promote it, instead of restoring ${systemName(system)}.`,
+  reason: 'Reason for starting a second primary',
+};

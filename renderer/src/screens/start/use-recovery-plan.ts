@@ -101,10 +101,15 @@ function listFetchAccess(outlook: IncidentOutlook | null) {
   return [...access];
 }
 
+const withFailover = (planned: PlannedSystem, runbook: string | undefined): PlannedSystem =>
+  runbook === undefined ? planned : { ...planned, runbook, hasChoice: false, isNew: false, takesAddress: false };
+
 export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {
   const { mode } = selection;
   const values = useTypedParams(mode);
-  const systems = planSystems(selection, draft.servers);
+  const systems = planSystems(selection, draft.servers).map((one) =>
+    withFailover(one, mode === 'live' ? draft.failovers[one.system] : undefined),
+  );
   const runbooks = systems.map(({ runbook }) => runbook);
   const params = Object.fromEntries(runbooks.map((id) => [id, { ...values.judgedOf(id) }]));
   const { locations } = draft;

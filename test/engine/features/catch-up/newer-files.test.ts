@@ -13,6 +13,11 @@ const KNOWN = [
   '/usr/bin/grind',
   '/var/lib/dpkg/status',
   '/home/al/notes',
+  '/srv',
+  '/srv/price-list',
+  '/var',
+  '/var/lib',
+  '/var/lib/dpkg',
 ];
 
 const listed = (path: string): ListedPath => ({
@@ -43,7 +48,9 @@ async function find(changes: Record<string, [size: number, later: number] | null
   const reading = await serverReading({ data: [{ ...home, workloads: [] }] }, [
     sampleFile('/etc/mill.conf', 'speed=slow'),
   ]);
-  const snapshot = await storeSnapshot(commandFolder().data, reading);
+  const stored = await storeSnapshot(commandFolder().data, reading);
+  const parts = ['/srv', '/var'].map((path) => ({ path, class: 'settings', bytes: 0, files: null }) as const);
+  const snapshot = { ...stored, storage: { parts, used_bytes: null } };
   const files = [...new Set([...KNOWN, ...Object.keys(changes)])].flatMap((name) => {
     const [size, later] = changes[name] ?? [10, 0];
     return changes[name] === null ? [] : { name, size, mtimeMs: (SECONDS + later) * 1000 };
@@ -74,6 +81,8 @@ it.each<[string, [number, number] | null, string]>([
   ['/etc/copied-with-its-time', [10, -900], '/etc/copied-with-its-time'],
   ['/var/lib/dpkg/status', [11, 0], '/var/lib/dpkg/status'],
   ['/usr/local/bin/sift', [5, 0], '/usr/local/bin/sift'],
+  ['/srv/price-list', [5, 0], '/srv/price-list'],
+  ['/var/lib/sieve/state', [5, 0], '/var/lib/sieve'],
   ['/srv/wiki/index.txt', [5, 0], '/srv/wiki'],
 ])('finds %s (%j)', async (path, change, found) => {
   expect(await find({ [path]: change })).toContain(found);

@@ -34,6 +34,8 @@ export interface Repository {
   /** Facts about the repository location. */
   facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
+  /** Like `call`, with another working folder. */
+  callIn(cwd: string, ...args: string[]): Promise<ToolOutcome>;
   /** Like `call`, but tests that share their reads also share the output, for as long as `state` is the same. */
   callOnce(state: string, ...args: string[]): Promise<ToolOutcome>;
   location: ResticLocation;
@@ -55,6 +57,7 @@ export async function withRestic<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: Work<T>,
+  { mayBeMissing = false } = {},
 ): Promise<T | CheckVerdict> {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
@@ -63,12 +66,12 @@ export async function withRestic<T>(
     );
   const remote = parseRepositoryAddress(spec.at);
   if (remote?.program === 'restic')
-    return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work));
+    return withBackend(spec, remote, context, (backend) => withRemoteRestic(spec, backend, work, mayBeMissing));
   if (isRemoteAddress(spec.at)) {
     const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
     return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);
   }
-  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work);
+  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work, mayBeMissing);
   const address = readS3Address(spec.at);
   const facts = emptyBackupFacts(spec);
   return withS3<T>(spec, address, context, facts, async (store) => {
@@ -86,10 +89,15 @@ export async function withRestic<T>(
   });
 }
 
-async function withRemoteRestic<T>(spec: BackupSpec, backend: Backend, work: Work<T>): Promise<T | CheckVerdict> {
+async function withRemoteRestic<T>(
+  spec: BackupSpec,
+  backend: Backend,
+  work: Work<T>,
+  mayBeMissing: boolean,
+): Promise<T | CheckVerdict> {
   const place = await locateRemote(spec, backend);
   const ask = (): Promise<boolean> => hasRepository(place, backend);
-  if (!(await ask()))
+  if (!(await ask()) && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${spec.at}.`, emptyBackupFacts(spec));
   // ssh notices a silent server itself.
   if (backend.ssh !== null) return withUnlocked(spec, backend.context, place, work);
@@ -121,12 +129,17 @@ async function withStoreHeartbeat<T>(
   }
 }
 
-async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | CheckVerdict> {
+async function withLocalRestic<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: Work<T>,
+  mayBeMissing: boolean,
+): Promise<T | CheckVerdict> {
   const path = context.resolve(withoutLocalScheme(spec.at));
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
-  if (config === undefined)
+  if (config === undefined && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${path}.`, emptyBackupFacts(spec, path));
-  if (config.size === 0)
+  if (config?.size === 0)
     return backupFailed(
       'damaged',
       `The restic repository at ${path} is corrupt: the config file is empty.`,
@@ -188,6 +201,7 @@ async function withUnlocked<T>(
       location: place,
       scratch,
       call,
+      callIn: (cwd, ...args) => runProgram(context, { argv: [program, ...always, ...args], cwd, env }),
       callOnce,
       print: (host, ...args) => printedBy(printer(...args), host),
       passOver: (id, folder = '') => streamTarOutput(printer('dump', '--archive', 'tar', id, `/${folder}`)),

@@ -50,7 +50,10 @@ export function supplyLogin({ repositories }: Keychain, address: string, variabl
   return at;
 }
 
-function isSelfContained({ RCLONE_CONFIG_TEXT: config = '', GOOGLE_CREDENTIALS_JSON: key }: RepositoryLogin): boolean {
+export function isSelfContained({
+  RCLONE_CONFIG_TEXT: config = '',
+  GOOGLE_CREDENTIALS_JSON: key,
+}: RepositoryLogin): boolean {
   return !LOCAL_RCLONE_OPTION.test(config) && (key === undefined || ServiceAccount.safeParse(parseJson(key)).success);
 }
 

@@ -63,12 +63,15 @@ export class SshCommand {
   }
 }
 
+export function parseHostKeyLine(line: string): HostKey[] {
+  const [host, type, key = ''] = line.split(' ');
+  const parsed = HostKey.safeParse({ host, type, key, fingerprint: fingerprintOf(key), former: null });
+  return parsed.success ? [parsed.data] : [];
+}
+
 /** A key that was accepted on this laptop replaces the imported kit's. */
 export function listTrustedKeys(keychain: Keychain | undefined): HostKey[] {
   const accepted = keychain?.repositories?.acceptedHostKeys() ?? [];
-  const carried = (tryReadText(keychain?.kit?.knownHosts ?? '') ?? '').split('\n').flatMap((line) => {
-    const [host, type, key = ''] = line.split(' ');
-    return HostKey.safeParse({ host, type, key, fingerprint: fingerprintOf(key), former: null }).data ?? [];
-  });
+  const carried = (tryReadText(keychain?.kit?.knownHosts ?? '') ?? '').split('\n').flatMap(parseHostKeyLine);
   return [...accepted, ...carried.filter(({ host }) => accepted.every((own) => own.host !== host))];
 }

@@ -5,7 +5,7 @@ import type { MapItem, MapLink } from '../../../../contract/recovery-map.ts';
 import { capitalize, systemName } from '../../../../contract/wording.ts';
 import { listSitesOfSystem } from '../../../runbooks/system-file/site-of.ts';
 import type { SystemLinks } from '../../../snapshots/links/link-systems.ts';
-import { isPrivate } from '../../../snapshots/sources/socket-address.ts';
+import { isPrivate } from '../../../base/platform/socket-address.ts';
 import { type BackupPlace, placeBackups } from '../backup-locations.ts';
 import type { FilledRunbook } from '../filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, type NeedSource, RECOVERY_KIT } from '../recovery-needs.ts';

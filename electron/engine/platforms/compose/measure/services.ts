@@ -15,7 +15,7 @@ import {
 import { readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
-import { isLoopback, isWildcard } from '../../../snapshots/sources/socket-address.ts';
+import { isLoopback, isWildcard } from '../../../base/platform/socket-address.ts';
 import { labelOf } from '../read/container-labels.ts';
 import { jsonOf } from '../read/inspect.ts';
 

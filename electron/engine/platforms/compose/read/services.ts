@@ -1,7 +1,7 @@
 /** Describes a service from its container, or from the Compose files if it has none. */
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
-import { isWildcard } from '../../../snapshots/sources/socket-address.ts';
+import { isWildcard } from '../../../base/platform/socket-address.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { readServiceVariables } from '../../../snapshots/compose-file/env-files.ts';
 import { hasGeneratedName, isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';

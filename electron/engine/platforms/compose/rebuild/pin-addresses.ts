@@ -5,7 +5,7 @@
 import { isMap, isScalar, type Scalar, type YAMLMap } from 'yaml';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { portsOf } from '../../../snapshots/compose-file/compose-model.ts';
-import { isWildcard } from '../../../snapshots/sources/socket-address.ts';
+import { isWildcard } from '../../../base/platform/socket-address.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { expandPort } from '../read/services.ts';
 import { type Edit, editFields, replaceScalar } from './edit-fields.ts';

@@ -10,7 +10,7 @@ import type { MeasureRequest } from '../../../snapshots/sources/measure/request.
 import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
 import { requestPage, unanswered } from '../../../snapshots/sources/measure/sites/request-site.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import type { SocketAddress } from '../../../snapshots/sources/socket-address.ts';
+import type { SocketAddress } from '../../../base/platform/socket-address.ts';
 import { GET_OBJECTS, parseObjects } from '../../../snapshots/store/kubectl.ts';
 import { findAnswering, findEntrances, listSurroundings } from '../rebuild/entrances.ts';
 import { type Fields, isPodOf, nameOf } from '../rebuild/objects.ts';

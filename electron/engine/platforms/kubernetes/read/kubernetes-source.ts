@@ -8,7 +8,7 @@ import { fetchRegistryImages, resolveImages } from './registry-images.ts';
 import type { RegistryAccess } from './skopeo.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SourceFolder } from '../../../snapshots/sources/host-access.ts';
-import { fillerOf, type SourceRequest } from '../../../snapshots/sources/source-request.ts';
+import { fillerOf, readOnlyLoginOf, type SourceRequest } from '../../../snapshots/sources/source-request.ts';
 import { listServices } from './other-namespaces.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { podReader } from './running-values.ts';
@@ -50,7 +50,7 @@ export function kubernetesSource(
   };
 }
 
-export function accessToCluster({ options: { env } }: SourceFolder, request: SourceRequest): ClusterAccess {
+export function accessToCluster(folder: SourceFolder, request: SourceRequest): ClusterAccess {
   const { settings, definition, baseDir } = request;
   const place = definition.places?.[settings.on];
   if (
@@ -67,5 +67,5 @@ export function accessToCluster({ options: { env } }: SourceFolder, request: Sou
     );
   const fill = fillerOf(request);
   const login = { kubernetes: fill(place.kubernetes) ?? '', kubeconfig: fill(place.kubeconfig) || undefined };
-  return { env, place: login, identity: fill(settings.identity), baseDir };
+  return { env: folder.options.env, place: login, identity: readOnlyLoginOf(folder, request), baseDir };
 }

@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../../../baselines/host/measured.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';
 import { selectMounts } from '../read/server-setup.ts';
 import { ENGINE_PROGRAM } from '../list-server.ts';

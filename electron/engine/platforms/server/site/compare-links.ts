@@ -4,7 +4,7 @@ import { joinWithAnd, pluralize } from '../../../../contract/wording.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import type { MeasuredLinks, Setting } from '../../../baselines/host/measured.ts';
 import { type Cells, different, matching, notCompared } from '../../../baselines/rows.ts';
-import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { compareSection, type Excuse, type Section, type Sides, unknown } from '../measure/section.ts';
 import { splitTarget } from './measure-links.ts';
 
@@ -22,7 +22,7 @@ function isRehearsedWithout(host: string, sides: Sides): boolean {
   return reachable !== undefined && !addressesOf(host, sides).some((address) => reachable.includes(address));
 }
 
-/** A name that the rebuilt site does not serve itself keeps its old address until somebody changes the record. */
+/** A name that the rebuilt site does not serve itself keeps its old address until somebody changes its DNS record. */
 function awaitsRecord(host: string, sides: Sides): Excuse | null {
   const { addresses } = sides.occasion;
   const found = sides.found.links?.names.find(({ name }) => name === host)?.value.split(' ') ?? [];

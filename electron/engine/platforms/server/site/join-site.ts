@@ -4,7 +4,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { type AddressMap, parseAddressMap, reachedAddresses, replaceAddresses } from '../../../rebuild/addresses.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { callMerge } from '../rebuild/call-merge.ts';
 import { isJobsOnly } from '../rebuild/jobs-only.ts';
 import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hosts.ts';

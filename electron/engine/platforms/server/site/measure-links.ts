@@ -5,7 +5,7 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { MeasuredLinks, Setting } from '../../../baselines/host/measured.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import { isPrivate } from '../../../snapshots/sources/socket-address.ts';
+import { isPrivate } from '../../../base/platform/socket-address.ts';
 
 export type LinksRequest = Pick<MeasureRequest, 'site'> &
   Partial<Pick<MeasureRequest, 'addresses' | 'references' | 'siteAddresses'>> & {

@@ -6,7 +6,7 @@ import { filesWithAddress, ownAddresses } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { listNames } from '../../../snapshots/links/describe-need.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
-import { isLoopback } from '../../../snapshots/sources/socket-address.ts';
+import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { addressesOf } from './join-site.ts';
 
 const MAX_FILES = 3;

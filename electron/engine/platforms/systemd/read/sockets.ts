@@ -1,6 +1,6 @@
 /** Parses the sockets that a host listens on. */
 import type { Workload } from '../../../../contract/snapshot.ts';
-import { FIRST_EPHEMERAL, parseSocketAddress } from '../../../snapshots/sources/socket-address.ts';
+import { FIRST_EPHEMERAL, parseSocketAddress } from '../../../base/platform/socket-address.ts';
 
 export type Port = Workload['ports'][number];
 /** A string is the path of a Unix socket. */

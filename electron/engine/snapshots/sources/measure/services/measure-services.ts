@@ -8,7 +8,7 @@ import {
   SERVICE_LIMITS,
 } from '../../../../baselines/services/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
-import { FIRST_EPHEMERAL, isLoopback, type SocketAddress } from '../../socket-address.ts';
+import { FIRST_EPHEMERAL, isLoopback, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { MeasureRequest } from '../request.ts';
 import type { Instance, Instances } from './instance.ts';
 import { measureMounts } from './write-access.ts';

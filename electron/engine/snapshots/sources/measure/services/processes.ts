@@ -1,7 +1,7 @@
 /** Reads the users and sockets of a service's processes. */
 import { SERVICE_LIMITS } from '../../../../baselines/services/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
-import { parseSocketAddress, type SocketAddress } from '../../socket-address.ts';
+import { parseSocketAddress, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 
 export interface Listener extends SocketAddress {
   protocol: 'tcp' | 'udp';

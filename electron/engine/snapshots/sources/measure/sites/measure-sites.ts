@@ -6,7 +6,7 @@ import { portOfUrl } from '../../../links/proxy-ports.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { hostAddressOf } from '../../site/site-address.ts';
 import { isTls, rankWebPorts } from '../../site/web-ports.ts';
-import { FIRST_EPHEMERAL } from '../../socket-address.ts';
+import { FIRST_EPHEMERAL } from '../../../../base/platform/socket-address.ts';
 import type { Instance, Instances } from '../services/instance.ts';
 import {
   asUrlHost,

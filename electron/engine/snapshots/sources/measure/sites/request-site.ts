@@ -5,7 +5,7 @@ import type { MeasuredSite } from '../../../../baselines/sites/measured.ts';
 import { portOfUrl } from '../../../links/proxy-ports.ts';
 import { readHostFacts } from '../../host-facts.ts';
 import type { ProductionHost } from '../../production-host.ts';
-import { isLoopback, type SocketAddress } from '../../socket-address.ts';
+import { isLoopback, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { MeasureRequest } from '../request.ts';
 import { type Instance, OUTDATED_SCRIPT } from '../services/instance.ts';
 import { commonPart, parseCertificate, parsePage } from './parse-page.ts';

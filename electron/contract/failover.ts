@@ -1,0 +1,50 @@
+/** A PostgreSQL standby that has survived its primary can be promoted, in place of a restore. */
+import { z } from 'zod';
+import type { FrontMatter } from './front-matter.ts';
+import { formatUtcDateTime, systemName } from './wording.ts';
+
+export const SurvivingStandby = z.object({
+  /** The system of its primary. */
+  system: z.string(),
+  /** The system that it runs in. */
+  standby: z.string(),
+  /** `streaming`: its primary still runs. `promoted`: it accepts writes. */
+  state: z.enum(['waiting', 'streaming', 'promoted']),
+  /** The last transaction that it has replayed. Null if there was none since its start. */
+  last_change: z.string().nullable(),
+  /** The path of the runbook that promotes it, unless there is an `obstacle`. */
+  runbook: z.string().nullable(),
+  obstacle: z.string().nullable(),
+  is_newer_than_backup: z.boolean(),
+});
+export type SurvivingStandby = z.infer<typeof SurvivingStandby>;
+
+export const failoverIdOf = (system: string): string => `${system}-promote-standby`;
+
+export const isFailover = ({ id, system }: Pick<FrontMatter, 'id' | 'system'>): boolean => id === failoverIdOf(system);
+
+export const NOT_AFTER_DAMAGE = 'Never promote it after an attack or data damage, which it has received too.';
+
+export function describeStandby({
+  system,
+  standby,
+  state,
+  last_change: at,
+  obstacle,
+  is_newer_than_backup: isNewer,
+}: SurvivingStandby): string {
+  const subject = `The standby of ${systemName(system)} on ${systemName(standby)}`;
+  if (state === 'promoted')
+    return `${subject} has been promoted, so a recovery of ${systemName(system)} would start a second primary.`;
+  if (state === 'streaming') return `${subject} still streams from its primary, which has answered within the last 40 seconds.`;
+  const age =
+    at === null
+      ? 'The time of its last change is unknown.'
+      : `Its last change is from ${formatUtcDateTime(at)}${isNewer ? ', after the latest backup' : ', before the latest backup'}.`;
+  return [
+    `${subject} still runs.`,
+    age,
+    ...(obstacle === null ? [] : [obstacle]),
+    'If you restore a backup instead, seed it again.',
+  ].join(' ');
+}

@@ -1,0 +1,105 @@
+/** Packs the kit that is published. It has no program, people, scripts or backups, which only a drive carries. */
+import { EngineError } from '../../../contract/errors.ts';
+import { createPrivateFolder } from '../../base/files/durable-file.ts';
+import type { Signer } from '../../base/signed-note/note.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import type { SignedKit } from '../../runbooks/kit/kit-manifest.ts';
+import { signKit } from '../../runbooks/kit/sign-kit.ts';
+import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { CollectedSecrets, collectSecrets } from '../kit/collect-secrets.ts';
+import { findKitKey } from '../kit/find-kit-key.ts';
+import { KitDraft } from '../kit/kit-draft.ts';
+import { listRunbookGaps } from '../kit/list-kit-gaps.ts';
+import { addRegister } from '../kit/pack-kit.ts';
+import { withoutSecretFiles, writeRunbooks } from '../kit/pack-runbooks.ts';
+import { addSnapshots } from '../kit/pack-snapshots.ts';
+import { collectRoutes } from '../kit/repository-access.ts';
+import { sealSecrets } from '../kit/seal-secrets.ts';
+import { selectRunbooks } from '../kit/select-runbooks.ts';
+import type { PublishedResults } from '../status/published-results.ts';
+
+interface Packing {
+  to: string;
+  number: number;
+  signer: Signer;
+  by: string;
+  /** The first kit has none. It has the key register instead, with which the server is set up. */
+  results: PublishedResults | null;
+  signal: AbortSignal;
+}
+
+/** @returns `gaps` says what the kit lacks, as sentences. */
+export async function packForRepository(
+  folder: DataFolder,
+  packing: Packing,
+): Promise<{ kit: SignedKit; gaps: string[] }> {
+  const { to, number, signer, by, results, signal } = packing;
+  const { clock } = folder.options;
+  const secrets = new CollectedSecrets();
+  createPrivateFolder(to);
+  try {
+    const draft = new KitDraft(to);
+    const selected = selectRunbooks(folder);
+    await collectSecrets(folder, selected.groups, secrets);
+    const routes = await collectRoutes(folder, secrets);
+    const screened = selected.groups.map((group) => withoutSecretFiles(group, secrets));
+    const groups = screened.flatMap(({ group, refusal }) => (refusal === null ? group : []));
+    const bySystem = [
+      ...Map.groupBy(
+        groups.flatMap(({ entries }) => entries),
+        ({ runbook }) => runbook.front.system,
+      ),
+    ];
+    const wanted = bySystem.map(([system]) => ({ system, needsSnapshot: false }));
+    const { snapshots, gaps: ofSnapshots } = await addSnapshots(
+      draft,
+      new SnapshotStore(folder.dataDir),
+      wanted,
+      signal,
+    );
+    const { recipient, identity } = await sealSecrets(folder, draft, {
+      by,
+      hasBackups: true,
+      plaintexts: secrets.plaintexts,
+      snapshots,
+      steps: new Map(),
+    });
+    if (identity === null)
+      throw new EngineError('waiting', 'The snapshot key is not available.', {
+        hint: 'Unlock the keyring or the credential file.',
+      });
+    if (results === null) addRegister(folder, draft, false);
+    else draft.written.set(KIT_PATHS.results, JSON.stringify(results));
+    if (secrets.knownHosts.size > 0) draft.written.set(KIT_PATHS.knownHosts, `${[...secrets.knownHosts].join('\n')}\n`);
+    const contents: KitContents = {
+      format: 1,
+      recipient,
+      opened_by: results === null ? (await findKitKey(folder.escrow.host, identity)).key : null,
+      systems: bySystem.map(([system, entries]) => ({ system, runbooks: entries.flatMap(idsOf) })),
+      secrets: secrets.secrets,
+      storage: secrets.storage,
+      backups: [],
+      scripts: [],
+      timings: { recoveries: [], step_ms: {} },
+      missing: [],
+      files: draft.paths,
+      ...routes,
+    };
+    draft.written.set(KIT_PATHS.contents, JSON.stringify(contents));
+    draft.begin();
+    await draft.write({ clock, signal });
+    await writeRunbooks(to, groups);
+    draft.finish();
+    const lacking = [
+      ...listRunbookGaps({ leftOut: selected.leftOut, unsigned: [] }),
+      ...[...ofSnapshots, ...secrets.gaps].filter(({ missing }) => missing !== undefined),
+    ];
+    const gaps = [...lacking.map(({ text }) => text), ...screened.flatMap(({ refusal }) => refusal ?? [])];
+    return { kit: await signKit(to, { signer, number, now: clock.now(), signal }), gaps };
+  } finally {
+    secrets.wipe();
+  }
+}
