@@ -44,7 +44,7 @@ export type Decision = z.infer<typeof Decision>;
 export const ProposedFinding = Finding.extend({ decision: Decision.optional() });
 export type ProposedFinding = z.infer<typeof ProposedFinding>;
 
-/** Another host that runs a database of these systems. `from` is the likely address for its scan. */
+/** Another host that gives these systems a database, names, logins or secrets. `from` is the likely address for its scan. */
 export const NextServer = z.object({ host: z.string(), from: z.string(), needed_by: z.array(z.string()) });
 export type NextServer = z.infer<typeof NextServer>;
 

@@ -8,7 +8,6 @@ import { RebuildCheck, Site } from './rebuild.ts';
 import { Person } from './record.ts';
 import { RunPreparation, StartOutlook } from './run-methods.ts';
 import { TransferForecast } from './transfer-forecast.ts';
-import { ServerSpec } from './new-server.ts';
 
 const Values = z.record(z.string(), z.string());
 const Reason = z.string().max(2000);
@@ -111,7 +110,6 @@ export const SystemOutlook = z.object({
       taken_at: z.string(),
       changes: RebuildCheck.shape.changes,
       needs_review: z.boolean(),
-      requires: ServerSpec.optional(),
       /** Its run asks for the review, beside the reason for the suspicion. */
       is_suspect: z.literal(true).optional(),
     })

@@ -106,8 +106,13 @@ function mergeLinks(links: readonly MapLink[]): MapLink[] {
   });
 }
 
+/** Blackstart reaches such a store without that system's DNS server, so the store is not drawn after it. */
+const isBrokenLoop = ({ from, to, has_alternative }: MapLink): boolean =>
+  has_alternative && from.startsWith('system:') && to.startsWith('store:');
+
 /** Returns the map as it is drawn. */
-export function groupByServer({ items, links }: RecoveryMap): RecoveryMap {
+export function groupByServer({ items, links: all }: RecoveryMap): RecoveryMap {
+  const links = all.filter((link) => !isBrokenLoop(link));
   const systems = items.filter(({ kind }) => kind === 'system');
   if (systems.length <= MAX_SINGLE_SYSTEMS) return { items, links: mergeLinks(links) };
   const servers = new Map<string, MapItem>();

@@ -134,7 +134,7 @@ async function start(): Promise<void> {
   await page.getByLabel(START.isAttack).click();
   await page.getByText(NOTES.failed).waitFor();
   await button(NOTES.stop).waitFor({ state: 'detached' });
-  await page.getByText(/^The new server needs Debian \d+ on /u).waitFor();
+  await page.getByText(/^The server that replaces \S+ needs Debian \d+ on /u).waitFor();
   await page.getByLabel(SERVER.address(old.address)).fill(`root@${fresh.address}`);
   await page.keyboard.press('Tab');
   await page.getByText(fresh.fingerprint).waitFor();

@@ -98,7 +98,9 @@ describe('a surviving standby', { timeout: FIRST_START_MS }, () => {
     expect(count).toBe(last);
     expect(last).toBeGreaterThan(shown + 15);
     expect(await mill.desk.run(psql(`select pg_current_wal_lsn() >= '${received.trim()}';`))).toBe('t\n');
-    const { rpo } = z.object({ rpo: z.object({ achieved_s: z.number() }) }).parse(JSON.parse(stdout));
+    const { rpo } = z
+      .object({ run: z.object({ rpo: z.object({ achieved_s: z.number() }) }) })
+      .parse(JSON.parse(stdout)).run;
     expect(Math.abs(rpo.achieved_s - (lostAt.getTime() / 1000 - (seconds ?? 0)))).toBeLessThan(1.5);
     expect(rpo.achieved_s).toBeGreaterThanOrEqual(2);
   });

@@ -75,7 +75,7 @@ export function printNextSteps(context: FinishContext, selected: Draft[], added:
   const drafts = selected.filter(({ addition }) => systems.some(({ system }) => system === addition.system));
   for (const { host, from, needed_by: clients } of added.next_servers) {
     const args = addServerArgs({ from, via, identity, sudo });
-    advise(session, `The database of ${joinWithAnd(clients)} is on ${host}. To add that server`, args);
+    advise(session, `${host} is needed by ${joinWithAnd(clients)}, and is not protected. To add that server`, args);
   }
   adviseRehearsals(context, drafts, systems);
   const unsigned = signed ? [] : systems.flatMap((one) => one.sign_paths);

@@ -1,6 +1,6 @@
 /** Reads from snapshots which servers a recovery needs. */
 import type { SystemRow } from '../../contract/home.ts';
-import { describeReplacement, type ServerSpec } from '../../contract/new-server.ts';
+import { describeServer, type ServerSpec } from '../../contract/new-server.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
@@ -26,5 +26,10 @@ export function describeReplacements(
     return { system, site: siteOfSystem(own) ?? `the host of ${system}`, spec: serverSpecOf(snapshot, bytes) };
   });
   const specsOn = (site: string): ServerSpec[] => systems.filter((one) => one.site === site).map(({ spec }) => spec);
-  return new Map(systems.map(({ system, site }) => [system, describeReplacement(site, specsOn(site))]));
+  return new Map(
+    systems.map(({ system, site }) => [
+      system,
+      `The server that replaces ${site} needs ${describeServer(specsOn(site))}.`,
+    ]),
+  );
 }

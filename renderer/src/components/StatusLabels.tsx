@@ -29,11 +29,23 @@ export function StatusIcon({ state }: { state: StatusLabel }) {
   );
 }
 
-export function Notice({ tone, shape, children }: { tone: GlyphTone; shape?: GlyphShape; children: ReactNode }) {
+export function Notice({
+  tone,
+  shape,
+  action,
+  children,
+}: {
+  tone: GlyphTone;
+  shape?: GlyphShape;
+  /** Buttons beside the text. */
+  action?: ReactNode;
+  children: ReactNode;
+}) {
   return (
-    <div className={`notice c-${tone}`}>
+    <div className={`notice c-${tone}${action === undefined ? '' : ' with-action'}`}>
       <Glyph shape={shape} tone={tone} />
       <div className="grow">{children}</div>
+      {action}
     </div>
   );
 }

@@ -145,8 +145,11 @@ function isFound(name: string, { addition }: SelectedRow, links: ServerLinks): b
 export function listNextServers(rows: readonly Row[], links: ServerLinks): NextServer[] {
   const wanted = rows.flatMap((row) => {
     const system = isSelected(row) ? row.addition.system : row.added?.file.definition.system;
-    const unmet = links.get(system ?? '')?.unmet ?? [];
-    return unmet.flatMap(({ next_server: host }) => (host === undefined ? [] : { host, name: nameOfRow(row) }));
+    const { unmet = [], unknown_servers: unknown = [] } = links.get(system ?? '') ?? {};
+    return [...unmet.flatMap(({ next_server: host }) => host ?? []), ...unknown].map((host) => ({
+      host,
+      name: nameOfRow(row),
+    }));
   });
   const login = rows[0]?.subject.host;
   const user = typeof login === 'object' && 'ssh' in login ? login.ssh.slice(0, login.ssh.lastIndexOf('@') + 1) : '';

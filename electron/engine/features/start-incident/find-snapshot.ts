@@ -11,7 +11,6 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { PlannedSystem } from './plan-incident.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
-import { serverSpecOf } from '../../rebuild/server-spec.ts';
 
 /** The check of the target reports a snapshot that is missing or corrupt. */
 export function findSnapshot(
@@ -31,8 +30,7 @@ export function findSnapshot(
   if (snapshot === null) return null;
   const changes = changesSinceAccepted(catalog, snapshot);
   const { id, taken_at } = snapshot;
-  const requires = serverSpecOf(snapshot, folder.runs.sizesOf(runbook, copies, snapshot).target);
   return findSuspicion(suspicions, Date.parse(taken_at)) === undefined
-    ? { id, taken_at, requires, changes, needs_review: changes?.length !== 0 }
-    : { id, taken_at, requires, changes, needs_review: false, is_suspect: true };
+    ? { id, taken_at, changes, needs_review: changes?.length !== 0 }
+    : { id, taken_at, changes, needs_review: false, is_suspect: true };
 }

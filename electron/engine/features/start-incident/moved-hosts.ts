@@ -17,6 +17,8 @@ import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
 import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveHost } from '../../rebuild/inspect-host.ts';
+import { chooseRehearsalAddresses } from './rehearsal-addresses.ts';
+import { hostSpecOf } from './select-systems.ts';
 import { isFailover } from '../../../contract/failover.ts';
 import { addressesAfterFailover } from './failover/failover-runbook.ts';
 import { withRenamedNamespaces } from './cluster-neighbours.ts';
@@ -30,6 +32,18 @@ interface NewHost {
 
 const movesServer = ({ runbook, target }: Move): boolean =>
   target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
+
+/** It needs two whole servers. On one server's own addresses, nothing else depends. */
+export function withRehearsalAddresses(dataDir: string, systems: readonly PlannedSystem[]): PlannedSystem[] {
+  const catalog = new SnapshotCatalog(dataDir);
+  const hosted = systems.filter(({ runbook }) => hostSpecOf(runbook) !== undefined);
+  const servers = hosted
+    .flatMap(({ system }) => catalog.latest(system) ?? [])
+    .filter((one) => modelOf(one).isWholeServer);
+  if (servers.length < 2 || hosted.some(({ params }) => params['addresses'] !== undefined)) return [...systems];
+  const addresses = formatAddressMap(chooseRehearsalAddresses(servers));
+  return systems.map((one) => (hosted.includes(one) ? { ...one, params: { ...one.params, addresses } } : one));
+}
 
 /** The server of a promoted standby takes the place of the primary's. */
 function withPromotedHosts(plan: IncidentPlan): IncidentPlan {

@@ -3,14 +3,17 @@ import { isIP } from 'node:net';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { reachedAddresses } from '../../rebuild/addresses.ts';
+import { type AddressMap, reachedAddresses } from '../../rebuild/addresses.ts';
 import { isPrivate } from '../../base/platform/socket-address.ts';
 import type { PlannedHost } from '../../sandbox/host-group.ts';
 import type { Guest } from '../../sandbox/rebuild-host.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
 
 export interface SitedGuest extends Guest {
   site: string;
+  /** The addresses that replace production's. */
+  moves?: AddressMap;
   /** The sites that it serves. */
   urls: string[];
 }
@@ -29,8 +32,23 @@ export function planHosts(all: readonly SitedGuest[]): PlannedHost[] {
     const taken = latestOf(all).flatMap(reachedAddresses);
     const former = guests.flatMap(({ snapshots }) => snapshots).flatMap(reachedAddresses);
     const addresses = [...new Set([...current, ...former.filter((address) => !taken.includes(address))])];
-    const names = [...listResolvedNames(all, addresses), ...listOwnNames(guests, addresses)];
-    return { guests, addresses, names: names.filter(({ name }) => name !== '' && isIP(name) === 0) };
+    const move = (address: string): string => guests[0]?.moves?.[address] ?? address;
+    const names = [...listResolvedNames(all, addresses), ...listOwnNames(guests, addresses)]
+      .filter(({ name }) => name !== '' && isIP(name) === 0 && !isServedBySite(name, all))
+      .map(({ name, address }) => ({ name, address: move(address) }));
+    return { guests, addresses: addresses.map(move), names };
+  });
+}
+
+/** Such a name is left to the site's own DNS server, so that the rehearsal tests it. */
+function isServedBySite(name: string, all: readonly Guest[]): boolean {
+  const snapshots = latestOf(all);
+  const servers = snapshots.filter((one) => modelOf(one).isWholeServer).flatMap(reachedAddresses);
+  return snapshots.every((snapshot) => {
+    const { servers: [first = ''] = [], search = [] } = snapshot.links?.resolver ?? {};
+    return (
+      modelOf(snapshot).isWholeServer && servers.includes(first) && search.some((domain) => name.endsWith(`.${domain}`))
+    );
   });
 }
 

@@ -30,7 +30,7 @@ import { refuseUnsafeFailover } from './failover/offer-failovers.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { hasSandboxSite, listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
-import { withMovedHosts } from './moved-hosts.ts';
+import { withMovedHosts, withRehearsalAddresses } from './moved-hosts.ts';
 import { listPeers, listReachedBeforeCutover, listServices, listSharedData } from './order-rebuilds.ts';
 import { imageSourceOf, requireImageSource } from './image-source.ts';
 import type { FailedTests } from '../../../contract/failed-backup.ts';
@@ -60,15 +60,16 @@ export async function recordStart(
   const plan = await withMovedHosts(folder, await planIncident(folder, request, listings), listings);
   requireSelection(folder, request, plan);
   await refuseUnsafeFailover(folder, request, plan);
-  const systems = await validateSystems(plan.systems, async (one) => {
+  const isNewRehearsal = request.mode !== 'live' && plan.joined === undefined;
+  const planned = isNewRehearsal ? withRehearsalAddresses(folder.dataDir, plan.systems) : plan.systems;
+  const systems = await validateSystems(planned, async (one) => {
     if (options.isTolerant === true || one.isDependency === true) return { ...one, reasons: {}, reviewed: undefined };
     return validateSystem(folder, { request, listings, answers: options.answersOf?.(one.system) }, one);
   });
   const needsHosts = systems.some(
     ({ runbook, after }) => hostSpecOf(runbook) !== undefined || (hasSandboxSite(runbook) && after.length > 0),
   );
-  const isJointRehearsal =
-    request.mode !== 'live' && plan.joined === undefined && (needsHosts || options.isJointRehearsal === true);
+  const isJointRehearsal = isNewRehearsal && (needsHosts || options.isJointRehearsal === true);
   const person = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const operator = person && { id: person.id, name: person.name };
   const by = operator?.name ?? request.by ?? 'Blackstart';

@@ -12,6 +12,7 @@ import type { RunState } from '../../recovery/run/state/state.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import { showArgv } from '../../recovery/run/rules/template-variables.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
+import { parseAddressMap } from '../../rebuild/addresses.ts';
 import { HostGroup } from '../../sandbox/host-group.ts';
 import { Machine } from '../../sandbox/machine.ts';
 import { readGuest } from '../../sandbox/rebuild-host.ts';
@@ -159,6 +160,7 @@ function toGuest({ dataDir, runs }: DataFolder, planned: RehearsedSystem): Sited
   return {
     ...readGuest({ ...spec, on, sizes: runs.sizesOf(runbook) }, dataDir),
     site: siteKeyOf(planned),
+    moves: parseAddressMap(params['addresses'] ?? '') ?? {},
     urls: measuredUrls(dataDir, system),
   };
 }

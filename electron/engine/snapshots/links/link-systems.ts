@@ -21,8 +21,8 @@ import {
   describeUnprotected,
   exclusionOf,
 } from './describe-need.ts';
-import { isProvidedBy, isSameHost, type Provider } from './provides.ts';
-import { isPrivate } from '../../base/platform/socket-address.ts';
+import { isOnHostOf, isProvidedBy, isSameHost, type Provider } from './provides.ts';
+import { isLoopback, isPrivate } from '../../base/platform/socket-address.ts';
 import { portOfUrl } from './proxy-ports.ts';
 import { clusterNeedsOf, serversBehind } from './cluster-links.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
@@ -61,6 +61,8 @@ export interface SystemLinks {
   /** The outside stores that no system protects, and that have neither a copy nor an exclusion. */
   stores: Need[];
   outside_addresses?: Need[] | undefined;
+  /** The private hosts that give it names, logins or secrets, and that are no system. */
+  unknown_servers?: string[];
   outside_routes?: OutsideRoute[] | undefined;
 }
 
@@ -131,7 +133,8 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
   ]);
   const graph = orderSystems(systems, matches);
   return new Map(
-    systems.map(({ system, deployment, copied = [] }) => {
+    systems.map((linked) => {
+      const { system, deployment, copied = [] } = linked;
       const own = matches.filter(({ client }) => client.system === system);
       const proxies = own.flatMap(({ need, provider }) => (need.kind === 'proxy' ? (provider ?? []) : []));
       const links: SystemLinks = {
@@ -140,6 +143,7 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
         outside_routes: deployment.links?.outside_routes,
         outside_addresses: deployment.links?.addresses?.filter((address) => !own.some(({ need }) => need === address)),
+        unknown_servers: match(linked, servicesUsedBy(deployment)).flatMap(findUnknownServer),
         covered: own.flatMap(toCovered),
         unmet: own.flatMap((match) => findUnmet(match) ?? []),
         stores: own.flatMap(({ need, provider }) =>
@@ -176,6 +180,13 @@ function orderSystems(systems: readonly LinkedSystem[], matches: readonly Match[
     if (!dependsOnAll(graph, provider.system).has(client.system)) own.push(provider.system);
   }
   return graph;
+}
+
+function findUnknownServer({ client, need, provider }: Match): string[] {
+  const { at } = need;
+  if (provider !== undefined || !('host' in at) || !isOnPrivateNetwork(need)) return [];
+  const isOwn = isOnHostOf(need, client.deployment, client.deployment) || at.addresses.some(isLoopback);
+  return !isOwn && [DNS_PORT, ...LOGIN_PORTS].includes(at.port ?? 0) ? [at.host] : [];
 }
 
 function toCovered(match: Match): SystemLinks['covered'] {

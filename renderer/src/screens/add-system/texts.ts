@@ -262,8 +262,7 @@ export const ADDED = {
   ready: (ready: number, total: number) => `${ready} of ${total} systems ${ready === 1 ? 'is' : 'are'} ready.`,
   failed: (name: string) => `${name} was not added.`,
   linked: (name: string, others: string[]) => `${name} now depends on ${joinWithAnd(others)}.`,
-  nextServer: (host: string, names: string[]) =>
-    `${host} runs a database of ${joinWithAnd(names)}, and is not protected.`,
+  nextServer: (host: string, names: string[]) => `${host} is needed by ${joinWithAnd(names)}, and is not protected.`,
   addServer: (host: string) => `Add ${host}…`,
   onlyDecisions: 'The scan and your decisions are saved.',
   done: 'Done',

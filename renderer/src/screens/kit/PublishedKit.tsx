@@ -11,6 +11,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
+import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useCall, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { PUBLISHED } from './published-texts.ts';
@@ -36,14 +37,16 @@ export function PublishedKit({ status, fetching, onAccepted }: PublishedKitProps
     setReviewing(false);
     onAccepted?.();
   };
+  const buttons = (
+    <>
+      {isUnreviewed && <Button onPress={() => setReviewing(true)}>{PUBLISHED.review}</Button>}
+      <Button onPress={again}>{PUBLISHED.fetch}</Button>
+    </>
+  );
   return (
-    <Notice tone={problems.length > 0 ? 'amber' : 'grey'}>
-      <span className="row">
-        <span className="grow" role="status">
-          {isBusy ? PUBLISHED.fetching : [describeFetchedKit(status, now), ...problems].join(' ')}
-        </span>
-        {isUnreviewed && <Button onPress={() => setReviewing(true)}>{PUBLISHED.review}</Button>}
-        <Button onPress={again}>{PUBLISHED.fetch}</Button>
+    <Notice tone={problems.length > 0 ? 'amber' : 'grey'} action={buttons}>
+      <span role="status">
+        {isBusy ? PUBLISHED.fetching : [describeFetchedKit(status, now), ...problems].join(' ')}
       </span>
       {isReviewing && <ReviewDialog onClose={close} />}
     </Notice>
@@ -54,8 +57,16 @@ export function PublishedKit({ status, fetching, onAccepted }: PublishedKitProps
 export function PublishedKitOnRequest({ status }: Pick<PublishedKitProps, 'status'>) {
   const { client } = useEngine();
   const [refused, setRefused] = useState<string[]>([]);
-  const { run, busy, error } = useAction(async () => setRefused((await client.call('kit.fetch', {})).refused));
-  return <PublishedKit status={status} fetching={{ isBusy: busy, error, refused, again: run }} />;
+  const file = useCredentialFile();
+  const { run, busy, error } = useAction(async () => {
+    if (await file.open()) setRefused((await client.call('kit.fetch', {})).refused);
+  });
+  return (
+    <>
+      <PublishedKit status={status} fetching={{ isBusy: busy, error, refused, again: run }} />
+      {file.dialog}
+    </>
+  );
 }
 
 /** Fetches the kit at once, and again if `before` changes. Null parameters fetch nothing. */

@@ -18,6 +18,7 @@ import { useAnswerFocus } from './answer-focus.ts';
 import { Confirmations } from './Confirmations.tsx';
 import { judgePoint, measureLoss, overridesPoint } from './headline.ts';
 import { IncidentFields } from './IncidentFields.tsx';
+import { LockedCredentials } from './LockedCredentials.tsx';
 import { type OperatorChoice, takeOperator, useOperatorChoice } from './OperatorFields.tsx';
 import { OperatorPicker } from './OperatorPicker.tsx';
 import { Parameters } from './parameters/Parameters.tsx';
@@ -106,6 +107,12 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
   const server = mode === 'live' ? home.nightly_server : undefined;
   const before = plan.outlook.is_attack ? plan.since : undefined;
   const fetching = useFetchedKit(server === undefined ? null : { before }, plan.reload);
+  const isUnlisted = plan.timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null));
+  const readAgain = (): void => {
+    plan.reload();
+    plan.check.again();
+    fetching.again();
+  };
   const runs = runsOf(plan);
   const by = outlook.operators.find(({ id }) => id === operator.person)?.name ?? draft.by.trim();
   const { title, detail, loss } = describePlan(plan);
@@ -117,6 +124,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
       </PageHead>
       <WrongClock warning={home?.wrong_clock} />
       {preset?.lead}
+      {(server !== undefined || isUnlisted === true) && <LockedCredentials onUnlocked={readAgain} />}
       <IncidentFields {...form} />
       {mode === 'live' && <Standbys {...form} />}
       <BackupLocations
@@ -132,7 +140,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
         onInvalid={setTimeInvalid}
       />
       {server !== undefined && <PublishedKit status={server} fetching={fetching} onAccepted={plan.reload} />}
-      {mode === 'live' && <TargetCard {...form} operator={operator} />}
+      {mode === 'live' && <TargetCard {...form} map={home.map} operator={operator} />}
       {outlook.systems.map(({ system, problem }) => (
         <ErrorMessage key={system} error={problem} />
       ))}

@@ -390,3 +390,8 @@ export const STANDBY = {
   promote: (system: string) => `Promote it, instead of restoring ${systemName(system)}.`,
   reason: 'Reason for starting a second primary',
 };
+
+export const LOCKED = {
+  text: 'The credential file is locked, so Blackstart cannot log in to a backup store or read its repositories.',
+  unlock: 'Unlock…',
+};

@@ -6,6 +6,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { createNeed, NO_LINKS } from '../../../../electron/contract/links.ts';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { planHosts, type SitedGuest } from '../../../../electron/engine/features/start-incident/plan-hosts.ts';
+import { chooseRehearsalAddresses } from '../../../../electron/engine/features/start-incident/rehearsal-addresses.ts';
 import { mapMovedHost } from '../../../../electron/engine/rebuild/addresses.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
@@ -59,6 +60,17 @@ it('resolves a name as production did', () => {
     guest('ledger', 'db', on('10.3.0.9', '10.8.0.9')),
   ]);
   expect(database?.names[0]).toEqual({ name: 'primary.internal', address: '10.8.0.9' });
+});
+
+it('rehearses a site under free addresses nearby, and keeps one that two servers share', () => {
+  const at = { host: 'nas.internal', port: 22, addresses: ['10.3.0.6'] };
+  const links = { ...NO_LINKS, needs: [createNeed({ kind: 'service', name: at.host, at, found_by: 'setting' })] };
+  const web = { ...on('10.3.0.4', '10.3.0.100'), links };
+  const db = on('10.3.0.5', '10.3.0.100');
+  const moves = chooseRehearsalAddresses([web, db]);
+  expect(moves).toEqual({ '10.3.0.4': '10.3.0.7', '10.3.0.5': '10.3.0.3' });
+  const [host] = planHosts([{ ...guest('shop', 'web', web), moves }]);
+  expect(host?.addresses).toEqual(['10.3.0.7', '10.3.0.100']);
 });
 
 it('maps a private address to the private one of the new server', () => {

@@ -160,6 +160,15 @@ it('orders servers that need each other by names first, and keeps the unknown ad
   ]);
   expect([...links.values()].map(({ depends_on: names }) => names)).toEqual([[], ['names'], ['logins']]);
   expect(links.get('logins')).toMatchObject({ unmet: [], outside_addresses: [{ name: 'api.test' }] });
+  expect(links.get('logins')?.unknown_servers).toEqual([]);
+
+  const alone = linkSystems([
+    await server('mail', '10.0.1.7', {
+      resolver,
+      addresses: [use('ldap.mill.test', 636, '10.0.1.6'), use('printer.mill.test', 631, '10.0.1.8')],
+    }),
+  ]);
+  expect(alone.get('mail')?.unknown_servers?.toSorted()).toEqual(['10.0.1.5', 'ldap.mill.test']);
 });
 
 describe('the links of a rebuilt server', () => {

@@ -47,7 +47,8 @@ export async function startMill(lab: HostLab): Promise<Mill> {
     lab.startHost({ name, debian: 13, systemd: 'bare', packages: ['bind9', 'postgresql'] });
   const hub = await start('hub');
   const desk = await start('desk');
-  for (const host of [hub, desk]) await host.run(`${SHRINK}\necho 'nameserver ${hub.address}' >/etc/resolv.conf`);
+  for (const host of [hub, desk])
+    await host.run(`${SHRINK}\nprintf 'search mill.test\\nnameserver ${hub.address}\\n' >/etc/resolv.conf`);
   await hub.run(setUpHub(hub.address, desk.address));
   await desk.run(SET_UP_DESK);
   const key = await desk.run('cat /srv/orders/.ssh/id_ed25519.pub');

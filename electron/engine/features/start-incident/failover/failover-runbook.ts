@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { failoverIdOf, NOT_AFTER_DAMAGE } from '../../../../contract/failover.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import type { SystemFile } from '../../../../contract/system.ts';
+import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
@@ -123,21 +123,19 @@ export const addressesAfterFailover = ({ front }: Runbook): string =>
 
 /**
  * The files are signed, unless the device key is locked.
- * @param own The system file of the primary.
  * @returns The path of the runbook.
  */
 export function writeFailoverRunbook(
   { dataDir, journal, options }: DataFolder,
   standby: Standby,
-  own: SystemFile,
+  { system, owner, targets }: FrontMatter,
 ): string {
   const { primary, host, server, login, lastChange } = standby;
-  const { system, title, owner, targets } = own;
   const { ssh, port, via, identity, sudo } = login;
   const definition = {
     blackstart: 1,
     system,
-    title,
+    title: systemName(system),
     owner,
     reviewed: new Date(options.clock.now()).toISOString().slice(0, 10),
     places: {

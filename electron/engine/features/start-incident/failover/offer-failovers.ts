@@ -43,15 +43,15 @@ function toView({ primary, host, state, lastChange }: Standby): SurvivingStandby
 async function offer(folder: DataFolder, standby: Standby): Promise<SurvivingStandby> {
   const view = toView(standby);
   const own = listOwnSystemFiles(folder.library).find(({ definition }) => definition.system === view.system);
-  if (standby.state !== 'waiting' || own === undefined) return view;
-  const runbooks = own.runbooks.filter(isRebuild).map(({ front }) => front.id);
-  const timeline = await readRestoreTimeline(folder, { runbooks, mode: 'live', params: {} });
+  const rebuild = own?.runbooks.find(isRebuild);
+  if (standby.state !== 'waiting' || rebuild === undefined) return view;
+  const timeline = await readRestoreTimeline(folder, { runbooks: [rebuild.front.id], mode: 'live', params: {} });
   const backedUpAt = listRestorePoints(timeline).at(-1)?.at ?? '';
   const obstacle = findObstacle(folder, standby);
   return {
     ...view,
     obstacle,
-    runbook: obstacle === null ? writeFailoverRunbook(folder, standby, own.definition) : null,
+    runbook: obstacle === null ? writeFailoverRunbook(folder, standby, rebuild.front) : null,
     is_newer_than_backup: (standby.lastChange ?? '') > backedUpAt,
   };
 }

@@ -22,7 +22,7 @@ import { PreflightCells, PreflightProblems } from './Preflight.tsx';
 import { PREFLIGHT, SERVER } from './texts.ts';
 import { PackageOffer } from './PackageOffer.tsx';
 import { ServerLogins } from './ServerLogins.tsx';
-import { describeReplacement } from '../../../../../electron/contract/new-server.ts';
+import { listReplacements, type RecoveryMap } from '../../../../../electron/contract/recovery-map.ts';
 import './target.css';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
@@ -108,6 +108,17 @@ function SiteCell({ site, systems, ...props }: TargetProps & { site: string; sys
   );
 }
 
+/** The rows are in recovery order. */
+function SystemCell({ plan, system }: { plan: PreparedPlan; system: string }) {
+  const after = plan.outlook.systems.find((one) => one.system === system)?.after ?? [];
+  return (
+    <td>
+      <div className="med">{systemName(system)}</div>
+      {after.length > 0 && <div className="s12 t3">{PREFLIGHT.after(after.map(systemName))}</div>}
+    </td>
+  );
+}
+
 function TargetTable({ kind, ...props }: TargetProps & { kind: Site }) {
   const { plan, draft } = props;
   const { check } = plan;
@@ -138,7 +149,7 @@ function TargetTable({ kind, ...props }: TargetProps & { kind: Site }) {
         <tbody key={site}>
           {ofSite.map((one, index) => (
             <tr key={one.system}>
-              <td className="med">{systemName(one.system)}</td>
+              <SystemCell plan={plan} system={one.system} />
               {index === 0 && <SiteCell {...props} site={site} systems={ofSite} />}
               <PreflightCells
                 kind={kind}
@@ -184,7 +195,12 @@ function SystemFields({ plan, onChange, system: { system, runbook, run } }: Targ
   );
 }
 
-export function TargetCard({ operator, ...props }: TargetProps & { operator: OperatorChoice }) {
+interface TargetCardProps extends TargetProps {
+  operator: OperatorChoice;
+  map: RecoveryMap | undefined;
+}
+
+export function TargetCard({ operator, map, ...props }: TargetCardProps) {
   const { plan } = props;
   const { check, systems, outlook } = plan;
   const free = systems.filter(({ hasChoice }) => hasChoice);
@@ -239,7 +255,7 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
         {runsOf(plan).map((system) => (
           <SystemFields key={system.runbook} system={system} {...props} />
         ))}
-        <ServerNeeds plan={plan} />
+        <ServerNeeds plan={plan} map={map} />
         <PackageOffer plan={plan} />
         <ErrorMessage error={check.error} />
         {check.result !== null && <PreflightProblems check={check.result} />}
@@ -258,19 +274,18 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
 }
 
 /** Says what to order, and offers the SSH key, until the login to the new servers works. */
-function ServerNeeds({ plan: { outlook, systems, check } }: { plan: PreparedPlan }) {
+function ServerNeeds({ plan: { outlook, systems, check }, map }: Pick<TargetCardProps, 'plan' | 'map'>) {
   const servers = outlook.sites.filter(
     ({ site, kind }) => kind === 'server' && systems.some((one) => one.site === site && one.takesAddress),
   );
   const hasLogin = check.isComplete && check.latest !== null && judgePreflight(check.latest).state !== 'unanswered';
   if (servers.length === 0 || hasLogin) return null;
-  const needsOf = (names: readonly string[]) =>
-    outlook.systems.filter(({ system }) => names.includes(system)).flatMap(({ snapshot }) => snapshot?.requires ?? []);
+  const replaced = servers.flatMap((server) => server.systems);
   return (
     <div className="stack tight">
-      {servers.map(({ site, systems: names }) => (
-        <p key={site} className="s13 t2">
-          {describeReplacement(servers.length > 1 ? site : null, needsOf(names))}
+      {listReplacements(map?.items ?? [], replaced).map((text) => (
+        <p key={text} className="s13 t2">
+          {text}
         </p>
       ))}
       <CopyPublicKey />

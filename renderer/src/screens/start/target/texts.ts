@@ -1,6 +1,6 @@
 /** UI strings for the targets of a recovery and their pre-flight check. */
 import { NO_CLASS, type Site } from '../../../../../electron/contract/rebuild.ts';
-import { capitalize } from '../../../../../electron/contract/wording.ts';
+import { capitalize, joinWithAnd } from '../../../../../electron/contract/wording.ts';
 
 const sites = (kind: Site, count: number): string => (count === 1 ? kind : `${kind}s`);
 
@@ -60,6 +60,7 @@ export const CLUSTER = {
 export const PREFLIGHT = {
   title: 'Pre-flight checks',
   system: 'System',
+  after: (names: string[]) => `After ${joinWithAnd(names)}`,
   waiting: { server: 'Checked once you enter the address', cluster: 'Checked once you select the context' },
   checking: 'Checking…',
   count: (passed: number, all: number, isComplete: boolean) =>
