@@ -36,7 +36,8 @@ export function describeStandby({
   const subject = `The standby of ${systemName(system)} on ${systemName(standby)}`;
   if (state === 'promoted')
     return `${subject} has been promoted, so a recovery of ${systemName(system)} would start a second primary.`;
-  if (state === 'streaming') return `${subject} still streams from its primary, which has answered within the last 40 seconds.`;
+  if (state === 'streaming')
+    return `${subject} still streams from its primary, which has answered within the last 40 seconds.`;
   const age =
     at === null
       ? 'The time of its last change is unknown.'

@@ -42,7 +42,14 @@ function toPath(points: readonly Point[]): string {
 export function layOutMap(map: RecoveryMap): MapLayout {
   const { width, height } = ITEM_SIZE;
   const links = withoutImplied(map.links);
-  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ rankdir: 'LR', nodesep: 14, ranksep: 36, edgesep: 10, marginx: 4, marginy: 4 });
+  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({
+    rankdir: 'LR',
+    nodesep: 14,
+    ranksep: 36,
+    edgesep: 10,
+    marginx: 4,
+    marginy: 4,
+  });
   for (const { id } of map.items) graph.setNode(id, { width, height });
   for (const { from, to } of links) graph.setEdge(from, to, {});
   layout(graph);

@@ -251,7 +251,12 @@ function buildRow(
 /** Any check counts for a system without backups. */
 function findLastTest(checks: readonly CheckResult[]): string {
   const { backups = checks } = Object.groupBy(checks, ({ kind }) => (kind === 'backup' ? 'backups' : 'others'));
-  return backups.flatMap(({ checked_at }) => checked_at ?? []).toSorted().at(-1) ?? '';
+  return (
+    backups
+      .flatMap(({ checked_at }) => checked_at ?? [])
+      .toSorted()
+      .at(-1) ?? ''
+  );
 }
 
 export const chainOf = (facts: SystemFacts): Chain =>

@@ -111,7 +111,13 @@ it.each([
   const file = '/etc/cron.daily/save';
   const backup = { destinations: [], may_prune: false };
   const job = { name: 'save', file, user: 'root', schedule: 'daily', files: [], programs: [], mounts: [], backup };
-  const runtime = HostJobs.parse({ kind: 'jobs', jobs: [{ ...job, kind: 'periodic' }], accounts: [], groups: [], package_manager: null });
+  const runtime = HostJobs.parse({
+    kind: 'jobs',
+    jobs: [{ ...job, kind: 'periodic' }],
+    accounts: [],
+    groups: [],
+    package_manager: null,
+  });
   const host = { address, name: 'mill', platform: 'linux/amd64', os: 'Debian 13', host_keys: [], ip_addresses: [] };
   const files = [sampleFile(file, "restic backup --exclude /var/mail --exclude '*.iso' /")];
   const notes = listNotes(await sampleReading({ deployment: { host, runtime }, files }), [], []);
