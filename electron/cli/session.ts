@@ -13,7 +13,7 @@ import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts'
 import type { DataFolderReader } from '../engine/data-folder/open/read-data-folder.ts';
 import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
 import { findInstallation, type Installation } from '../engine/base/tool/installation.ts';
-import { credentialFilePath } from '../engine/audit-log/credentials/credential-file-format.ts';
+import { credentialFilePath, storedPassphrasePath } from '../engine/audit-log/credentials/credential-file-format.ts';
 import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, findNamedDataFolder, type ProcessContext, type Terminal } from './terminal.ts';
@@ -111,7 +111,9 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
     });
   const { devicePassphraseEnv, devicePassphraseFile, vaultPassphraseEnv, vaultPassphraseFile } = options;
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
-  const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile };
+  const stored = storedPassphrasePath(dataDir);
+  const fallback = vaultPassphraseEnv === undefined && existsSync(stored) ? stored : undefined;
+  const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile ?? fallback };
   const folders = [
     ...(findNamedDataFolder(io, options.dataDir) === undefined ? [] : ['--data-dir', dataDir]),
     ...options.runbooks.flatMap((dir) => ['--runbooks', path(dir)]),

@@ -142,7 +142,8 @@ async function joinOnServer(session: Session, file: string, options: JoinOptions
   session.shareFolder();
   const folder = await session.signing();
   const by = actorName(options.by);
-  const vaultPassphraseFile = options.vaultPassphraseFile ?? (await unlockUnattended(folder));
+  const { vaultPassphraseFile } = options;
+  if (vaultPassphraseFile === undefined) await unlockUnattended(folder);
   const systems = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
     folder.exclusively(() => joinAsNightlyServer(folder, setup, { by, signal })),
   );
@@ -150,7 +151,7 @@ async function joinOnServer(session: Session, file: string, options: JoinOptions
   session.terminal.line(
     `This machine is now the nightly server of ${joinWithAnd(systems.map(systemName))}. The setup file is deleted.`,
   );
-  if (options.nightly) return setSchedule(session, { ...options, vaultPassphraseFile });
+  if (options.nightly) return setSchedule(session, options);
   const unlock = vaultPassphraseFile === undefined ? [] : ['--vault-passphrase-file', vaultPassphraseFile];
   session.terminal.document({ systems });
   session.terminal.line(

@@ -170,3 +170,8 @@ function entryOf(bytes: Uint8Array): { text: string } | { base64: string } {
   const text = Buffer.from(bytes).toString('utf8');
   return Buffer.from(text).equals(bytes) ? { text } : { base64: Buffer.from(bytes).toString('base64') };
 }
+
+/** Only a nightly server has this file. It has no keyring, and nobody to ask. */
+export function storedPassphrasePath(dataDir: string): string {
+  return join(dataDir, 'nightly-server', 'passphrase');
+}

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { storedPassphrasePath } from '../../audit-log/credentials/credential-file-format.ts';
 import { acceptHostKey } from '../../audit-log/journal/host-keys.ts';
 import { parseHostKeyLine } from '../../backups/sources/repository/ssh-command.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
@@ -11,7 +12,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import { parseSigningKey } from '../../base/signed-note/note.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { nightlyServerFolder, readNightlyServer, SERVER_JOINED } from '../../runbooks/kit/nightly-server-events.ts';
+import { readNightlyServer, SERVER_JOINED } from '../../runbooks/kit/nightly-server-events.ts';
 import { ownReadOnlyLogin } from '../../snapshots/sources/source-request.ts';
 import { REPOSITORY_CREDENTIAL } from '../kit/repository-access.ts';
 import { openKit, setUpKit } from '../kit/set-up-kit.ts';
@@ -35,16 +36,12 @@ export function parseSetupFile(text: string): SetupFile {
   });
 }
 
-/**
- * A server has no keyring, and nobody to ask. A new credential file therefore gets a passphrase that is stored beside it.
- * @returns The file with the passphrase, unless the credential file has one of the user's.
- */
-export async function unlockUnattended({ credentials, dataDir }: DataFolder): Promise<string | undefined> {
-  const file = join(nightlyServerFolder(dataDir), 'passphrase');
-  if (!isFile(file) && credentials.vault.state().kind !== 'none') return undefined;
+/** A new credential file gets a random passphrase that is stored beside it. An existing one keeps the user's. */
+export async function unlockUnattended({ credentials, dataDir }: DataFolder): Promise<void> {
+  const file = storedPassphrasePath(dataDir);
+  if (!isFile(file) && credentials.vault.state().kind !== 'none') return;
   if (!isFile(file)) savePrivately(file, randomBytes(32).toString('base64url'));
   await credentials.vault.unlock(readFileSync(file));
-  return file;
 }
 
 /** @returns The ids of the systems. */

@@ -40,8 +40,7 @@ let setup: SetupFile;
 let files: string;
 
 const onLaptop = (...args: string[]) => laptop.run(...args, '--vault-passphrase-env', 'VAULT');
-const onServer = (...args: string[]) =>
-  server.run(...args, '--vault-passphrase-file', join(server.data, 'nightly-server', 'passphrase'));
+const onServer = (...args: string[]) => server.run(...args);
 const runNight = async () => NightlyResult.parse(JSON.parse((await onServer('prove', '--all', '--json')).stdout));
 const readStatus = async () => Status.parse(JSON.parse((await laptop.run('status', '--json')).stdout));
 const snapshotsOf = ({ data }: CommandFolder): string[] => new SnapshotCatalog(data).ids('shop');
