@@ -30,7 +30,7 @@ function describeSources({ systems, transfer }: Estimated): string {
     unrehearsed.length > 3
       ? pluralize(unrehearsed.length, 'system', 'systems')
       : joinWithAnd(unrehearsed.map(({ system }) => systemName(system)));
-  const missing = unrehearsed.length === 0 ? '' : ` There is no full rehearsal of ${names}.`;
+  const missing = unrehearsed.length === 0 ? '' : ` This laptop has no full rehearsal of ${names}.`;
   const link = transfer?.speed === null ? ' The link speed is unknown, so the upload may add to that.' : '';
   return `from ${joinWithAnd(sources)}.${missing}${link}`;
 }

@@ -1,11 +1,17 @@
 // @needs age, borg, rclone, restic, root, sshd
 /** Reads repositories at their own addresses, from servers on loopback. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, readFileSync, rmSync } from 'node:fs';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
+import { rememberStoreAddresses } from '../../electron/engine/backups/sources/store-addresses.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
+import { makeAuthority, makeLeaf } from '../support/certificates.ts';
 import { errorOf } from '../support/command-folder.ts';
 import { makeBench } from '../support/probe.ts';
 import { proveIn } from '../support/prove.ts';
@@ -118,6 +124,62 @@ describe('restic', () => {
     });
     expect(found.evidence['reason']).toBe('refused');
     expect(JSON.stringify(found)).not.toContain('the-nas');
+  });
+});
+
+/** Returns the port of a server that passes its connections on. */
+async function relay(front: Server, event: string, to: number, drops = 0): Promise<number> {
+  let seen = 0;
+  front.on(event, (socket: Socket) => {
+    seen += 1;
+    if (seen <= drops) socket.destroy();
+    else pipeline(socket, connect(to, '127.0.0.1'), socket, () => undefined);
+  });
+  const port = await freePort();
+  await once(front.listen(port, '127.0.0.1'), 'listening');
+  onTestFinished(() => void front.close());
+  return port;
+}
+
+function trust(name: string, key: string): void {
+  appendFileSync(lab.knownHosts, `${name} ${key}\n`);
+}
+
+it.each(['ssh://HOSTHOME/borg', 'sftp://HOST/HOME/restic'])('%s is read if a busy sshd drops a login', async (form) => {
+  const port = await relay(createServer(), 'connection', host.port, 2);
+  trust(`[127.0.0.1]:${port}`, host.publicKey());
+  const at = form.replace('HOST', `root@127.0.0.1:${port}`).replace('HOME', host.home);
+  const { proof } = await proveIn(laptop, at, '--no-save', '--credentials', lab.identity);
+  expect(proof.outcome, proof.summary).toBe('pass');
+});
+
+describe('a store whose name no longer resolves', () => {
+  const NAMES = ['nas.invalid', 'other.invalid'];
+
+  beforeAll(() => rememberStoreAddresses(laptop.data, Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1']))));
+
+  it('is reached over SSH at its last address, but only with its host key', async () => {
+    const at = (name: string): string => `sftp://root@${name}:${host.port}/${host.home}/restic`;
+    trust(`[nas.invalid]:${host.port}`, host.publicKey());
+    const { proof } = await proveIn(laptop, at('nas.invalid'), '--no-save', '--credentials', lab.identity);
+    expect(proof.outcome, proof.summary).toBe('pass');
+    expect(await errorAt(at('other.invalid'), '--credentials', lab.identity)).toContain(
+      `is new: ${host.fingerprint()}`,
+    );
+  });
+
+  it('is reached over HTTPS at its last address, but only with its certificate', async () => {
+    makeAuthority(lab.folder, 'ca');
+    makeLeaf(lab.folder, 'nas', { by: 'ca', names: 'DNS:nas.invalid' });
+    const [key, cert] = ['nas.key', 'nas.crt'].map((name) => readFileSync(join(lab.folder, name)));
+    const restPort = Number(new URL(rest.replace('rest:', '')).port);
+    const port = await relay(createTlsServer({ key, cert }), 'secureConnection', restPort);
+    const at = (name: string): string =>
+      withLogin(REST_PASSWORD).replace('http:', 'https:').replace(`127.0.0.1:${restPort}`, `${name}:${port}`);
+    const ca = ['--ca', join(lab.folder, 'ca.crt')];
+    const { proof } = await proveIn(laptop, at('nas.invalid'), '--no-save', ...ca);
+    expect(proof.outcome, proof.summary).toBe('pass');
+    expect(await errorAt(at('other.invalid'), ...ca)).toContain('is not trusted');
   });
 });
 

@@ -106,11 +106,14 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
   const [isTimeInvalid, setTimeInvalid] = useState(false);
   const server = mode === 'live' ? home.nightly_server : undefined;
   const before = plan.outlook.is_attack ? plan.since : undefined;
-  const fetching = useFetchedKit(server === undefined ? null : { before }, plan.reload);
-  const isUnlisted = plan.timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null));
-  const readAgain = (): void => {
+  const planAgain = (): void => {
     plan.reload();
     plan.check.again();
+  };
+  const fetching = useFetchedKit(server === undefined ? null : { before }, planAgain);
+  const isUnlisted = plan.timeline?.systems.some(({ tracks }) => tracks.some(({ problem }) => problem !== null));
+  const readAgain = (): void => {
+    planAgain();
     fetching.again();
   };
   const runs = runsOf(plan);
@@ -139,7 +142,7 @@ function PreparedForm({ plan, home, preset, draft, onChange, children }: Recover
         onSelect={(point) => onChange({ point, confirmed: false })}
         onInvalid={setTimeInvalid}
       />
-      {server !== undefined && <PublishedKit status={server} fetching={fetching} onAccepted={plan.reload} />}
+      {server !== undefined && <PublishedKit status={server} fetching={fetching} onAccepted={planAgain} />}
       {mode === 'live' && <TargetCard {...form} map={home.map} operator={operator} />}
       {outlook.systems.map(({ system, problem }) => (
         <ErrorMessage key={system} error={problem} />

@@ -12,6 +12,24 @@ import type { BackupContext } from '../../core/context.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { findErrorLine, requireProgram } from '../../core/run-program.ts';
 
+/** ssh prints this only before the login, when it has not read its input yet. */
+const DROPPED = '^kex_exchange_identification|^Connection (closed|reset) by [^ ]+ port';
+
+/**
+ * It keeps a log, because restic and Borg may exit before they have passed on what ssh printed. The shell stays, because
+ * Borg takes a closed stderr for the end of the connection. It retries a dropped connection, because sshd drops some
+ * if more than ten log in at once (MaxStartups), as the listings and tests of a site do.
+ */
+const wrapSsh = (argv: readonly string[]): string => `for pause in 0 1 2 4; do
+  [ $pause = 0 ] || sleep $pause
+  (exec ${argv.map(shellWord).join(' ')} "$@" 2> "$0.$$")
+  status=$?
+  [ $status = 255 ] && grep -Eq '${DROPPED}' "$0.$$" || break
+done
+cat "$0.$$" >> "$0.log"
+exit $status
+`;
+
 export class SshCommand {
   /** Takes the arguments of `ssh`. It needs no quoting. */
   readonly line: string;
@@ -25,9 +43,7 @@ export class SshCommand {
     this.#folder = writeClientConfig(context.env['HOME'] ?? homedir(), this.#accepted);
     const identity = keyFile === undefined ? [] : ['-i', keyFile, '-o', 'IdentitiesOnly=yes'];
     const argv = [program, '-a', '-F', join(this.#folder, 'config'), ...identity, ...options];
-    // Both programs may exit before they have passed on what ssh printed. The shell stays, because Borg takes a
-    // closed stderr for the end of the connection.
-    writeFileSync(join(this.#folder, 'ssh'), `(exec ${argv.map(shellWord).join(' ')} "$@" 2>> "$0.log")\nexit\n`);
+    writeFileSync(join(this.#folder, 'ssh'), wrapSsh(argv));
     this.line = `/bin/sh ${this.#folder}/ssh`;
     this.env = loginVariables(context.credentialsEnv ?? context.env);
   }

@@ -13,6 +13,7 @@ type Outcome = RebuildFinding['outcome'];
 
 const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 const FACTS = 4;
+const MAX_UNFOLDED = 2;
 
 const worstFirst = <F extends { outcome: Outcome }>(findings: readonly F[]): F[] =>
   findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
@@ -113,19 +114,38 @@ function listProblems({ systems, conflicts, host_keys, backups = [], refused_log
   ]);
 }
 
-/** The systems on one host often have the same problem, which is listed once. */
+/** A site has a line for each address on each server, so those are folded. */
 export function PreflightProblems({ check }: { check: IncidentCheck }) {
-  const groups = [...Map.groupBy(listProblems(check), ({ text }) => text).values()];
+  const all = listProblems(check);
+  const replaced = all.filter(({ outcome }) => outcome === 'pass');
+  const hasNames = check.systems.length > 1;
+  if (replaced.length <= MAX_UNFOLDED)
+    return <ProblemList problems={all} label={PREFLIGHT.findings} hasNames={hasNames} />;
+  const problems = all.filter(({ outcome }) => outcome !== 'pass');
+  const addresses = new Set(check.systems.flatMap(({ rebuild }) => Object.keys(rebuild?.addresses ?? {})));
+  return (
+    <>
+      <ProblemList problems={problems} label={PREFLIGHT.findings} hasNames={hasNames} />
+      <details className="folded">
+        <summary>{PREFLIGHT.replaced(addresses.size)}</summary>
+        <ProblemList problems={replaced} label={PREFLIGHT.addresses} hasNames={hasNames} />
+      </details>
+    </>
+  );
+}
+
+/** The systems on one host often have the same problem, which is listed once. */
+function ProblemList({ problems, label, hasNames }: { problems: Problem[]; label: string; hasNames: boolean }) {
+  const groups = [...Map.groupBy(problems, ({ text }) => text).values()];
   return groups.length === 0 ? null : (
-    <ul className="server-findings" aria-label={PREFLIGHT.findings}>
+    <ul className="server-findings" aria-label={label}>
       {groups.flatMap((same) =>
         same.slice(0, 1).map(({ outcome, text, fix }) => (
           <li key={text}>
             <Glyph tone={OUTCOME_TONES[outcome]} />
             <span>
               <span className="sr">{PLACES.outcomes[outcome]}</span>
-              {check.systems.length > 1 && <b className="med">{nameSystems(same)}:</b>} {text}{' '}
-              <span className="t2">{fix}</span>
+              {hasNames && <b className="med">{nameSystems(same)}:</b>} {text} <span className="t2">{fix}</span>
             </span>
           </li>
         )),

@@ -1,6 +1,6 @@
 /** UI strings for the targets of a recovery and their pre-flight check. */
 import { NO_CLASS, type Site } from '../../../../../electron/contract/rebuild.ts';
-import { capitalize, joinWithAnd } from '../../../../../electron/contract/wording.ts';
+import { capitalize, joinWithAnd, pluralize } from '../../../../../electron/contract/wording.ts';
 
 const sites = (kind: Site, count: number): string => (count === 1 ? kind : `${kind}s`);
 
@@ -75,6 +75,8 @@ export const PREFLIGHT = {
   },
   outcomes: { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' },
   findings: 'Findings',
+  addresses: 'Addresses',
+  replaced: (count: number) => `${pluralize(count, 'address', 'addresses')} will be replaced in the settings`,
   comparedBy: 'Compared by',
   acceptKey: 'The fingerprints match: accept the key',
   needName: (isAnyoneEnrolled: boolean) =>
