@@ -34,7 +34,7 @@ export type KitReview = z.infer<typeof KitReview>;
 export function describeFetchedKit({ kit }: NightlyServerStatus, now: number): string {
   if (kit === null) return 'No kit has been fetched from the nightly server.';
   if (kit.host === null) return 'The nightly server has not published a kit yet.';
-  return `The nightly server ${kit.host} published kit ${kit.number} ${formatAgo(kit.made_at, now)}, at ${formatUtcDateTime(kit.made_at)}.`;
+  return `The nightly server ${kit.host} published kit ${kit.number} at ${formatUtcDateTime(kit.made_at)}, ${formatAgo(kit.made_at, now)}.`;
 }
 
 export const describeUnreviewed = ({ unreviewed }: NightlyServerStatus): string =>

@@ -1,4 +1,5 @@
 /** Provides the secrets, toolbox and temporary folder that are needed to read a backup without a runbook. */
+import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
@@ -22,6 +23,8 @@ import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
+
+const MARKER = `prove/${process.pid}`;
 
 export interface RestoreTestDeps {
   clock: Clock;
@@ -79,7 +82,8 @@ export async function withProofContext<T>(
       env: withToolbox(env, dataDir),
       credentialsEnv: { ...pickStoreVariables(deps.env), ...env },
       containerEnv: engineVariablesOf(deps.env),
-      marker: `prove/${process.pid}`,
+      // Stopping a program kills all with its marker, so work that overlaps must not share one.
+      marker: `${MARKER}/${randomUUID()}`,
       resolve: (path) => resolve(path),
       hosts: access.hosts,
       reads: access.reads,
@@ -89,7 +93,7 @@ export async function withProofContext<T>(
     // The empty folder is a marker. It tells the next start that a restore test did not finish, wherever its data was
     // stored.
     const marked = (): Promise<T> => removeAfter(createTemporaryFolder(scratchDir), () => work(context));
-    return await removeWhenKilled(context, marked).finally(() => redactor.forget());
+    return await removeWhenKilled({ scratchDir, marker: MARKER }, marked).finally(() => redactor.forget());
   } finally {
     secrets.forgetAll();
   }

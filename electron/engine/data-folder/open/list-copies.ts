@@ -6,7 +6,11 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { readOutageStatus } from '../../audit-log/service-status/outage.ts';
 import type { RunToRestore } from '../../recovery/point-selection/copy-uses.ts';
 import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
-import { type RestorePointOffer, offerRestorePoints } from '../../recovery/point-selection/offer-restore-points.ts';
+import {
+  type RestorePointListings,
+  type RestorePointOffer,
+  offerRestorePoints,
+} from '../../recovery/point-selection/offer-restore-points.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
@@ -60,13 +64,33 @@ export function recogniseOwnBackup(
   );
 }
 
+const UNDER_WAY = new WeakMap<Journal, RestorePointListings>();
+
+/**
+ * The start form asks again after each change. With one listing for each question, a slow store or laptop would answer
+ * none of them in time.
+ */
+function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook): ReturnType<typeof recogniseNamed> {
+  const listings: RestorePointListings = UNDER_WAY.get(folder.journal) ?? new Map();
+  UNDER_WAY.set(folder.journal, listings);
+  const key = JSON.stringify([runbook.path, backup]);
+  const listing =
+    listings.get(key) ??
+    recogniseOwnBackup(folder, backup, runbook, { readsArchive: true }).finally(() => listings.delete(key));
+  listings.set(key, listing);
+  return listing;
+}
+
 export function listRestorePoints(
   folder: CopySources & { suspicions(): Suspicions },
   run: RunToRestore,
   { secrets: held, listings = new Map() }: CopyAccess,
 ): Promise<RestorePointOffer[]> {
   return offerRestorePoints(run, {
-    recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
+    recognise: (backup, runbook) =>
+      held === undefined
+        ? joinListing(folder, backup, runbook)
+        : recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
     laptopOf: (runbook) => laptopOf(folder, runbook),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),

@@ -22,12 +22,21 @@ export interface ChangedSecret {
   value: Buffer;
 }
 
-function toChange(name: string, system: string, credential: string | null, value: Buffer): ChangedSecret {
-  const detail =
+interface Change extends Pick<ChangedSecret, 'credential' | 'value'> {
+  name: string;
+  system: string;
+  hasOwn: boolean;
+}
+
+function toChange({ name, system, hasOwn, credential, value }: Change): ChangedSecret {
+  const found = hasOwn
+    ? 'The nightly server has another value.'
+    : 'The nightly server has a value, and this laptop could not read one to compare.';
+  const effect =
     credential === null
-      ? 'The nightly server has another value. Change it at its source on this laptop.'
-      : `The nightly server has another value. Accepting stores it as ${credential}, in place of this laptop’s.`;
-  return { difference: { name, systems: [system], detail }, credential, value };
+      ? 'Change it at its source on this laptop.'
+      : `Accepting stores it as ${credential}, in place of this laptop’s.`;
+  return { difference: { name, systems: [system], detail: `${found} ${effect}` }, credential, value };
 }
 
 function findCredential({ library }: DataFolder, { name, runbooks }: KitContents['secrets'][number]): string | null {
@@ -50,8 +59,14 @@ export async function listChangedSecrets(folder: DataFolder, kit: string): Promi
       const { system, name } = secret;
       const value = await decrypt(secret.file);
       const same = own.secrets.filter((one) => one.system === system && one.name === name);
-      if (same.some(({ file }) => own.plaintexts.get(file)?.equals(value))) value.fill(0);
-      else changes.push(toChange(`Secret ${name} of ${system}`, system, findCredential(folder, secret), value));
+      if (same.some(({ file }) => own.plaintexts.get(file)?.equals(value))) {
+        value.fill(0);
+        continue;
+      }
+      const credential = findCredential(folder, secret);
+      changes.push(
+        toChange({ name: `Secret ${name} of ${system}`, system, hasOwn: same.length > 0, credential, value }),
+      );
     }
     for (const { system, at, file } of storage) {
       const backend = parseRepositoryAddress(at)?.backend;
@@ -60,9 +75,9 @@ export async function listChangedSecrets(folder: DataFolder, kit: string): Promi
       const ownText = own.plaintexts.get(own.storage.find((one) => one.at === at)?.file ?? '')?.toString() ?? '';
       const text = formatLogin(login);
       if (!hasSecret(login) || text === formatLogin(parseLogin(backend, ownText))) continue;
-      changes.push(
-        toChange(`Login of ${at}`, system, isSelfContained(login) ? entryOfRepository(at) : null, Buffer.from(text)),
-      );
+      const credential = isSelfContained(login) ? entryOfRepository(at) : null;
+      const value = Buffer.from(text);
+      changes.push(toChange({ name: `Login of ${at}`, system, hasOwn: ownText !== '', credential, value }));
     }
     return changes;
   } finally {
