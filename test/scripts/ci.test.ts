@@ -27,7 +27,7 @@ describe('.ci/run', () => {
   const paths = filesRunBy(readFileSync(join(ROOT, '.ci/run'), 'utf8'));
 
   it.each([
-    ['a server', 'hosts/bare-server'],
+    ['a site', 'hosts/site'],
     ['containers', 'hosts/total-loss'],
     ['a cluster', 'hosts/cluster-loss'],
     ['the window', 'e2e/incident'],

@@ -13,7 +13,7 @@ import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { CHECK_VERBS } from '../snapshots/sources/measure/databases/verbs.ts';
 import { findSshRoute } from '../base/tool/ssh/ssh-route.ts';
-import type { Reachability } from '../baselines/host/measured.ts';
+import type { HostPort, MeasuredServer, Reachability } from '../baselines/host/measured.ts';
 import { answers } from '../rebuild/old-site.ts';
 import { isLoopback, type SocketAddress } from '../base/platform/socket-address.ts';
 import type { PlatformMeasuring, Readers, WithReaders } from './measuring.ts';
@@ -106,6 +106,12 @@ async function probePorts(
   );
 }
 
+/** systemd would start a service for a connection to such a port. */
+function isDormant({ unit }: HostPort, { units }: MeasuredServer): boolean {
+  const service = unit.replace(/\.socket$/u, '.service');
+  return service !== unit && units?.find(({ name }) => name === service)?.state !== 'active';
+}
+
 function readersOf<Settings extends SnapshotSettings>(
   host: ProductionHost,
   access: HostAccess,
@@ -125,7 +131,7 @@ function readersOf<Settings extends SnapshotSettings>(
       const { site, deployment, signal } = request;
       const server = await own.server?.(host, request);
       if (site === 'rehearsal') return { server };
-      const ofServer = server?.ports?.filter(({ protocol }) => protocol === 'tcp');
+      const ofServer = server?.ports?.filter((port) => port.protocol === 'tcp' && !isDormant(port, server));
       const sockets = ofServer ?? listTcpSockets(instances ?? (await own.instances(host, deployment)));
       return { server, reachability: await probePorts(access, sockets, signal) };
     },

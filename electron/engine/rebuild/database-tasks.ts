@@ -8,6 +8,8 @@ import { WARNING } from '../databases/core/warning.ts';
 import { hasProviderSnapshot } from '../platforms/kubernetes/steps/provider-snapshots.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
+import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { parseAddressMap, replaceAddresses } from './addresses.ts';
 import { ServiceWatch } from './service-watch.ts';
 import {
   type CommandResult,
@@ -102,7 +104,9 @@ export const createAccounts: Runner<'database-accounts'> = async (context) => {
   if (isRestoredByOthers(context, server)) return {};
   const accounts = (await context.open()).values.database_accounts[server.id];
   const engine = engineOfServer(server).server;
-  const stored = accounts?.sql ?? '';
+  // An account of MariaDB or MySQL can be tied to its client's address.
+  const addresses = parseAddressMap(readValue(context.values, 'address_map')) ?? {};
+  const stored = replaceAddresses(accounts?.sql ?? '', addresses);
   const reduced = context.args.keeps === 'passwords' ? engine.logins?.withoutPasswords(stored) : undefined;
   const statements = engine.prepare(server, reduced ?? stored, accounts?.settings);
   if (statements === '') return {};

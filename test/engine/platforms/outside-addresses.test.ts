@@ -77,6 +77,14 @@ it("lists other addresses apart, without the site's own", async () => {
   expect(found).toMatchObject({ stores: [], others: ['api.invalid:443', 'mx.invalid:587'] });
 });
 
+it('finds the backends of a proxy', async () => {
+  const { others } = await read('A=1', {
+    '/etc/haproxy/haproxy.cfg': 'backend shop\n\tserver app 192.0.2.7:8000 check\n\t# server old 192.0.2.9:8000\n',
+    '/etc/nginx/nginx.conf': 'upstream wiki {\n  server wiki.invalid:8081 weight=2;\n  server 127.0.0.1:9000;\n}\n',
+  });
+  expect(others).toEqual(['192.0.2.7:8000', 'wiki.invalid:8081']);
+});
+
 it('adds the open connections that no setting explains', async () => {
   const secrets = { REDIS_URL: 'redis://kv.invalid', DB_HOST: '198.51.100.7' };
   const links = linksWith([outsideDatabase(new Map(Object.entries(secrets)), 'DB_HOST')]);

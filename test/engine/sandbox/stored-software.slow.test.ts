@@ -1,5 +1,5 @@
 // @needs hosts
-/** Boots a throwaway host from a server's stored packages. The whole rehearsal is in hosts/bare-server.gate.test.ts. */
+/** Boots a throwaway host from a server's stored packages. The whole rehearsal is in hosts/bare-server.slow.test.ts. */
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

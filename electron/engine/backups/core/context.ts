@@ -117,7 +117,7 @@ export interface BackupContext {
   beforeLoading?: ((dump: DumpToLoad) => Promise<void>) | undefined;
   /** Receives the paths of a repository's snapshot, before a restore reads any of them. */
   onListed?: ((names: readonly string[]) => void) | undefined;
-  /** Receives `OwnedDump.logins`, and returns statements that run before the dump's roles are created. */
+  /** Receives `OwnedDump.logins` or `DumpPass.lateLogins`, and returns the statements that apply them. */
   updateLogins?: ((logins: ReadonlyMap<string, string>) => string) | undefined;
   /** Set by a restore whose target takes this dump directly. `date` returns the creation time that the dump states. */
   sendDump?: ((input: BackupInput, date: (read: BackupInspection) => number | null) => Promise<SentDump>) | undefined;

@@ -24,6 +24,16 @@ export interface OwnedDump {
   collections?: readonly string[];
 }
 
+/** How the logins in a dump differ from those that an older snapshot has created. */
+export interface LaterLogins {
+  /** The roles that are new, that have another password, or that can no longer log in. */
+  roles: string[];
+  /** Gives them the dump's state. */
+  sql: string;
+  /** The new accounts that `sql` cannot create, because their grants are not known. */
+  missing?: string[];
+}
+
 export type DumpSelection =
   /** It loads under any name. A dump that names no database is taken whatever the name. */
   | { kind: 'one'; database: string }
@@ -53,6 +63,8 @@ export interface DumpPass {
   findings(): DumpFindings;
   /** Only valid once `data` has ended. */
   inspection(): BackupInspection;
+  /** The accounts of a dump that only has them as rows. Only valid once `data` has ended. */
+  lateLogins?(): ReadonlyMap<string, string>;
   /** Sentences without a trailing full stop. */
   warnings?(): string[];
   /** Asks the target what it supports, and returns the data in that form. */

@@ -55,10 +55,12 @@ class BufferedPass {
   readonly pass: DumpPass;
   hasEnded = false;
   readonly #head: Buffer[] = [];
+  readonly #updateLogins: BackupContext['updateLogins'];
   #failure: { thrown: unknown } | null = null;
 
-  constructor(pass: DumpPass) {
+  constructor(pass: DumpPass, { updateLogins }: BackupContext) {
     this.pass = pass;
+    this.#updateLogins = updateLogins;
   }
 
   async readHead(): Promise<void> {
@@ -94,6 +96,9 @@ class BufferedPass {
     try {
       yield* this.#head.splice(0);
       for await (const chunk of this.pass.data) if (chunk.length > 0) yield chunk;
+      const logins = this.pass.lateLogins?.();
+      const update = logins?.size ? this.#updateLogins?.(logins) : undefined;
+      if (update) yield Buffer.from(update);
     } catch (thrown) {
       this.#failure = { thrown };
       throw thrown;
@@ -105,7 +110,7 @@ class BufferedPass {
 async function sendSelected(transfer: DumpTransfer, database: string | null): Promise<Result> {
   const { delivery, context } = transfer;
   const open = async (): Promise<BufferedPass> =>
-    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }));
+    new BufferedPass(await transfer.open(database === null ? { kind: 'all' } : { kind: 'one', database }), context);
   let reader = await open();
   try {
     await reader.readHead();

@@ -50,12 +50,17 @@ export function compareSettings(wanted: MeasuredServer, found: MeasuredServer, o
   return [expected(cells, `a rebuild leaves out or adapts ${changed.map(({ name }) => name).join(', ')}`)];
 }
 
-export function compareAccounts(wanted: MeasuredServer, found: MeasuredServer): ComparisonRow[] {
+/** An account that was tied to the address of a replaced server only works with the new one. */
+function moveAccount(account: string, { addresses }: Occasion): string {
+  return account.replace(/(?<=@)[^@/]+(?=(?:\/[\d.]+)?$)/u, (host) => addresses.get(host) ?? host);
+}
+
+export function compareAccounts(wanted: MeasuredServer, found: MeasuredServer, occasion: Occasion): ComparisonRow[] {
   const title = `Accounts of ${wanted.name}`;
   if (wanted.accounts === null || found.accounts === null)
     return [notCompared(cellsOf(title, 'Unknown', 'Unknown'), NO_ACCESS)];
   const present = new Set(found.accounts);
-  const missing = wanted.accounts.filter((name) => !present.has(name));
+  const missing = wanted.accounts.map((name) => moveAccount(name, occasion)).filter((name) => !present.has(name));
   const amount = countOf(wanted.accounts.length, 'account', 'accounts');
   if (missing.length === 0 && wanted.accounts.length > 0) return [matching(cellsOf(title, amount, amount))];
   return missing.map((name) => {

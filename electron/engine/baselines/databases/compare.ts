@@ -17,7 +17,7 @@ export function compareDatabases(compared: Compared<MeasuredDatabases>, occasion
     if (wanted.kind === 'server') {
       // A backup has no settings, and the databases of a server that does not answer have rows of their own.
       if (found?.kind !== 'server') return [];
-      return [...compareSettings(wanted, found, occasion), ...compareAccounts(wanted, found)];
+      return [...compareSettings(wanted, found, occasion), ...compareAccounts(wanted, found, occasion)];
     }
     if (wanted.kind === 'unmeasured') return notCompared(cellsOf(wanted, describe(found)), wanted.reason);
     if (found?.kind === 'unmeasured') return notCompared(cellsOf(wanted, describe(found)), found.reason);

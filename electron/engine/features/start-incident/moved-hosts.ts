@@ -1,6 +1,7 @@
 /** Tells each rebuild of an incident the new addresses and host keys of the other servers, which its config may name. */
 import { EngineError } from '../../../contract/errors.ts';
 import { isRebuild } from '../../../contract/step.ts';
+import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import {
@@ -41,7 +42,7 @@ export function withRehearsalAddresses(dataDir: string, systems: readonly Planne
     .flatMap(({ system }) => catalog.latest(system) ?? [])
     .filter((one) => modelOf(one).isWholeServer);
   if (servers.length < 2 || hosted.some(({ params }) => params['addresses'] !== undefined)) return [...systems];
-  const addresses = formatAddressMap(chooseRehearsalAddresses(servers));
+  const addresses = formatAddressMap(chooseRehearsalAddresses(servers, readStoreAddresses(dataDir).values()));
   return systems.map((one) => (hosted.includes(one) ? { ...one, params: { ...one.params, addresses } } : one));
 }
 

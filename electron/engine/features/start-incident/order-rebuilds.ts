@@ -38,7 +38,7 @@ export function listReachedBeforeCutover(
 
 /**
  * A whole server needs nothing from other hosts until its services start.
- * @param reached The result of `listReachedBeforeCutover`.
+ * @param reached The dependencies that it can use before their cutover.
  */
 export function listPeers(dataDir: string, snapshot: Snapshot, reached: readonly string[]): string[] {
   const catalog = new SnapshotCatalog(dataDir);

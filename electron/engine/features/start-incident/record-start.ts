@@ -281,7 +281,7 @@ function toSystemPlan(
   const sharedData = snapshot === null ? [] : listSharedData(dataDir, plan, planned, snapshot);
   const services = snapshot === null ? [] : listServices(dataDir, plan, planned, snapshot);
   const early = snapshot === null || mode !== 'live' ? [] : listReachedBeforeCutover(dataDir, plan, planned, snapshot);
-  const peers = snapshot === null ? [] : listPeers(dataDir, snapshot, early);
+  const peers = snapshot === null ? [] : listPeers(dataDir, snapshot, isJointRehearsal ? planned.after : early);
   return {
     runbook: front.id,
     path: locator === front.id ? undefined : locator,

@@ -20,9 +20,12 @@ function findNearby(address: string, taken: ReadonlySet<string>): string | undef
   return candidates.find((candidate) => !taken.has(candidate));
 }
 
-/** An address that two servers share, such as a floating one, stays. */
-export function chooseRehearsalAddresses(servers: readonly Snapshot[]): AddressMap {
-  const taken = new Set(servers.flatMap(listUsedAddresses));
+/**
+ * An address that two servers share, such as a floating one, stays.
+ * @param others The known addresses of other machines.
+ */
+export function chooseRehearsalAddresses(servers: readonly Snapshot[], others: Iterable<string> = []): AddressMap {
+  const taken = new Set([...servers.flatMap(listUsedAddresses), ...others]);
   const all = servers.flatMap(reachedAddresses).filter((address) => isIPv4(address));
   const map: AddressMap = {};
   for (const old of all.filter((address) => all.indexOf(address) === all.lastIndexOf(address))) {

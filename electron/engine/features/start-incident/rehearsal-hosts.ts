@@ -18,7 +18,7 @@ import { Machine } from '../../sandbox/machine.ts';
 import { readGuest } from '../../sandbox/rebuild-host.ts';
 import { MissingPrerequisiteError } from '../../sandbox/throwaway-host.ts';
 import { planHosts, type SitedGuest } from './plan-hosts.ts';
-import { hostSpecOf, siteKeyOf } from './select-systems.ts';
+import { hostSpecOf, rebuildsServer, siteKeyOf } from './select-systems.ts';
 import { NamespaceGroup, type RehearsedSystem } from './namespace-group.ts';
 
 /** Returns the run of a dependency, or why it could not start. */
@@ -75,8 +75,12 @@ export class RehearsalHosts {
   async #onHost(system: string, group: HostGroup, findRun: FindRun) {
     const needed = dependsOnAll(dependenciesOf(this.#systems), system);
     const dependencies = this.#systems.filter((one) => needed.has(one.system));
-    const { server } = this.#systems.find((one) => one.system === system) ?? {};
-    for (const one of dependencies) requirePassed(one.system, findRun(one.runbook.front.id), one.system === server);
+    const own = this.#systems.find((one) => one.system === system);
+    const isOfSite = own !== undefined && rebuildsServer(own);
+    for (const one of dependencies) {
+      const isComparedLater = one.system === own?.server || (isOfSite && rebuildsServer(one));
+      requirePassed(one.system, findRun(one.runbook.front.id), isComparedLater);
+    }
     const host = await group.hostOf(system);
     for (const one of dependencies) this.#requireHosted(one.system, group);
     return { ...host, rehearsedWith: dependencies.map((one) => one.system) };
@@ -139,9 +143,9 @@ const missing = (dependency: string, why: string): Error =>
   new MissingPrerequisiteError(`Its dependency ${systemName(dependency)}, ${why}`);
 
 /** Without its dependency, a sound system would fail and take the blame. */
-function requirePassed(dependency: string, run: RunState | string, isServer = false): void {
+function requirePassed(dependency: string, run: RunState | string, isComparedLater = false): void {
   if (typeof run === 'string') throw missing(dependency, `which could not start. ${run}`.slice(0, 600));
-  if (hasRecoveredSystem(run) || (isServer && hasStartedServices(run))) return;
+  if (hasRecoveredSystem(run) || (isComparedLater && hasStartedServices(run))) return;
   const failed = run.order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   throw missing(
     dependency,

@@ -1,12 +1,14 @@
 /** Resolves the systems of a request to their runbooks, sites, targets and dependencies. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentRequest, SystemChoice } from '../../../contract/incident-start.ts';
+import { needsOf, servicesUsedBy } from '../../../contract/links.ts';
 import { dependenciesOf, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { LAPTOP_SITE, siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import { isProvidedBy } from '../../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
@@ -79,7 +81,7 @@ function inRecoveryOrder<T extends { system: string; depends_on: string[] }>(sys
   );
 }
 
-const rebuildsServer = ({ runbook }: SelectedSystem): boolean =>
+export const rebuildsServer = ({ runbook }: SelectedSystem): boolean =>
   isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.isWholeServer === true;
 
 /** A server system brings the container engine, so it cannot wait for anything that waits for it. */
@@ -142,13 +144,26 @@ function selectWithDependencies(folder: DataFolder, request: IncidentRequest): S
   for (const one of selected) {
     if (!hasSandboxSite(one.runbook)) continue;
     const isAlike = rebuildsHost(one.runbook) ? rebuildsHost : rebuildsNamespace;
-    for (const name of one.depends_on.filter((need) => !selected.some(({ system }) => system === need))) {
+    const needed = new Set([...one.depends_on, ...(rebuildsServer(one) ? listUsedServers(folder, one.system) : [])]);
+    for (const name of [...needed].filter((need) => !selected.some(({ system }) => system === need))) {
       const found = findRebuild(folder, name, isAlike);
       if (found instanceof EngineError) one.problem ??= found;
       else if (found !== undefined) selected.push({ ...select(found.front.id), isDependency: true });
     }
   }
   return withServersFirst(selected);
+}
+
+/** Of two servers that need each other, only one has the other as its dependency. */
+function listUsedServers({ dataDir }: DataFolder, system: string): string[] {
+  const catalog = new SnapshotCatalog(dataDir);
+  const own = catalog.latest(system);
+  if (own === null) return [];
+  const used = [...needsOf(own), ...servicesUsedBy(own)];
+  const servers = catalog.systems().flatMap((name) => catalog.latest(name) ?? []);
+  return servers
+    .filter((other) => modelOf(other).isWholeServer && used.some((need) => isProvidedBy(need, own, other)))
+    .map((other) => other.system);
 }
 
 /** An invalid runbook may be the rebuild. If it were left out, the systems that need it would take the blame. */

@@ -33,6 +33,8 @@ const COPY_COMMAND =
   /\b(?:rclone|rsync|s3cmd|s3 (?:cp|sync)|mc (?:cp|mirror)|\w*dump(?:all)?|backup|restic|borg|velero)\b/u;
 /** A whole server also stores the settings of its package manager, its jobs and its users. */
 const OF_NO_SERVICE = /^\/(?:etc\/(?:apt|cron[.\w]*|ssh)|home|root|var\/spool)(?:\/|$)/u;
+/** HAProxy has a name before the address, and nginx does not. */
+const PROXY_BACKEND = /^[ \t]*server[ \t]+(?:[\w.-]{1,60}[ \t]+)?([\w.-]{1,253}:\d{2,5})\b/gmu;
 const MAX_ADDRESSES = 30;
 const MAX_STORES = 50;
 
@@ -55,8 +57,10 @@ function settingsInConfig(path: string, content: string): Settings {
     .replace(/^[ \t]*\$(?:\w+->)?(?=\w+ ?=)/gmu, '');
   // A directive or an item of a list has no "=" or ":" after a name.
   const others = [...text.matchAll(/^[ \t]*(?:([\w-]{1,60})[ \t]+|<(\w{1,60})>)?["']?([a-z][\w+:]{1,30}:\/\/\S+)/gmu)];
+  const backends = [...text.matchAll(PROXY_BACKEND)];
   return new Map([
     ...settingsInFile(path, text),
+    ...backends.map(([, address = ''], index) => [`${index}_backend_server`, address] as const),
     ...others.map(([, word, tag, url = ''], index) => [`${index}_${word ?? tag ?? ''}`, url] as const),
   ]);
 }

@@ -49,13 +49,14 @@ export function listAwaited(incident: IncidentRecord, runbook: string, runs: rea
     server,
   } = incident.plans.get(runbook) ?? {};
   const isEnough = (run: RunState): boolean => {
-    if (run.created.system === server && hasStartedServices(run)) return true;
+    if ([server, ...peers].includes(run.created.system) && hasStartedServices(run)) return true;
     if (isJoint) return run.finished !== null || run.parked !== null;
     return hasRecoveredSystem(run) || (early.includes(run.created.system) && hasHandedOver(run));
   };
   const own = runs.filter(({ created }) => created.incident?.id === incident.id);
+  // A rehearsal does not begin beside its peers, because it would take the blame if one of them stopped.
   const isPeer = (before: string): boolean =>
-    incident.members.some((member) => member.runbook.id === before && peers.includes(member.system));
+    !isJoint && incident.members.some((member) => member.runbook.id === before && peers.includes(member.system));
   return after
     .filter((before) => !isPeer(before))
     .filter((before) => !isJoint || incident.plans.get(before)?.failure == null)

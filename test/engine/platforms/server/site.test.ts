@@ -6,6 +6,7 @@ import { fingerprintOf } from '../../../../electron/engine/base/tool/ssh/connect
 import type { MeasuredLinks, MeasuredServer } from '../../../../electron/engine/baselines/host/measured.ts';
 import { parseResolver } from '../../../../electron/engine/platforms/server/read/resolver.ts';
 import { compareLinks } from '../../../../electron/engine/platforms/server/site/compare-links.ts';
+import { findCompiledFiles } from '../../../../electron/engine/platforms/server/site/compiled-files.ts';
 import { moveKnownHosts } from '../../../../electron/engine/platforms/server/site/known-hosts.ts';
 import { moveZones } from '../../../../electron/engine/platforms/server/site/zones.ts';
 import { linkSystems } from '../../../../electron/engine/snapshots/links/link-systems.ts';
@@ -13,6 +14,23 @@ import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/m
 import { serverReading } from '../../../support/server-reading.ts';
 
 const MOVES = { '10.0.1.5': '10.0.1.50', '10.0.1.6': '10.0.9.6', 'fd00::5': 'fd00::a5' };
+
+it('compiles the tables that have an old address, and names other binary settings', () => {
+  const files = toFiles({
+    '/etc/postfix/main.cf': 'relay_domains = btree:/etc/postfix/relays\n',
+    '/etc/postfix/clients': '10.0.1.5 OK\n',
+    '/etc/postfix/clients.db': '\0',
+    '/etc/postfix/relays': '10.0.1.6 OK\n',
+    '/etc/postfix/relays.db': '\0',
+    '/etc/postfix/senders': '10.0.1.55 OK\n',
+    '/etc/postfix/senders.lmdb': '\0',
+    '/etc/mail/access.db': '\0Connect:10.0.1.6\0',
+  });
+  expect(findCompiledFiles(files, MOVES)).toEqual({
+    tables: ['hash:/etc/postfix/clients', 'btree:/etc/postfix/relays'],
+    actionItems: ['Create /etc/mail/access.db again. It is no text file, and still has 10.0.1.6'],
+  });
+});
 
 describe('zones', () => {
   const soa = (serial: number): string =>

@@ -67,6 +67,7 @@ export function mysqlPass(
       };
     },
     inspection: () => judge(notes.text, filter),
+    lateLogins: () => filter.logins,
     warnings: () => notes.text.encoding.warnings(),
     async adapt(bytes, query) {
       target = await query('SELECT version()').then(parseServerVersion, (thrown: unknown) => {

@@ -5,6 +5,7 @@ import { DumpedTables } from '../../core/dumped-tables.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type DumpSelection, ExportNeeded } from '../dump-pass.ts';
 import { classifyStatement, type StatementKind, withoutDefiner } from './classify-statement.ts';
+import { ACCOUNT_TABLES, readLogins } from './dump-logins.ts';
 import type { MysqlStatement } from './split-mysql.ts';
 
 export const SYSTEM_DATABASES = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
@@ -14,6 +15,8 @@ export class StatementFilter {
   readonly databases = new Map<string, DumpedTables>();
   /** The objects that the selected statements create, fill or drop. */
   readonly names = new Set<string>();
+  /** The accounts that the selection leaves out. */
+  readonly logins = new Map<string, string>();
   selected: string | null = null;
   hasReachedRows = false;
   readonly #selection: DumpSelection;
@@ -28,11 +31,19 @@ export class StatementFilter {
     if (found.kind === 'use') this.#database = found.name;
     if (!SYSTEM_DATABASES.has(this.#database)) this.#count(found);
     const sql = this.#select(statement.sql, found);
-    if (sql === null) return [];
+    if (sql === null) {
+      this.#noteLogins(statement.sql, found);
+      return [];
+    }
     this.hasReachedRows ||= found.kind === 'rows';
     const { delimiter } = statement;
     if (delimiter === ';') return [sql, Buffer.from(';\n')];
     return [Buffer.from(`DELIMITER ${delimiter}\n`), sql, Buffer.from(`${delimiter}\nDELIMITER ;\n`)];
+  }
+
+  #noteLogins(sql: Buffer, found: StatementKind): void {
+    if (this.#database !== 'mysql' || found.kind !== 'rows' || !ACCOUNT_TABLES.includes(found.name)) return;
+    for (const [account, login] of readLogins(sql)) this.logins.set(account, login);
   }
 
   #select(sql: Buffer, found: StatementKind): Buffer | null {

@@ -1,13 +1,7 @@
 /** Compares the logins in the dump of a cluster with those that an older snapshot has created. No side effects. */
 import { sqlName } from '../../../../contract/quoting.ts';
+import type { LaterLogins } from '../dump-pass.ts';
 import { createRole } from './role-script.ts';
-
-export interface LaterLogins {
-  /** The roles that are new, that have another password, or that can no longer log in. */
-  roles: string[];
-  /** Gives them the dump's state. */
-  sql: string;
-}
 
 /**
  * @param logins `OwnedDump.logins`. A dump's bytes are read as Latin-1.

@@ -35,6 +35,7 @@ my %VERBS = (
   'complete-data'     => \&Merge::Data::complete,
   'list-logins'       => \&Merge::Site::list_login_files,
   'replace-logins'    => \&Merge::Site::replace_login_files,
+  'compile-tables'    => \&Merge::Site::compile_tables,
   'use-resolver'      => \&Merge::Site::use_resolver,
   'list-deviations'   => \&Merge::Deviations::list,
   'start-user-units'  => \&Merge::UserUnits::start,

@@ -7,6 +7,7 @@ import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts'
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { callMerge } from '../rebuild/call-merge.ts';
 import { isJobsOnly } from '../rebuild/jobs-only.ts';
+import { findCompiledFiles } from './compiled-files.ts';
 import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hosts.ts';
 
 export const addressesOf = ({ values }: TaskContext): AddressMap =>
@@ -46,6 +47,14 @@ async function adaptLogins(context: TaskContext): Promise<void> {
   if (changed.length > 0) await callMerge(context, ['replace-logins'], { archive: Buffer.from(changed.join('')) });
 }
 
+async function adaptCompiledFiles(context: TaskContext): Promise<void> {
+  const addresses = addressesOf(context);
+  if (Object.keys(addresses).length === 0) return;
+  const { tables, actionItems } = findCompiledFiles((await context.open()).files, addresses);
+  context.records?.raiseActionItems(actionItems);
+  if (tables.length > 0) await callMerge(context, ['compile-tables', ...tables]);
+}
+
 /** A provider's resolver may only answer in its own network, so the new server then keeps the one that it has. */
 export function usesOwnDns({ links }: Snapshot, site: readonly Snapshot[]): boolean {
   const addresses = site.flatMap(reachedAddresses);
@@ -72,6 +81,7 @@ async function adaptResolver(context: TaskContext): Promise<void> {
 export const joinSite: RebuildTask = async (context) => {
   if (isJobsOnly(context)) return {};
   await adaptLogins(context);
+  await adaptCompiledFiles(context);
   await adaptResolver(context);
   return {};
 };

@@ -4,7 +4,9 @@
  */
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import type { BackupContext } from '../../../backups/core/context.ts';
+import { findLaterAccounts } from '../../../backups/formats/mysqldump/dump-logins.ts';
 import { findLaterLogins } from '../../../backups/formats/postgres-dump/later-logins.ts';
+import { parseAddressMap, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { restoredTargetOf, serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listNames } from '../../../snapshots/links/describe-need.ts';
@@ -12,6 +14,11 @@ import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
+
+const FINDERS = new Map([
+  ['postgres', findLaterLogins],
+  ['mysql', findLaterAccounts],
+]);
 
 /** Returns undefined unless the step loads a dump that is newer than the snapshot of its live rebuild. */
 export async function prepareLoginUpdate(
@@ -23,7 +30,8 @@ export async function prepareLoginUpdate(
   const age = readValue(values, 'settings_age');
   const { system, front } = runbookOf(context.runState.plan, plan.scope);
   const target = system && restoredTargetOf(system.definition, plan.block.at?.name ?? '');
-  if (age === '' || system === undefined || target?.kind !== 'postgres') return undefined;
+  const findLater = FINDERS.get(target?.kind ?? '');
+  if (age === '' || system === undefined || target == null || findLater === undefined) return undefined;
   const store = new SnapshotStore(context.dataDir);
   const snapshot = store.get(system.definition.system, readValue(values, 'snapshot_id'));
   const [server] = serversOf(snapshot, target);
@@ -31,15 +39,21 @@ export async function prepareLoginUpdate(
   const accounts = opened.values.database_accounts[server?.id ?? ''];
   // Without statements, the scan could not read the passwords.
   if (server === undefined || accounts === undefined || accounts.sql === '') return undefined;
+  const raise = (item: string): void => context.rebuildRecords(front.id)?.raiseActionItems([item]);
   return (logins) => {
-    const { roles, sql } = findLaterLogins(logins, accounts.hashes, server.administrator);
+    const { roles, sql, missing = [] } = findLater(logins, accounts.hashes, server.administrator);
+    if (missing.length > 0)
+      raise(
+        `Create these database accounts and their grants, which are newer than the snapshot: ${listNames(missing)}`,
+      );
     if (roles.length === 0) return '';
     if (age === 'current') {
       print(`The passwords of ${listNames(roles)} are taken from the dump, which is newer than the snapshot.\n`);
-      return sql;
+      return replaceAddresses(sql, parseAddressMap(readValue(values, 'address_map')) ?? {});
     }
-    const item = `Change the database password of ${listNames(roles)}, also in the settings. The backup has a newer one than the snapshot`;
-    context.rebuildRecords(front.id)?.raiseActionItems([item]);
+    raise(
+      `Change the database password of ${listNames(roles)}, also in the settings. The backup has a newer one than the snapshot`,
+    );
     return '';
   };
 }

@@ -7,7 +7,7 @@ no warnings 'experimental::signatures';
 use List::Util qw(any uniq);
 use Merge::Deviations qw(declare);
 use Merge::Files qw(at is_booted is_real read_file read_lines write_file write_lines);
-use Merge::Programs qw(run);
+use Merge::Programs qw(run try_run);
 use Merge::Record qw($STATE answer keep_copy list_some set_aside);
 
 my @IN_HOME   = qw(.ssh/authorized_keys .ssh/authorized_keys2 .ssh/config .ssh/known_hosts .pgpass);
@@ -46,6 +46,17 @@ sub replace_login_files() {
   }
   declare(adapted => @paths);
   answer(note => 'The new addresses and host keys are in ' . list_some(@paths) . '.');
+}
+
+# Postfix reads only the compiled form of a table. Each argument is TYPE:SOURCE.
+sub compile_tables(@tables) {
+  for my $table (@tables) {
+    my ($type, $source) = split /:/, $table, 2;
+    my $compiled = $type =~ /^(?:hash|btree)$/ ? "$source.db" : "$source.$type";
+    declare(adapted => $compiled);
+    if (try_run('postmap', $table)) { answer(note => "The new addresses are in $compiled.") }
+    else                            { answer(todo => "Compile the table with the new addresses: postmap $table") }
+  }
 }
 
 # The arguments are the DNS servers, then "search" and its domains.

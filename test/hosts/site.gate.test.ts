@@ -50,6 +50,10 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
     expect((await laptop.run('system', 'list', '--json')).json(), rehearsed.stdout + rehearsed.stderr).toMatchObject({
       systems: [{ verdict: 'ready' }, { verdict: 'ready' }],
     });
+    // A server may forward to one that depends on it, so it is compared when both run.
+    expect(rehearsed.stdout + rehearsed.stderr).toMatch(/✓ Desk: Start the application[^]*✓ Hub: Compare/u);
+    // The rehearsal's table has given both servers another address.
+    for (const name of NAMES) expect(filesWith(laptop.data, `${old[name].address}=`)).not.toEqual([]);
   });
 
   it('is recovered with one command', async () => {
