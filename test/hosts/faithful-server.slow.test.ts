@@ -44,6 +44,12 @@ const FILES = {
     'WorkingDirectory=/var/cache/gate',
     'ExecStart=/srv/gate/perl /usr/local/lib/listen.pl 127.0.0.1:83',
   ),
+  // Its first start fails, like that of a proxy whose DNS server is still starting.
+  '/etc/systemd/system/hasty.service': service(
+    'Restart=on-failure',
+    `ExecStartPre=/bin/sh -c 'test -e /run/hasty || { touch /run/hasty; exit 1; }'`,
+    'ExecStart=/usr/bin/perl /usr/local/lib/listen.pl 127.0.0.1:4200',
+  ),
   '/var/cache/gate/signing-key': 'made-up-key\n',
   '/srv/gate/disk.img': 'start\n',
 };
@@ -55,7 +61,7 @@ cp /bin/cat /usr/local/bin/one; ln /usr/local/bin/one /usr/local/bin/two
 apt-mark hold sed
 truncate --size 1M /swapfile; echo '/swapfile none swap sw 0 0' >>/etc/fstab
 systemd-creds encrypt --with-key=host --name=bank ${ENVIRONMENT}/lib/token /etc/bank.cred
-systemctl enable --now gate.service payroll.timer; systemctl start payroll.service
+touch /run/hasty; systemctl enable --now gate.service hasty.service payroll.timer; systemctl start payroll.service
 loginctl enable-linger ida; systemctl start user@1000; ${OF_IDA} enable --now rota.service remind.timer`;
 
 /** Stand-ins for the packages of a provider and of Ubuntu, whose timers have unrelated names. */
