@@ -54,6 +54,18 @@ export interface Measurements {
   earlier: Measurement;
 }
 
+/** The times may differ by a second, because some archives round them. */
+export function hasSameFiles(folder: string, before: readonly ListedPath[], after: readonly ListedPath[]): boolean {
+  const isOfFolder = ({ path, type }: ListedPath): boolean => type !== 'd' && isInside(path, folder);
+  const earlier = new Map(before.filter(isOfFolder).map((file) => [file.path, file]));
+  const later = after.filter(isOfFolder);
+  const isKnown = ({ path, size, mode, modified }: ListedPath): boolean => {
+    const known = earlier.get(path);
+    return known?.size === size && known.mode === mode && Math.abs(known.modified - modified) <= 1;
+  };
+  return later.length === earlier.size && later.every(isKnown);
+}
+
 /** A program's digest includes its inode's change time, which is new in every copy. The plain listings tell instead. */
 export function withKnownPrograms(reading: Reading, earlier: Snapshot, sides: Measurements | null): Reading {
   const { runtime } = reading.deployment;
@@ -61,15 +73,8 @@ export function withKnownPrograms(reading: Reading, earlier: Snapshot, sides: Me
   const after = sides?.copy.server?.disk;
   if (runtime.kind !== 'server' || earlier.runtime.kind !== 'server' || before === undefined || after === undefined)
     return reading;
-  const listings = [before, after].map(({ entries }) => unpackListing(entries).filter(({ type }) => type !== 'd'));
-  const describe = (listing: readonly ListedPath[], folder: string): string =>
-    listing
-      .filter(({ path }) => isInside(path, folder))
-      .map(({ path, size, modified, mode }) => [path, size, modified, mode].join(' '))
-      .toSorted()
-      .join('\n');
-  const isSame = (folder: string): boolean => new Set(listings.map((listing) => describe(listing, folder))).size === 1;
-  const known = earlier.runtime.programs.filter(({ path }) => isSame(path));
+  const [ofEarlier, ofCopy] = [unpackListing(before.entries), unpackListing(after.entries)];
+  const known = earlier.runtime.programs.filter(({ path }) => hasSameFiles(path, ofEarlier, ofCopy));
   const programs = runtime.programs.map((program) => known.find(({ path }) => path === program.path) ?? program);
   return { ...reading, deployment: { ...reading.deployment, runtime: { ...runtime, programs } } };
 }
