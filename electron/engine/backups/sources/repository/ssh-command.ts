@@ -1,10 +1,11 @@
 /** Gives restic and Borg an `ssh` with the settings and host keys of Blackstart's own connections. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describeHostKey, HostKey } from '../../../../contract/host-key.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { tryReadText } from '../../../base/files/file-access.ts';
+import { removeTree } from '../../../base/files/remove-tree.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import { loginVariables, writeClientConfig } from '../../../base/tool/ssh/client-config.ts';
 import { explainFailure, fingerprintOf } from '../../../base/tool/ssh/connect-failure.ts';
@@ -20,13 +21,14 @@ const DROPPED = '^kex_exchange_identification|^Connection (closed|reset) by [^ ]
  * Borg takes a closed stderr for the end of the connection. It retries a dropped connection, because sshd drops some
  * if more than ten log in at once (MaxStartups), as the listings and tests of a site do.
  */
-const wrapSsh = (argv: readonly string[]): string => `for pause in 0 1 2 4; do
+const wrapSsh = (argv: readonly string[]): string => `exec 3>> "$0.log"
+for pause in 0 1 2 4; do
   [ $pause = 0 ] || sleep $pause
-  (exec ${argv.map(shellWord).join(' ')} "$@" 2> "$0.$$")
+  (exec ${argv.map(shellWord).join(' ')} "$@" 2> "$0.$$" 3>&-)
   status=$?
   [ $status = 255 ] && grep -Eq '${DROPPED}' "$0.$$" || break
 done
-cat "$0.$$" >> "$0.log"
+cat "$0.$$" >&3
 exit $status
 `;
 
@@ -75,7 +77,8 @@ export class SshCommand {
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    // The shell may outlive its program for a moment.
+    removeTree(this.#folder);
   }
 }
 
