@@ -15,6 +15,8 @@ import { initialiseDatabases, loadDatabases } from './load-databases.ts';
 import { lostAddressOf } from '../../../contract/lost-server.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { parseResolver } from '../../platforms/server/read/resolver.ts';
+import { findDnsFiles } from './find-dns-files.ts';
+import { lookUp, readSiteNames } from './site-names.ts';
 import { findRoot } from './find-root.ts';
 
 export interface RunningCopy extends ServerCopy {
@@ -74,7 +76,10 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
   const enabled = matching(ENABLED_UNIT).map((path) => posix.basename(path));
   const masked = enabled.filter((name) => isOwnUnit(name) && !HARMLESS_OWN_UNIT.test(name));
   onStage(`Starting ${network.name} in a sandbox`);
-  const { interface: device, addresses } = request.known ?? network;
+  const names = readSiteNames(request.known === undefined ? await findDnsFiles(folder, host, root, resolver) : []);
+  const resolve = (name: string): string[] => lookUp(names, name, resolver.search);
+  const found = { ...network, addresses: network.addresses.length > 0 ? network.addresses : resolve(network.name) };
+  const { interface: device, addresses } = request.known ?? found;
   const args = [root.folder, network.name, device, addresses.join(' '), masked.join(' ')];
   await host.run(ENTER_BACKUP, args, JSON.stringify(daemon));
   const containers = await listRunning(host, daemon['data-root']);
@@ -98,6 +103,7 @@ async function boot(folder: DataFolder, host: CopyHost, root: RestoredRoot, requ
     idleUnits: [...failed, ...enabled.filter((name) => name.endsWith('.timer'))],
     largeOwners: listLargeOwners(root),
     resolver,
+    resolve,
     loaded,
     gaps,
   };

@@ -208,3 +208,17 @@ async function withAddresses(host: ProductionHost, need: Need): Promise<Need> {
   );
   return { ...need, at: { ...at, addresses } };
 }
+
+/** For a reading whose server could not ask a DNS server. */
+export function withKnownNames(reading: Reading, resolve: (name: string) => string[]): Reading {
+  const { links = NO_LINKS } = reading.deployment;
+  const complete = (need: Need): Need => {
+    const { at, kind } = need;
+    const isOpen = 'host' in at && at.addresses.length === 0 && kind !== 'bucket';
+    return isOpen ? { ...need, at: { ...at, addresses: resolve(at.host) } } : need;
+  };
+  const addresses = links.addresses?.map(complete);
+  return withDeployment(reading, {
+    links: { ...links, needs: links.needs.map(complete), ...(addresses && { addresses }) },
+  });
+}

@@ -26,6 +26,8 @@ export interface ServerCopy {
   /** Production started these units, but the copy does not run them. */
   idleUnits: readonly string[];
   resolver: Resolver;
+  /** Returns the address that the site's lost DNS server had for a name, if that is known. */
+  resolve: (name: string) => string[];
   loaded: readonly LoadedDatabase[];
   /** What the backup is known to lack. */
   gaps: readonly SnapshotGap[];

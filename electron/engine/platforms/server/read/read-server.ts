@@ -11,7 +11,7 @@ import { imagesOfLayers } from '../../../snapshots/store/layer-images.ts';
 import type { ConfigFile, FetchFiles, Reading } from '../../../snapshots/store/source.ts';
 import { jobsOf } from '../../jobs/paused-state.ts';
 import { readJobs } from '../../jobs/read/read-jobs.ts';
-import { withLinks } from '../../links/read-links.ts';
+import { withKnownNames, withLinks } from '../../links/read-links.ts';
 import type { Service } from '../../systemd/read/read-service.ts';
 import { findExternalDatabases, readServer } from '../../systemd/read/servers.ts';
 import { describeValues } from '../../systemd/read/service-values.ts';
@@ -223,5 +223,11 @@ export async function readWholeServer(host: ProductionHost, request: ServerReque
     backupNames: ofJobs.backupNames ?? [],
     repositories: ofJobs.repositories ?? [],
   };
-  return withLinks(host, await withDatabaseFiles(withDataDirectories(reading), host), listServiceInstances, excluded);
+  const linked = await withLinks(
+    host,
+    await withDatabaseFiles(withDataDirectories(reading), host),
+    listServiceInstances,
+    excluded,
+  );
+  return request.copy === undefined ? linked : withKnownNames(linked, request.copy.resolve);
 }
