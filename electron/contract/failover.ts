@@ -15,7 +15,8 @@ export const SurvivingStandby = z.object({
   /** The path of the runbook that promotes it, unless there is an `obstacle`. */
   runbook: z.string().nullable(),
   obstacle: z.string().nullable(),
-  is_newer_than_backup: z.boolean(),
+  /** Null if no backup could be listed. */
+  is_newer_than_backup: z.boolean().nullable(),
 });
 export type SurvivingStandby = z.infer<typeof SurvivingStandby>;
 
@@ -38,10 +39,11 @@ export function describeStandby({
     return `${subject} has been promoted, so a recovery of ${systemName(system)} would start a second primary.`;
   if (state === 'streaming')
     return `${subject} still streams from its primary, which has answered within the last 40 seconds.`;
+  const order = isNewer === null ? '' : `, ${isNewer ? 'after' : 'before'} the latest backup`;
   const age =
     at === null
       ? 'The time of its last change is unknown.'
-      : `Its last change is from ${formatUtcDateTime(at)}${isNewer ? ', after the latest backup' : ', before the latest backup'}.`;
+      : `Its last change is from ${formatUtcDateTime(at)}${order}.`;
   return [
     `${subject} still runs.`,
     age,

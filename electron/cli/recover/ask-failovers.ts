@@ -25,7 +25,7 @@ async function agreesToFailover(
   options: RecoverOptions,
 ): Promise<boolean> {
   const hasTarget = options.to?.some((text) => text.startsWith(`${standby.system}=`)) === true;
-  if (!standby.is_newer_than_backup || !isUndecided(options) || hasTarget) return false;
+  if (standby.is_newer_than_backup === false || !isUndecided(options) || hasTarget) return false;
   session.terminal.progress(NOT_AFTER_DAMAGE);
   return agrees(session, {}, `Promote it, instead of restoring ${systemName(standby.system)}?`);
 }

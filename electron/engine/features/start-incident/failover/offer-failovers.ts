@@ -46,13 +46,13 @@ async function offer(folder: DataFolder, standby: Standby): Promise<SurvivingSta
   const rebuild = own?.runbooks.find(isRebuild);
   if (standby.state !== 'waiting' || rebuild === undefined) return view;
   const timeline = await readRestoreTimeline(folder, { runbooks: [rebuild.front.id], mode: 'live', params: {} });
-  const backedUpAt = listRestorePoints(timeline).at(-1)?.at ?? '';
+  const backedUpAt = listRestorePoints(timeline).at(-1)?.at;
   const obstacle = findObstacle(folder, standby);
   return {
     ...view,
     obstacle,
     runbook: obstacle === null ? writeFailoverRunbook(folder, standby, rebuild.front) : null,
-    is_newer_than_backup: (standby.lastChange ?? '') > backedUpAt,
+    is_newer_than_backup: backedUpAt === undefined ? null : (standby.lastChange ?? '') > backedUpAt,
   };
 }
 
