@@ -20,7 +20,7 @@ useradd --create-home mara; mkdir /srv/share; echo Offer >/srv/share/offer.txt
 mariadb-dump --databases stock >/var/backups/stock.sql`;
 /** With the folders that the packages bring, the office has ten times as many. */
 const MORE_FOLDERS = 'for n in $(seq 100); do mkdir /srv/team-$n; echo $n >/srv/team-$n/note.txt; done';
-const COPY_ROOT = `ssh -F "$1" "$2" 'tar -C / --one-file-system --exclude=./var/lib/mysql --exclude=./dev -c . || [ $? = 1 ]' >root.tar`;
+const COPY_ROOT = `ssh -F "$1" "$2" 'tar -C / --one-file-system --warning=no-file-ignored --exclude=./var/lib/mysql --exclude=./dev -c . || [ $? = 1 ]' >root.tar`;
 const PASSWORD = 'made-up-password';
 const ENVIRONMENT = `export BORG_BASE_DIR=$PWD RESTIC_CACHE_DIR=$PWD/cache RESTIC_REPOSITORY=$PWD/nas/office RESTIC_PASSWORD=${PASSWORD}`;
 
