@@ -47,6 +47,7 @@ import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 import { readAcceptances } from '../../findings/acceptances.ts';
 import { findCoverageProbe, listOtherBackups } from './related-checks.ts';
 import { isBackendVariable } from '../../backups/sources/repository/login-text.ts';
+import { keepShortFields } from './full-evidence.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -403,12 +404,7 @@ export class ReadinessChecks {
     const bytes = Buffer.from(JSON.stringify(data), 'utf8');
     if (bytes.length <= EVIDENCE_BYTES) return data;
     const { sha256, size } = this.#deps.journal.blobs.put(bytes);
-    const short = Object.fromEntries(
-      Object.entries(data)
-        .filter(([, value]) => JSON.stringify(value).length <= 512)
-        .slice(0, 12),
-    );
-    return { ...short, full_evidence: { sha256, size } };
+    return { ...keepShortFields(data, EVIDENCE_BYTES), full_evidence: { sha256, size } };
   }
 }
 
