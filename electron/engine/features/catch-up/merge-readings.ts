@@ -73,7 +73,8 @@ export function withKnownPrograms(reading: Reading, earlier: Snapshot, sides: Me
   const after = sides?.copy.server?.disk;
   if (runtime.kind !== 'server' || earlier.runtime.kind !== 'server' || before === undefined || after === undefined)
     return reading;
-  const [ofEarlier, ofCopy] = [unpackListing(before.entries), unpackListing(after.entries)];
+  const ofEarlier = unpackListing(before.entries);
+  const ofCopy = unpackListing(after.entries);
   const known = earlier.runtime.programs.filter(({ path }) => hasSameFiles(path, ofEarlier, ofCopy));
   const programs = runtime.programs.map((program) => known.find(({ path }) => path === program.path) ?? program);
   return { ...reading, deployment: { ...reading.deployment, runtime: { ...runtime, programs } } };
