@@ -171,7 +171,8 @@ describe('a store whose name no longer resolves', () => {
   it('is reached over HTTPS at its last address, but only with its certificate', async () => {
     makeAuthority(lab.folder, 'ca');
     makeLeaf(lab.folder, 'nas', { by: 'ca', names: 'DNS:nas.invalid' });
-    const [key, cert] = ['nas.key', 'nas.crt'].map((name) => readFileSync(join(lab.folder, name)));
+    const key = readFileSync(join(lab.folder, 'nas.key'));
+    const cert = readFileSync(join(lab.folder, 'nas.crt'));
     const restPort = Number(new URL(rest.replace('rest:', '')).port);
     const port = await relay(createTlsServer({ key, cert }), 'secureConnection', restPort);
     const at = (name: string): string =>

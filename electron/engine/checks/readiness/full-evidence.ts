@@ -10,7 +10,7 @@ const StoredEvidence = z.object({ full_evidence: z.object({ sha256: z.string() }
 
 const MAX_FIELD_BYTES = 512;
 
-/** The shortest fields come first, because verdicts depend on such as the level and the fault. */
+/** The shortest fields come first, because verdicts depend on them, such as the level and the fault. */
 export function keepShortFields<Value>(evidence: Readonly<Record<string, Value>>, room: number): Record<string, Value> {
   const fields = Object.entries(evidence).map((field) => ({ field, size: Buffer.byteLength(JSON.stringify(field)) }));
   const kept: [string, Value][] = [];

@@ -1,6 +1,7 @@
 /** Reads what a lost DNS server answered from its settings, because a sandbox cannot ask it. No side effects. */
 import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
+import { listZoneDeclarations } from '../../platforms/server/site/zones.ts';
 
 /** Those of BIND, NSD, Knot, Unbound and dnsmasq, and files in the format of /etc/hosts. */
 export const DNS_FILE =
@@ -15,7 +16,6 @@ export interface DnsFile {
 type NameRecord = [name: string, value: string];
 
 const RECORD = /^\S*\s+(?:(?:\d\w*|IN)\s+){0,2}(A|CNAME)\s+(\S+)/iu;
-const ZONE_START = /\b(?=zone\s|name:|domain:)/u;
 const ZONE_NAME = /^(?:zone|name:|domain:)\s*"?([\w.-]+)/u;
 const SETTING =
   /^\s*(?:address=\/([\w.-]+)\/|(?:host-record|cname)=([\w.-]+),|local-data:\s*"([\w.-]+)\s.*\b(?:A|CNAME)\s+)([\w.-]+)/u;
@@ -29,9 +29,8 @@ function absolute(name: string, origin: string): string {
 }
 
 function findZoneName(path: string, files: readonly DnsFile[]): string {
-  const declarations = files.flatMap(({ text }) => text.split(ZONE_START));
-  const own = declarations.filter((one) => one.split(/[\s"/;]/u).includes(posix.basename(path)));
-  const [name = ''] = own.flatMap((one) => ZONE_NAME.exec(one)?.[1] ?? []);
+  const texts = files.map(({ text }) => text);
+  const [name = ''] = listZoneDeclarations(path, texts).flatMap((one) => ZONE_NAME.exec(one)?.[1] ?? []);
   return withoutRoot(name);
 }
 

@@ -25,12 +25,19 @@ function reverseNameOf(address: string): string {
   return `${digits.toReversed().join('.')}.ip6.arpa`;
 }
 
+/** Returns the parts of a DNS server's settings that name a zone file. Each starts with its zone's name. */
+export function listZoneDeclarations(path: string, texts: readonly string[]): string[] {
+  const name = posix.basename(path);
+  return texts
+    .flatMap((text) => text.split(ZONE_START))
+    .filter((settings) => settings.split(/[\s"/;]/u).includes(name));
+}
+
 /** Returns an empty string unless the file's name or the settings of the DNS server make it a reverse zone. */
 function findReverseZone(path: string, texts: readonly string[]): string {
-  const name = posix.basename(path);
-  const namesFile = (settings: string): boolean => settings.split(/[\s"/;]/u).includes(name);
-  const declarations = texts.filter((text) => REVERSE_ZONE.test(text)).flatMap((text) => text.split(ZONE_START));
-  return REVERSE_ZONE.exec(declarations.find(namesFile) ?? name)?.[0].toLowerCase() ?? '';
+  const withReverseZone = texts.filter((text) => REVERSE_ZONE.test(text));
+  const [declaration = posix.basename(path)] = listZoneDeclarations(path, withReverseZone);
+  return REVERSE_ZONE.exec(declaration)?.[0].toLowerCase() ?? '';
 }
 
 function absoluteName(name: string, origin: string): string {
