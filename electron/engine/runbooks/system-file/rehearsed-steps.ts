@@ -93,7 +93,12 @@ export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
 }
 
 function findOmittedProducer(names: readonly string[], before: readonly Step[]): string | undefined {
-  return names
-    .map((name) => before.filter((step) => name in capturesOf(step.block)))
-    .find((takers) => takers.length > 0 && takers.every((step) => isLeftOut(step.rehearsed ?? step.block)))?.[0]?.id;
+  const isOmitted = (step: Step): boolean => isLeftOut(step.rehearsed ?? step.block);
+  const omitted = before.filter(isOmitted);
+  for (const name of new Set(names)) {
+    const produces = (step: Step): boolean => name in capturesOf(step.block);
+    const producer = omitted.find(produces);
+    if (producer !== undefined && before.filter(produces).every(isOmitted)) return producer.id;
+  }
+  return undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
  */
-import { stageRequestOf, type StepBlock } from '../../../../contract/step.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
@@ -179,6 +179,12 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     namesByScope.set(scope, names);
     return names;
   };
+  const describedByScope = new Map<string, TemplateVariables>();
+  const describedNames = (scope: string): TemplateVariables => {
+    const names = describedByScope.get(scope) ?? withPendingValues(run.runState, scope, shownNames(scope));
+    describedByScope.set(scope, names);
+    return names;
+  };
   const shown = (text: string, scope: string): string =>
     text.includes('{{') ? fillForDisplay(text, shownNames(scope)) : text;
   return {
@@ -187,8 +193,10 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     load: (blob) => readBlobText(run.journal.blobs, blob.sha256),
     fill: (step, text) => shown(text, step.plan.scope),
     preview: (step) => preview(run, step, shownNames(step.plan.scope)),
-    rows: (step) =>
-      rowsOf(step.plan.block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(step.plan.scope)) },
+    rows(step) {
+      const { block, scope } = step.plan;
+      return rowsOf(block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(scope), describedNames(scope)) };
+    },
     environment: (step) => environmentShown(run, step, shownNames(step.plan.scope)),
     typedSecrets: (step) =>
       findTypedSecrets(run, step).map(
@@ -252,15 +260,22 @@ const PENDING_VALUES = {
 };
 
 /** A restore only learns these values as it runs, but the operator reads its commands before that. */
-function describePendingValues(block: StepBlock): Record<string, string> {
-  const { prefix } = stageRequestOf(block) ?? {};
-  const entries = prefix === undefined ? [] : Object.entries(PENDING_VALUES);
-  return Object.fromEntries(entries.map(([name, label]) => [`${prefix}_${name}`, `‹${label}›`]));
+function withPendingValues({ order }: RunState, scope: string, names: TemplateVariables): TemplateVariables {
+  const values = { ...names.values };
+  const requests = order.flatMap(({ plan }) => (plan.scope === scope ? (stageRequestOf(plan.block) ?? []) : []));
+  for (const { prefix } of requests)
+    for (const [name, label] of Object.entries(PENDING_VALUES)) values[`${prefix}_${name}`] ??= `‹${label}›`;
+  return { ...names, values };
 }
 
-function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariables): RunView['steps'][number]['rows'] {
+/** @param described `names`, with a label for each pending value. */
+function rowsShown(
+  run: RunViewSource,
+  whole: StepState,
+  names: TemplateVariables,
+  described: TemplateVariables,
+): RunView['steps'][number]['rows'] {
   const table = tableOf(whole.plan.block);
-  const described = { ...names, values: { ...describePendingValues(whole.plan.block), ...names.values } };
   return rowStepsOf(whole, names)
     .filter((row) => !isLeftOut(row, names))
     .map(({ name, isDone, step }, index) => ({

@@ -1,6 +1,6 @@
 /** Resolves the variables available to a step's templates and conditions. */
 import { EngineError } from '../../../../contract/errors.ts';
-import { type RunState, type StepState, valuesInScope } from '../state/state.ts';
+import { type RunState, type StepState, valuesInScope, paramsInScope, capturesInScope } from '../state/state.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
@@ -24,7 +24,7 @@ export interface BuiltInVariables {
 
 /** Variable values by name, and the names that were captured from tool output. */
 export interface TemplateVariables {
-  values: Record<string, string>;
+  values: Readonly<Record<string, string>>;
   captures: ReadonlySet<string>;
   /**
    * Set if no more values will arrive, as in a tabletop exercise. An unset variable is displayed as `‹name›`, with its
@@ -39,23 +39,34 @@ export function findFrozenRunbook(runState: RunState, scope: string): RunbookSna
   return frozen;
 }
 
+/** A hundred restores capture thousands of values, which are too many to collect again for each command. */
+const LATEST = new WeakMap<RunState, { inputs: readonly unknown[]; variables: TemplateVariables }>();
+
 /** @throws EngineError `refused` if a parameter depends on a sandbox resource that does not exist. */
 export function templateVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
+  const settings = [scope, builtIns, paramsInScope(runState, scope), scratchNames(runState), runState.pins];
+  const inputs = [JSON.stringify(settings), ...capturesInScope(runState, scope)];
+  const latest = LATEST.get(runState);
+  if (latest !== undefined && inputs.every((input, index) => input === latest.inputs[index])) return latest.variables;
+  const variables = collectVariables(runState, scope, builtIns);
+  LATEST.set(runState, { inputs, variables });
+  return variables;
+}
+
+function collectVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
   const frozen = findFrozenRunbook(runState, scope);
   const own = { ...builtIns, runbook_dir: frozen.folder, ...scratchNames(runState) };
   const named = valuesInScope(runState, scope);
   const open = Object.fromEntries(frozen.open.flatMap((name) => fillOpen(name, named[name], own)));
-  const captures = new Set(
-    runState.order.filter(({ plan }) => plan.scope === scope).flatMap((step) => Object.keys(step.captures)),
-  );
-  const known = Object.fromEntries(Object.entries(named).filter(([name]) => !frozen.open.includes(name)));
-  const values = { ...own, ...known, ...open };
+  const captures = new Set(capturesInScope(runState, scope).flatMap((captured) => Object.keys(captured)));
+  for (const name of frozen.open) delete named[name];
+  const values: Record<string, string> = { ...own, ...named, ...open };
   const pinned = (frozen.runbook.system?.pins ?? []).flatMap((place) =>
     Object.entries(findPin(runState, place, values) ?? {}).map(
       ([field, value]) => [`place.${place.name}.${field}`, value] as const,
     ),
   );
-  return { values: { ...values, ...Object.fromEntries(pinned) }, captures };
+  return { values: Object.assign(values, Object.fromEntries(pinned)), captures };
 }
 
 /** A called runbook inherits its caller's pin, unless its parameters point to a different cluster. */
@@ -86,7 +97,7 @@ export function pastScratchVariables(runState: RunState, scope: string): Record<
 /** Resolves the parameters that depend on sandbox resources, where those are available. */
 function scratchParams(runState: RunState, scope: string, isGoneToo: boolean): Record<string, string> {
   const own = scratchNames(runState, isGoneToo);
-  const named = valuesInScope(runState, scope);
+  const named = paramsInScope(runState, scope);
   return Object.fromEntries(
     findFrozenRunbook(runState, scope).open.flatMap((name) => fillOpen(name, named[name], own)),
   );
@@ -112,7 +123,8 @@ export function fillWithVariables(
   place: TemplatePlace,
   extra: Readonly<Record<string, string>> = {},
 ): string {
-  const filled = fillTemplate(text, { ...names.values, ...extra }, { in: place, captures: names.captures });
+  const values = text.includes('secret_file:') ? { ...names.values, ...extra } : names.values;
+  const filled = fillTemplate(text, values, { in: place, captures: names.captures });
   if ((place === 'argv' || place === 'env') && containsMask(filled)) {
     throw new EngineError('refused', `"${text}" would expand to captured output that contains a masked secret.`, {
       hint: 'Masked values cannot be passed to tools. Have the tool read the secret from a file.',

@@ -315,13 +315,20 @@ export function approvers(step: StepState): string[] {
 
 /** Returns the parameters, decisions and captures that are visible in a scope. Unset names are absent. */
 export function valuesInScope(run: RunState, scope: string): Record<string, string> {
+  return Object.assign(paramsInScope(run, scope), ...capturesInScope(run, scope));
+}
+
+/** Returns one object for each step. A step's object is replaced when it captures a value, and is never changed. */
+export const capturesInScope = (run: RunState, scope: string): StepState['captures'][] =>
+  run.order.filter(({ plan }) => plan.scope === scope).map(({ captures }) => captures);
+
+export function paramsInScope(run: RunState, scope: string): Record<string, string> {
   const frozen = scope === '' ? run.plan.snapshot.root.params : (requireStep(run, scope).called ?? {});
   const values = { ...frozen };
   for (const [path, value] of run.ownValues) {
     const name = path.slice(path.lastIndexOf('/') + 1);
     if (pathInScope(scope, name) === path) values[name] = value;
   }
-  for (const step of run.order) if (step.plan.scope === scope) Object.assign(values, step.captures);
   return values;
 }
 

@@ -23,6 +23,7 @@ export function findProbeSecrets(runState: RunState, step: StepState): string[] 
   const probe = findStepProbe(runState, step);
   if (probe === undefined) return [];
   const { scope } = step.plan;
-  const variables = { values: valuesInScope(runState, scope), captures: new Set<string>() };
-  return secretsOfProbe(probe, runbookOf(runState.plan, scope).front, (name) => fillForDisplay(name, variables));
+  const fill = (name: string): string =>
+    name.includes('{{') ? fillForDisplay(name, { values: valuesInScope(runState, scope), captures: new Set() }) : name;
+  return secretsOfProbe(probe, runbookOf(runState.plan, scope).front, fill);
 }
