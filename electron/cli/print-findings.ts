@@ -36,6 +36,7 @@ function argsOfAction(finding: Finding, { systems = [], servers = [] }: Known): 
     'add-sandbox': addSandboxArgs(owner),
     'choose-sandbox': chooseSandboxArgs(owner),
     'open-kit': ['kit', 'open'],
+    keys: ['keys', 'status'],
     compare: ['system', 'comparison', owner],
   };
   return commands[finding.action?.action ?? 'open'];

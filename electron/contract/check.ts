@@ -201,6 +201,8 @@ const snapshotKind = defineKind('snapshot', {
     .strictObject({
       snapshot: z.string(),
       secret: Name,
+      /** Set if it is a secret of the system file, which the run must obtain. */
+      master_key: z.strictObject({ secret: Name }).optional(),
       databases: z.array(z.strictObject({ into: RestoredTarget, run: Argv })),
     })
     .optional(),

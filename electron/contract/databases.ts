@@ -56,6 +56,17 @@ export const DATABASE_TARGETS = {
     password: login.password,
     ...on,
   }),
+  vault: z.strictObject({
+    /** The port of a Vault or OpenBao server on the machine that hosts the target. */
+    vault: Port,
+    /** The secret that its unseal keys reconstruct. */
+    unseal_key: Name.optional(),
+    /** The type of an outside seal, such as awskms, which unseals it instead. */
+    seal: Text.optional(),
+    /** A secret with a token. It is only needed to replace the data of an initialised server. */
+    password: login.password,
+    ...on,
+  }),
 } as const;
 
 /** In the field `database` of a target, this stands for all databases of the server. */
@@ -91,6 +102,7 @@ export const ADDRESSING: Readonly<Record<RestoreKind, Addressing>> = {
   mongodb: { by: 'url', port: 27_017 },
   sqlite: { by: 'path' },
   redis: { by: 'port', port: 6379 },
+  vault: { by: 'port', port: 8200 },
   folder: { by: 'path' },
 };
 
@@ -102,6 +114,8 @@ export const SERVER_PRODUCTS = {
   mongodb: { engine: 'mongodb', title: 'MongoDB' },
   redis: { engine: 'redis', title: 'Redis' },
   valkey: { engine: 'redis', title: 'Valkey' },
+  vault: { engine: 'vault', title: 'Vault' },
+  openbao: { engine: 'vault', title: 'OpenBao' },
 } as const satisfies Record<string, { engine: DatabaseId; title: string }>;
 
 export type ServerProduct = keyof typeof SERVER_PRODUCTS;

@@ -3,6 +3,7 @@
  * against which backups, due dates and verification records. None of this is secret.
  */
 import { z } from 'zod';
+import { VaultSeal } from './vault.ts';
 import { EscrowFormat, EscrowLevel, KmsKeyRecord, ShareAgreement } from './escrow.ts';
 import { ProofStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
@@ -232,6 +233,7 @@ export const EscrowAlarm = z.object({
     'custodian-left',
     'share-lost',
     'other-key',
+    'not-compared',
     'not-destroyed',
     'never-proven',
     'unverifiable',
@@ -274,6 +276,9 @@ export const EscrowKeyView = z.object({
   why: z.string(), // one sentence
   /** Number of witnesses required to verify this key, not counting the custodian. */
   witnesses: z.int(),
+  opens_kit: z.literal(true).optional(),
+  /** The command that prints the key's current value, and when that last was the enrolled one. */
+  source: z.object({ run: z.array(z.string()), matched_at: Instant.nullable() }).optional(),
   versions: z.array(KeyVersionView), // latest first
   sets: z.array(BackupSetView),
   matrix: z.array(CoverageCell),
@@ -338,8 +343,18 @@ export const VerifiedShare = z.object({
 });
 export type VerifiedShare = z.infer<typeof VerifiedShare>;
 
+export const ChainStep = z.object({
+  name: z.string(),
+  verdict: z.enum(['opens', 'refused', 'cannot-tell']),
+  detail: z.string(),
+});
+export type ChainStep = z.infer<typeof ChainStep>;
+
 /** Result of testing the key on one sample or backup, or a location where the test was not possible. */
 export const SampleProof = z.object({
+  /** The links between the key and the backup, such as the kit and the password in it. The last one may have failed. */
+  via: z.array(ChainStep).optional(),
+  seal: VaultSeal.optional(),
   set: z.string().nullable(),
   which: z.enum(['oldest', 'newest', 'given']),
   name: z.string(),
@@ -525,3 +540,15 @@ export const ONLINE_BECAUSE = 'The network was on: ';
 
 export const RETIRING_DOES_NOT_REVOKE =
   'Retiring a version does not revoke it. Remove it from every repository that accepts it, and destroy its shares.';
+
+/** Lists each link between the key and a backup once, for each backup set that has any. */
+export function listChainSteps(proofs: readonly SampleProof[]): (ChainStep & { set: string | null })[] {
+  const steps = proofs.flatMap(({ set, via = [] }) => via.map((step) => ({ ...step, set })));
+  return [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()];
+}
+
+export const CHAIN_VERDICTS: Readonly<Record<ChainStep['verdict'], string>> = {
+  opens: 'passed',
+  refused: 'failed',
+  'cannot-tell': 'not tested',
+};

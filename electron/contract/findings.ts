@@ -48,6 +48,7 @@ const OF_READINESS = [
   'rehearsal-failed',
   'dependency',
   'loop',
+  'escrowed-key',
   'kit-locked',
   'laptop-disk',
   'exceeds-rto',

@@ -1,5 +1,6 @@
 /** The YAML front matter of a runbook. */
 import { z } from 'zod';
+import { VaultSecretName } from './vault.ts';
 import { Day, Duration, Id, Name, Period } from './scalars.ts';
 import { ExerciseKind } from './vocabulary.ts';
 
@@ -63,7 +64,12 @@ export type Param = z.infer<typeof Param>;
 /** A source for a secret. Sources are tried in order. */
 export const SecretSource = z.union([
   z.literal('prompt'),
-  z.strictObject({ escrow: z.string(), needs_alive: z.array(Id).optional() }),
+  z.strictObject({
+    escrow: z.string(),
+    /** The key is Vault's unseal key, and the value is this secret in the latest snapshot that the key is for. */
+    vault: VaultSecretName.strict().optional(),
+    needs_alive: z.array(Id).optional(),
+  }),
   z.strictObject({
     file: z.string(),
     /** Treats the file as a `.env` file and reads the secret from this variable. */
@@ -86,6 +92,11 @@ export const SecretSpec = z.strictObject({
   prompt: z.string().optional(),
 });
 export type SecretSpec = z.infer<typeof SecretSpec>;
+
+export type EscrowSource = Extract<SecretSource, { escrow: string }>;
+
+export const escrowSourcesOf = (spec: Pick<SecretSpec, 'sources'> | undefined): EscrowSource[] =>
+  (spec?.sources ?? []).filter((source) => source !== 'prompt' && 'escrow' in source);
 
 const WrittenScratch = z.discriminatedUnion('kind', [
   z.strictObject({

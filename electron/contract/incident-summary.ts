@@ -143,6 +143,18 @@ const IncidentFacts = z.object({
   /** The open action items of all its runs. */
   action_items: z.array(OpenActionItem),
   rotation: SecretRotation,
+  /** Where key shares were used. `what` is the kit's number, the key's id, or what was written to the file. */
+  share_uses: z
+    .array(
+      z.object({
+        use: z.enum(['kit', 'run', 'file']),
+        what: z.string(),
+        at: z.string(),
+        by: z.string().optional(),
+        holders: z.array(z.string()),
+      }),
+    )
+    .optional(),
   /** The list "Return to normal". */
   normal: z
     .array(z.object({ kind: z.string(), title: z.string(), detail: z.string(), is_done: z.boolean() }))

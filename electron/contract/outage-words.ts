@@ -301,9 +301,19 @@ function whatHappened(outage: IncidentSummary): string[] {
   return [
     began.join(' '),
     [...(incident === undefined ? [] : describeRestorePoint(incident, outage)), ...describeSites(outage)].join(' '),
+    (incident?.share_uses ?? []).map(describeShareUse).join(' '),
     ...describeAttempts(outage),
     [...describeEnds(outage), ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`])].join(' '),
   ].filter((text) => text !== '');
+}
+
+function describeShareUse({ use, what, at, by, holders }: NonNullable<IncidentFacts['share_uses']>[number]): string {
+  const when = `on ${formatUtcDateTime(at).slice(0, 16).replace(' ', ' at ')} UTC`;
+  const shares = holders.length === 0 ? '' : `, with the shares of ${joinWithAnd(holders)}`;
+  if (use === 'kit') return `Recovery kit ${what} was opened by ${by} ${when}${shares}.`;
+  return use === 'run'
+    ? `Key ${what} was reconstructed ${when}${shares}.`
+    : `${by} wrote the ${what} to a file ${when}${shares}.`;
 }
 
 function describeSigns({ is_attack, tampering, failed_tests: failed }: IncidentFacts, since: string): string[] {

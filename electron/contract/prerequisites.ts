@@ -90,6 +90,7 @@ export const Fix = z.object({
     'choose-sandbox',
     'open-kit',
     'compare',
+    'keys',
   ]),
 });
 export type Fix = z.infer<typeof Fix>;

@@ -14,6 +14,7 @@ export const RebuildVerb = z.enum([
   'install',
   'start-database',
   'verify-data',
+  'unseal',
   'import',
   'start',
   'health-check',

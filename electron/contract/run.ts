@@ -405,7 +405,8 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({
     do: z.literal('quorum'),
     step: StepPath,
-    shares: z.array(z.string()).min(1).max(255),
+    shares: z.array(z.string()).max(255),
+    typed: z.array(z.string().max(65_536)).max(255).optional(),
     passphrase: z.instanceof(Uint8Array).optional(),
   }),
   z.object({ do: z.literal('sent'), step: StepPath, channel: z.string(), reached: z.string(), text: z.string() }),

@@ -213,6 +213,8 @@ export const DatabaseServer = z.object({
   persistence: z.enum(['none', 'snapshots', 'log', 'unknown']).optional(),
   /** Why a rebuild cannot load a dump into it. With `password`, it can if the target has one. */
   load_obstacle: z.enum(['replica', 'cluster', 'commands', 'tls', 'password']).optional(),
+  /** The type of a Vault's seal. */
+  seal: Text.optional(),
   /** The primary of a standby. A rebuild seeds it from there, so it has no databases of its own. */
   standby_of: z.object({ host: Text, port: Count }).optional(),
   /** It should have answered, but did not. */

@@ -1,5 +1,6 @@
-// @needs 7z, age, borg, cryptsetup, duplicity, gpg, postgres, restic, sqlite3, ssss, zip
+// @needs 7z, age, borg, conda, cryptsetup, duplicity, gpg, postgres, restic, sqlite3, ssss, zip
 /** Tests whether an escrowed key decrypts the latest backup, using backups created by the real tools. */
+import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
@@ -169,11 +170,14 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     await tryBothKeys(['volume', 'luks', 'ansible']);
   });
 
-  it.runIf(has('sops'))('on SOPS files', async () => {
+  it('on SOPS files', { timeout: DOWNLOAD_MS }, async () => {
+    const PATH = await installPrograms('go-sops=3.13.1');
+    here.remove();
+    here = commandFolder({ PATH });
     const files = { 'yaml.yaml': 'a: b\n', 'json.json': '{"a":"b"}', 'env.env': 'A=b\n', 'ini.ini': '[s]\na=b\n' };
     sh('age-keygen -o mine; age-keygen -o other');
     for (const [name, text] of Object.entries(files))
-      sh(`sops -e -i --age "$(age-keygen -y mine)" ${here.write(name, text)}`);
+      sh(`sops -e -i --age "$(age-keygen -y mine)" ${here.write(name, text)}`, { PATH });
     for (const [key, verdict] of Object.entries({ mine: 'opens', other: 'refused' })) {
       await enrol(key, 'age');
       for (const name of Object.keys(files)) await escrow('set', key, '--backups', name);

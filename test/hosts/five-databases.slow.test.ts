@@ -3,12 +3,12 @@
 import { statSync, truncateSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { DatabaseId } from '../../electron/contract/databases.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import {
+  DEPOT_ENGINES,
   addItem,
   backUpDepot,
   countItems,
@@ -36,7 +36,7 @@ const OVERWRITE =
   'confirmations: { review: {}, fence: {}, overwrite: {} }\npoint_of_no_return: { overwrite: overwrite }\n';
 
 async function expectItems(host: Host, count: number): Promise<void> {
-  const expected = DatabaseId.options.map((id) => `${id} ${count}\n`).join('');
+  const expected = DEPOT_ENGINES.map((id) => `${id} ${count}\n`).join('');
   await expect.poll(() => countItems(host), { timeout: 60_000, interval: 1000 }).toBe(expected);
 }
 

@@ -19,6 +19,7 @@ import { Period } from '../../contract/scalars.ts';
 import {
   enrollEscrowKey,
   requireBackups,
+  unsealsSystem,
   type EnrolmentRequest,
   type FinishedEnrolment,
 } from '../../engine/features/escrow/enroll-key.ts';
@@ -143,8 +144,10 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
   const isTyped = options.fromDir === undefined && (options.secretFile ?? '-') === '-';
   if (isTyped && session.terminal.interactive && !FILE_ONLY_FORMATS.has(scheme)) return enrollTyped(session, request);
   const shares = await readKeyFiles(session, scheme, options);
-  if (request.backups !== undefined) await session.signing(); // The device key signs the result of the backup test.
-  return enrollEscrowKey(session.writer().escrow.host, { ...request, shares });
+  const { host } = session.writer().escrow;
+  // The device key signs the result of the backup test.
+  if (request.backups !== undefined || unsealsSystem(host, request.key)) await session.signing();
+  return enrollEscrowKey(host, { ...request, shares });
 }
 
 type Asked = Omit<EnrolmentRequest, 'shares'>;
@@ -159,8 +162,10 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
   requireEnrollable(host, request); // Fail before the user starts typing.
   if (request.backups !== undefined) await requireBackups(host, request.backups);
   let entries = await typeEntries(io, scheme, request.total);
-  const backups = request.backups ?? (await offerBackup(session, scheme, threshold, entries.length));
-  if (backups !== undefined) await session.signing();
+  const hasBackups = unsealsSystem(host, request.key);
+  const backups =
+    request.backups ?? (hasBackups ? undefined : await offerBackup(session, scheme, threshold, entries.length));
+  if (backups !== undefined || hasBackups) await session.signing();
   const mayBeLocked =
     scheme === 'borg' ? backups !== undefined : scheme !== 'age' && FORMATS_WITH_PASSPHRASE.has(scheme);
   const passphrase =
@@ -240,7 +245,7 @@ function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words:
   terminal.line(
     `${summary.verified && summary.opens_backups !== false ? terminal.paint('green', 'Enrolled') : terminal.paint('amber', 'Enrolled, not verified')}: ${key} version ${version}, generation ${generation}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
   );
-  if (words !== null || shares.length > 0) terminal.line('Public fingerprints as words (not secret):');
+  if (words !== null || shares.length > 0) terminal.line('Public hashes as words (not secret):');
   if (words !== null) terminal.line(`  key: ${words}`);
   for (const { slot, file, commitment } of shares)
     terminal.line(`  ${slot} (${file}): ${commitmentToWords(commitment.digest)}`);

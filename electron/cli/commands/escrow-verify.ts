@@ -1,6 +1,6 @@
 /** `keys verify` checks shares, a quorum or an unsplit key against the register. */
 import { EngineError } from '../../contract/errors.ts';
-import { VerificationPurpose } from '../../contract/escrow-register.ts';
+import { type ChainStep, listChainSteps, VerificationPurpose } from '../../contract/escrow-register.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
@@ -243,9 +243,15 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
     );
   if (record.agreement !== null) terminal.line(`  shares: ${record.agreement.detail}`);
   if (record.quorum !== null) terminal.line(`  key: ${record.quorum.detail}`);
+  const signOf = (verdict: ChainStep['verdict']): string =>
+    verdict === 'cannot-tell' ? terminal.paint('amber', '?') : mark(verdict === 'opens');
+  const steps = listChainSteps(record.proofs).map(
+    ({ name, verdict, detail }) => `  ${signOf(verdict)} ${name}: ${detail}`,
+  );
+  for (const line of new Set(steps)) terminal.line(line);
   for (const proof of withoutRepeats(record.proofs)) {
     const { verdict, strength, detail } = proof;
-    const sign = verdict === 'cannot-tell' ? terminal.paint('amber', '?') : mark(verdict === 'opens');
+    const sign = signOf(verdict);
     const answer = verdict === 'opens' ? `decrypts (${strength})` : TRIAL_VERDICTS[verdict];
     terminal.line(`  ${sign} ${describeCopy(proof, Date.parse(record.ended_at))} ${answer}: ${detail}`);
   }

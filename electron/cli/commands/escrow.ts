@@ -1,3 +1,5 @@
+import { escrowReadSecretCommand } from './escrow-read-secret.ts';
+import { escrowSourceCommand } from './escrow-source.ts';
 import {
   escrowAwayCommand,
   escrowCustodianCommand,
@@ -39,6 +41,8 @@ export function escrowCommand(): CliCommand {
     escrowProveCommand,
     escrowStatusCommand,
     escrowCombineCommand,
+    escrowReadSecretCommand,
+    escrowSourceCommand,
     escrowCustodianCommand,
     escrowAwayCommand,
     escrowLostCommand,

@@ -1,3 +1,4 @@
+import { escrowSourcesOf } from '../../contract/front-matter.ts';
 import type { CheckResult, ReadinessReport } from '../../contract/readiness.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../contract/wording.ts';
@@ -184,9 +185,7 @@ async function loadSecretFromShares(
   secrets: SecretStore,
 ): Promise<void> {
   const spec = front.secrets?.[name];
-  const [key] = (spec?.sources ?? []).flatMap((source) =>
-    source !== 'prompt' && 'escrow' in source ? [source.escrow] : [],
-  );
+  const { escrow: key, vault } = escrowSourcesOf(spec)[0] ?? {};
   if (spec === undefined || key === undefined)
     throw new EngineError(
       'refused',
@@ -198,6 +197,7 @@ async function loadSecretFromShares(
     for: `checks of ${front.id}`,
     run: null,
     mode: 'drill',
+    vault,
     files,
     ...(passphrase === undefined ? {} : { passphrase }),
   });

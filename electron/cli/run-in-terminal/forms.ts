@@ -135,21 +135,28 @@ async function secret(at: TerminalPrompt, step: StepView): Promise<PromptResult>
   if (tried.length > 0) at.questions.say(`  The secret was not found in: ${tried.join(', ')}.`);
   const isEscrowed = tried.some((source) => source.startsWith('escrow '));
   const value = await at.questions.hidden(
-    `${prompt}${isEscrowed ? ' (input hidden; Enter to use share files instead)' : ' (input hidden; Enter for more options)'}: `,
+    `${prompt}${isEscrowed ? ' (input hidden; Enter to use key shares instead)' : ' (input hidden; Enter for more options)'}: `,
     at.signal,
   );
   if (value !== '') return { command: { do: 'secret', step: step.id, value } };
-  const shares = isEscrowed ? await askShares(at) : [];
-  return shares.length === 0 ? 'other-ways' : { command: { do: 'quorum', step: step.id, shares } };
+  const given = isEscrowed ? await askShares(at) : null;
+  return given === null ? 'other-ways' : { command: { do: 'quorum', step: step.id, ...given } };
 }
 
-async function askShares({ questions, signal, path }: TerminalPrompt): Promise<string[]> {
+async function askShares({
+  questions,
+  signal,
+  path,
+}: TerminalPrompt): Promise<{ shares: string[]; typed: string[] } | null> {
   const shares: string[] = [];
+  const typed: string[] = [];
   for (;;) {
-    const end = shares.length === 0 ? 'Enter for more options' : `${shares.length} provided; Enter to finish`;
-    const typed = await questions.line(`Share file (${end}): `, signal);
-    if (typed.trim() === '') return shares;
-    shares.push(path(typed));
+    const count = shares.length + typed.length;
+    const end = count === 0 ? 'Enter for more options' : `${count} provided; Enter to finish`;
+    const answer = (await questions.line(`Share file, or - to type a share (${end}): `, signal)).trim();
+    if (answer === '') return count === 0 ? null : { shares, typed };
+    if (answer === '-') typed.push(await questions.hidden('Share (input hidden): ', signal));
+    else shares.push(path(answer));
   }
 }
 

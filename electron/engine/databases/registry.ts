@@ -13,12 +13,13 @@ import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { mongodb } from './mongodb/engine.ts';
 import { mysql } from './mysql/engine.ts';
 import { postgres } from './postgres/engine.ts';
+import { vault } from './vault/engine.ts';
 import { redis } from './redis/engine.ts';
 import { sqlite } from './sqlite/engine.ts';
 import type { DatabaseEngine } from './engine.ts';
 import type { ServerEngine } from './server-engine.ts';
 
-const REGISTRY = { postgres, mysql, mongodb, sqlite, redis } satisfies {
+const REGISTRY = { postgres, mysql, mongodb, sqlite, redis, vault } satisfies {
   [K in DatabaseId]: DatabaseEngine<DatabaseTarget<K>> & { id: K };
 };
 

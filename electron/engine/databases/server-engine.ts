@@ -55,6 +55,11 @@ export interface ServerEngine<T = DatabaseTarget> {
    */
   prepare(server: DatabaseServer, accounts: string, settings?: string): string;
 
+  /**
+   * Set if a restored server is locked until it gets a key. Returns the secret with that key, and a repeatable command
+   * that reads it from stdin. Returns null if the server unlocks itself.
+   */
+  unlock?(target: T): { secret: string; command: string[] } | null;
   /** Missing if the data directory holds no settings. */
   configuration?: Configuration<T>;
 

@@ -1,4 +1,5 @@
 /** IPC handlers for the escrow register. At most one key ceremony is active at a time. */
+import type { FoundSecret } from '../audit-log/credentials/escrow-access.ts';
 import type { CeremonyView, EscrowView } from '../../contract/escrow-register.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { METHODS } from '../../contract/methods.ts';
@@ -31,7 +32,8 @@ export type KeyTarget = { run: string; step: string } | { runbook: string; secre
 export interface KeyReceiver {
   /** Returns the name of the secret that a step is waiting for. */
   findSecretName(run: string, step: string): string;
-  receiveKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void>;
+  /** @param key The id of the escrowed key. */
+  receiveKey(to: KeyTarget, key: string, released: FoundSecret): Promise<void>;
 }
 
 type EscrowMethod = Extract<keyof typeof METHODS, `escrow.${string}`>;
@@ -170,7 +172,7 @@ export class EscrowHandlers {
         : [to.secret, `checks of ${to.runbook}`, null];
     const { key, source } = await ceremony.releaseKey(secret, what, run);
     try {
-      await this.#receiver.receiveKey(to, key, source);
+      await this.#receiver.receiveKey(to, ceremony.view().key, { kind: 'found', source, bytes: key });
     } finally {
       key.fill(0);
     }

@@ -2,6 +2,10 @@
  * The engine API for the window. It implements every contract method over the main and demo data folders, and routes
  * each call by its runbook or run.
  */
+import { escrowSourcesOf } from '../../contract/front-matter.ts';
+import type { FoundSecret } from '../audit-log/credentials/escrow-access.ts';
+import { findEscrowSource } from '../recovery/run/steps/obtain-secrets.ts';
+import { withCalledSecrets } from '../checks/readiness/plan-checks.ts';
 import { basename } from 'node:path';
 import { describeError } from '../../contract/errors.ts';
 import type { EngineEvent } from '../../contract/methods.ts';
@@ -122,7 +126,7 @@ export class ConsoleEngine implements PageEngine {
       {
         findSecretName: (run, step) =>
           this.#folders.ofRun(run).runs.live(run)?.runState.steps.get(step)?.waitingDetail ?? step,
-        receiveKey: async (to, key, source) => this.#takeKey(to, key, source),
+        receiveKey: async (to, key, released) => this.#takeKey(to, key, released),
       },
       (view) => this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view }),
     );
@@ -323,15 +327,23 @@ export class ConsoleEngine implements PageEngine {
   }
 
   /** Passes a key released by a ceremony to a run or to the checks, as an in-memory handle. */
-  async #takeKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void> {
+  async #takeKey(to: KeyTarget, key: string, released: FoundSecret): Promise<void> {
     if ('run' in to) {
-      await this.#folders
-        .ofRun(to.run)
-        .runs.executeCommand(to.run, { do: 'secret', step: to.step, value: Uint8Array.from(key) }, { source });
+      const { runs, escrow } = this.#folders.ofRun(to.run);
+      const live = runs.live(to.run);
+      const step = live?.runState.steps.get(to.step);
+      const vault = live && step ? findEscrowSource(live, step, step.waitingDetail ?? '')?.vault : undefined;
+      const { bytes, source } = await escrow.access.resolve(key, released, { run: to.run, vault });
+      const value = Uint8Array.from(bytes);
+      bytes.fill(0);
+      await runs.executeCommand(to.run, { do: 'secret', step: to.step, value }, { source });
       return;
     }
-    const plan = this.#folders.ofRunbook(to.runbook).readiness.plan(this.#folders.findRunbook(to.runbook).runbook);
-    keepSecret(this.#secrets, plan, to.secret, key, source);
+    const { readiness, escrow } = this.#folders.ofRunbook(to.runbook);
+    const plan = readiness.plan(this.#folders.findRunbook(to.runbook).runbook);
+    const vault = escrowSourcesOf(withCalledSecrets(plan).front.secrets?.[to.secret])[0]?.vault;
+    const { bytes, source } = await escrow.access.resolve(key, released, { run: null, vault });
+    keepSecret(this.#secrets, plan, to.secret, bytes, source);
   }
 
   /** Unlocks the device key in the background, because the keyring may respond slowly or not at all. */

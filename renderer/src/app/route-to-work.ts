@@ -44,6 +44,7 @@ export function routeToReport({ id, report_run: run }: Pick<IncidentView, 'id' |
 export function routeToFix({ action: fix, systems, server }: Finding, home: HomeView): Route | StartRequest | null {
   if (fix === null) return null;
   if (fix.action === 'open-kit') return OPEN_KIT;
+  if (fix.action === 'keys') return { screen: 'escrow', id: null };
   const row = [...home.systems, ...home.examples.systems].find(({ system }) => system === systems[0]);
   if (row === undefined) {
     const status = home.servers?.find((one) => one.server === server);

@@ -240,6 +240,7 @@ export const FINDINGS = {
     'add-sandbox': 'Set up sandbox…',
     'choose-sandbox': 'Set up sandbox…',
     'open-kit': 'Open kit…',
+    keys: 'Open Keys',
     compare: 'View comparison',
   } satisfies Record<Fix['action'], string>,
   accept: {

@@ -59,7 +59,8 @@ describe.each(ENGINES)('$id', (engine) => {
       const dump = database.dump();
       const period = { startedMs: null, endedMs: Date.now() };
       const production = await measureLocalDatabase(local);
-      expect(production[0]).toMatchObject({ tables: [{ name: fixture.table, rows: { min: 1, max: 1 } }] });
+      const tables = fixture.table === null ? [] : [{ name: fixture.table, rows: { min: 1, max: 1 } }];
+      expect(production[0]).toMatchObject({ tables });
       expect(JSON.stringify(production)).not.toMatch(/lantern|made-up/u);
       if (engine.measuring.kind === 'server') expect(engine.measuring.parse('Segmentation fault', String)).toBeNull();
       await database.add('compass');

@@ -1,4 +1,5 @@
 /** A real database of each engine. Each has a table, a collection or keys for items. */
+import { startVault } from '../../support/vault-server.ts';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
@@ -26,7 +27,8 @@ interface Fixture {
   unit?: string;
   /** The name of its data item on a server named db, and of the only table there. */
   item: string;
-  table: string;
+  /** Null if nothing can be counted without a login that only a person has. */
+  table: string | null;
   start(folder: string): Promise<RunningDatabase>;
 }
 
@@ -147,6 +149,21 @@ export async function startMongoDb(folder: string, hasAuthentication = true, she
   };
 }
 
+async function startVaultDatabase(folder: string): Promise<RunningDatabase> {
+  const server = await startVault(folder);
+  onTestFinished(() => server.stop());
+  await server.post('sys/mounts/items', { type: 'kv' });
+  writeFileSync(join(folder, '.vault-token'), server.env['VAULT_TOKEN'] ?? '');
+  const list = (): string => server.ask('list', '-format=json', 'items');
+  return {
+    target: { vault: server.port },
+    env: { PATH: server.env['PATH'] ?? '', HOME: folder, BLACKSTART_PORT: String(server.port) },
+    add: (item) => server.post(`items/${item}`, { count: 1 }),
+    count: async () => String((await vi.waitFor(list, 30_000)).match(/"\w+"/gu)?.length),
+    dump: () => readFileSync(server.saveSnapshot(join(folder, 'vault.snap'))),
+  };
+}
+
 export const FIXTURES: Record<DatabaseId, Fixture> = {
   postgres: {
     image: 'docker.io/library/postgres:17',
@@ -211,5 +228,6 @@ export const FIXTURES: Record<DatabaseId, Fixture> = {
     },
   },
   redis: { image: 'valkey/valkey:8', unit: 'redis-server.service', item: 'db', table: 'db0', start: startRedis },
+  vault: { image: 'hashicorp/vault:2.0', unit: 'vault.service', item: 'db', table: null, start: startVaultDatabase },
   mongodb: { image: 'bitnami/mongodb:7.0', unit: 'mongod.service', item: 'shop', table: 'items', start: startMongoDb },
 };

@@ -11,7 +11,7 @@ import type { BackupInspection } from '../../../electron/engine/backups/formats/
 import { FORMATS } from '../../../electron/engine/backups/formats/formats.ts';
 import { BoltFile } from '../../../electron/engine/backups/formats/etcd/bolt-file.ts';
 import { readXbstream } from '../../../electron/engine/backups/formats/mariabackup/read-xbstream.ts';
-import { readEntryKey } from '../../../electron/engine/backups/formats/protobuf.ts';
+import { readEntryKey } from '../../../electron/engine/base/files/protobuf.ts';
 import { readSqliteText } from '../../../electron/engine/backups/formats/sqlite/read-sqlite-text.ts';
 import { splitSqliteText } from '../../../electron/engine/backups/formats/sqlite/split-sqlite-text.ts';
 import { hasLostCommits } from '../../../electron/engine/backups/formats/sqlite/sqlite-log.ts';

@@ -1,4 +1,5 @@
 /** Interface through which secret sources obtain a key from escrow. The escrow register implements it. */
+import type { VaultSecretName } from '../../../contract/vault.ts';
 import type { SecretSourceResult } from './read-source.ts';
 
 export interface EscrowKeyRequest {
@@ -14,8 +15,14 @@ export interface EscrowKeyRequest {
   mode: 'live' | 'drill' | 'check';
   /** Share files. Defaults to those at the location recorded in the register. */
   files?: readonly string[];
+  /** Shares as their custodians typed them. */
+  typed?: readonly string[] | undefined;
   passphrase?: Uint8Array;
+  /** Asks for this secret in the snapshot that the key unseals, instead of the key. */
+  vault?: VaultSecretName | undefined;
 }
+
+export type FoundSecret = Extract<SecretSourceResult, { kind: 'found' }>;
 
 export interface EscrowAccess {
   /**
@@ -25,4 +32,12 @@ export interface EscrowAccess {
    * unreadable. In `check` mode, these are returned as the reason for an absent secret instead.
    */
   obtain(key: string, wish: EscrowKeyRequest): Promise<SecretSourceResult>;
+  /**
+   * Returns the secret that a request stands for, given the key from a ceremony. Zeroes that key.
+   * @throws EngineError if a Vault secret cannot be read
+   */
+  resolve(key: string, released: FoundSecret, wish: Pick<EscrowKeyRequest, 'run' | 'vault'>): Promise<FoundSecret>;
+  /** True if a run gets this key without its shares, because the custodians have just given them to another step. */
+  isHeld(key: string): boolean;
+  close(): void;
 }

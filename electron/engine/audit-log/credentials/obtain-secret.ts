@@ -1,4 +1,5 @@
 /** Loads a secret into the store from the first source that has it, or from user input. */
+import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import type { EscrowAccess, EscrowKeyRequest } from './escrow-access.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
@@ -20,7 +21,7 @@ export interface ObtainContext extends SecretSourceContext {
   /** Services that are down. Sources that depend on one of them are skipped. */
   dead: readonly string[];
   /** Access to escrowed keys. Without it, escrow sources report the secret as absent. */
-  escrow?: { access: EscrowAccess; wish: Omit<EscrowKeyRequest, 'secret'> };
+  escrow?: { access: Pick<EscrowAccess, 'obtain'>; wish: Omit<EscrowKeyRequest, 'secret'> };
 }
 
 /**
@@ -74,7 +75,7 @@ export function storeSecret(
 
 /** An escrowed key needs more protection than a password, regardless of which source provided it. */
 function isEscrowed(spec: SecretSpec): boolean {
-  return spec.sources.some((source) => source !== 'prompt' && 'escrow' in source);
+  return escrowSourcesOf(spec).some(({ vault }) => vault === undefined);
 }
 
 async function ask(
@@ -89,7 +90,7 @@ async function ask(
     const { escrow } = context;
     return escrow === undefined
       ? { kind: 'absent', source: `escrow ${source.escrow}`, why: 'key escrow is not available here' }
-      : escrow.access.obtain(source.escrow, { ...escrow.wish, secret: name });
+      : escrow.access.obtain(source.escrow, { ...escrow.wish, secret: name, vault: source.vault });
   }
   return readSecretSource(source, context);
 }

@@ -1,4 +1,5 @@
 /** Pure functions that find which parts of a runbook depend on a service, and what their fallbacks are. */
+import { describeVaultSecret } from '../../../contract/vault.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { UnavailableDependency, Dependent } from '../../../contract/outage.ts';
 import type { Audience, Runbook, Step } from '../../../contract/runbook.ts';
@@ -118,6 +119,8 @@ function secretsOn({ front }: Runbook, on: string): Dependent[] {
 
 function describeSource(source: SecretSource): string {
   if (source === 'prompt') return 'entered manually';
+  if ('escrow' in source && source.vault !== undefined)
+    return `from the ${describeVaultSecret(source.vault)}, in the snapshot that key escrow ${source.escrow} opens`;
   if ('escrow' in source) return `from key escrow ${source.escrow}`;
   if ('file' in source) return `from the file ${source.file}`;
   return 'env' in source ? `from the environment variable ${source.env}` : `from the keyring entry ${source.keychain}`;

@@ -16,7 +16,10 @@ import { countByPrefix, keyContent, queryKeyCounts } from '../contents/keys.ts';
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { type FileFormat, notListed } from './format.ts';
 import { levelVerified } from '../core/ladder.ts';
-import { readDelimited, readEntryKey } from './protobuf.ts';
+import { describeOutsideSeal, SHAMIR_SEAL } from '../../../contract/vault.ts';
+import { EntrySplitter, LARGEST_ENTRY_BYTES } from '../../keys/vault/entries.ts';
+import { VAULT_SNAPSHOT, VAULT_SNAPSHOT_MARK } from '../../keys/vault/open-snapshot.ts';
+import { KEYRING, readSeal, SEAL_CONFIG } from '../../keys/vault/seal.ts';
 import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
 import { withPlainFile } from '../commands/stock-command.ts';
 import { readCompressed } from '../layers/read-compressed.ts';
@@ -24,19 +27,19 @@ import { RestoreFailed } from '../core/restored.ts';
 
 const SUMMED = ['meta.json', 'state.bin'] as const;
 const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
-/** Far above Vault's entry size limit and the size of the metadata files. */
-const LARGEST_BYTES = 64 * 1024 * 1024;
 const Meta = z.looseObject({ Size: z.int() });
 
-const SEALED = {
-  reason: 'sealed',
-  message:
-    'The snapshot is complete and matches its checksums. Its values were not decrypted, because that requires a Vault server and the unseal keys, which are not in the snapshot.',
-};
+function describeSealed({ core }: State): { reason: string; message: string } {
+  const type = readSeal(core)?.type ?? SHAMIR_SEAL;
+  const why =
+    type === SHAMIR_SEAL ? 'that takes the unseal keys. A key ceremony opens it with them' : describeOutsideSeal(type);
+  const message = `The snapshot is complete and matches its checksums. Its values were not decrypted: ${why}.`;
+  return { reason: 'sealed', message };
+}
 
 export const vault: FileFormat = {
-  title: () => 'Vault snapshot',
-  marks: { bytes: /^meta\.json\0.{502}\{"Version":\d+,"ID":"bolt-snapshot"/su },
+  title: () => VAULT_SNAPSHOT,
+  marks: { bytes: VAULT_SNAPSHOT_MARK },
   content: keyContent({ group: 'path', item: 'sealed value' }),
   stockCommands: (places) => [
     { comment: 'This replaces all data in the Vault at VAULT_ADDR. The original unseal keys are required afterwards.' },
@@ -62,7 +65,7 @@ export const vault: FileFormat = {
     const state = await readSnapshot(path, context);
     if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
     const detail = 'entries counted, not restored into Vault';
-    return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: SEALED };
+    return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: describeSealed(state) };
   },
 };
 
@@ -76,7 +79,7 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
     return (chunk) => {
       member.hash.update(chunk);
       if (name === 'state.bin') state.take(chunk);
-      else if (size <= LARGEST_BYTES) member.chunks.push(chunk);
+      else if (size <= LARGEST_ENTRY_BYTES) member.chunks.push(chunk);
     };
   });
   if ('fault' in reading) return reading;
@@ -90,9 +93,12 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
   if (changed !== undefined)
     return faultCorrupt(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
-  if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
+  if (
+    Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') ||
+    !state.splitter.isWhole
+  )
     return faultCorrupt('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
-  return state.hasKeyring
+  return state.core.has(KEYRING)
     ? state
     : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
 }
@@ -100,25 +106,14 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
 /** Counts the entries of state.bin as it is streamed. */
 class State {
   readonly counts = new Map<string, number>();
-  hasKeyring = false;
-  #pending: Buffer = Buffer.alloc(0);
-  #isBroken = false;
-
-  get isWhole(): boolean {
-    return !this.#isBroken && this.#pending.length === 0;
-  }
+  /** The entries that describe the seal. */
+  readonly core = new Map<string, Buffer>();
+  readonly splitter = new EntrySplitter();
 
   take(chunk: Buffer): void {
-    if (this.#isBroken) return;
-    let bytes = Buffer.concat([this.#pending, chunk]);
-    for (let at = readDelimited(bytes, 0); at !== null && at.end <= bytes.length; at = readDelimited(bytes, 0)) {
-      const key = readEntryKey(bytes.subarray(at.start, at.end))?.toString('utf8');
-      if (key === undefined) this.#isBroken = true;
-      else countByPrefix(this.counts, key);
-      this.hasKeyring ||= key === 'core/keyring';
-      bytes = bytes.subarray(at.end);
+    for (const { path, value } of this.splitter.take(chunk)) {
+      countByPrefix(this.counts, path);
+      if (path === KEYRING || path === SEAL_CONFIG) this.core.set(path, value);
     }
-    this.#pending = bytes;
-    this.#isBroken ||= bytes.length > LARGEST_BYTES;
   }
 }

@@ -33,7 +33,7 @@ export async function recordKeyUse(
   const key = { secret: handle.bytes(), passphrase: secrets.get(passphraseSecretOf(secret))?.bytes() };
   const register = readRegister(journal);
   // A failure of this lookup must not affect the test result.
-  const enrolled = await findEnrolledVersion(register, key, { nodePath, signal }).catch(() => undefined);
+  const enrolled = await findEnrolledVersion(register.keys.values(), key, { nodePath, signal }).catch(() => undefined);
   if (enrolled === undefined || (enrolled === null && (!isNewest || register.keys.size === 0))) return;
   const { backups } = await tryKeyAt(place, { positions: ['newest'], secrets: [secret] }, context);
   for (const { pattern, newestAt, copies } of backups) {

@@ -9,6 +9,7 @@ import { writeJoined } from '../restore-points/split-file.ts';
 import type { BackupLocation } from '../sources/location.ts';
 import { NOT_ENCRYPTED, type SealedKind } from './sealed-kind.ts';
 import { detectProgramKind } from './try-by-program.ts';
+import { detectVaultSnapshot } from './try-vault.ts';
 import { detectLayer } from './try-layer.ts';
 import { tryKeyEncodings } from './try-spellings.ts';
 
@@ -33,7 +34,8 @@ async function detectKind(copy: FileCopy, place: BackupLocation, context: Backup
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, HEAD_BYTES), async (folder) => {
     const head = join(folder, 'head');
     await copyBeginning(copy, HEAD_BYTES, head, place, context.signal);
-    return detectLayer(head) ?? detectProgramKind(readFileSync(head, 'latin1'));
+    const bytes = readFileSync(head);
+    return detectVaultSnapshot(bytes) ?? detectLayer(head) ?? detectProgramKind(bytes.toString('latin1'));
   });
 }
 

@@ -1,6 +1,6 @@
 /** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
 import type { BackupsInSet } from '../../../contract/escrow-register.ts';
-import { sampleUndecided } from '../../keys/verify/judge-plain.ts';
+import { sampleUndecided, verdictCodeOf } from '../../keys/verify/judge-plain.ts';
 import type { BackupPlace, CopyPosition, TriedRestorePoint } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { BackupLocation } from '../sources/location.ts';
@@ -85,16 +85,17 @@ async function tryBackup(
 }
 
 function toTriedRestorePoint(
-  { which, name, opens, strength, detail, size, madeMs }: CopyVerdict,
+  { which, name, opens, strength, detail, size, madeMs, seal }: CopyVerdict,
   kind: string,
 ): TriedRestorePoint {
   return {
     which,
     name,
     kind,
-    verdict: opens === null ? 'cannot-tell' : opens ? 'opens' : 'refused',
+    verdict: verdictCodeOf(opens),
     strength,
     detail,
+    ...(seal === undefined ? {} : { seal }),
     ...(size === undefined ? {} : { size }),
     ...(madeMs === undefined ? {} : { made_at: new Date(madeMs).toISOString() }),
   };

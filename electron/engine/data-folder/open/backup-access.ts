@@ -1,66 +1,61 @@
 /** Lets the escrow register find and decrypt backups with the same code as `prove`. */
+import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
+import { locationOf } from '../../backups/../../contract/prove.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { hexOfBinaryKey } from '../../keys/verify/key-spellings.ts';
-import type { BackupAccess, BackupPlace, KeyToTry } from '../../keys/register/backup-access.ts';
-import { missPlace, tryKeyAt, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
-import type { BackupContext } from '../../backups/core/context.ts';
-import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
-import { type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
-import { listSystemBackups, type SystemSources } from './system-backups.ts';
+import type { BackupAccess, KeyToTry } from '../../keys/register/backup-access.ts';
+import { missPlace, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
+import { listSystemBackups } from './system-backups.ts';
 import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
-
-type Sources = CheckSources & SystemSources & { readonly proofs: BackupRestoreTests };
+import {
+  type AccessSources,
+  atAnyLocation,
+  findSystemBackup,
+  tryAtAnyLocation,
+  withSecretsOf,
+} from './reach-backup.ts';
+import { tryThroughKit } from './kit-chain.ts';
+import { listVaultSnapshots } from './vault-snapshots.ts';
 
 /** @param folder Evaluated lazily, because the register is itself part of the data folder. */
-export function createBackupAccess(folder: () => Sources): BackupAccess {
+export function createBackupAccess(folder: () => AccessSources): BackupAccess {
   return {
     listSystemBackups: () => listSystemBackups(folder()),
-    findBackups: (place) => atFirstPlace(folder(), place, null, (at, context) => viewBackupsAt(at, context)),
+    async findBackups(place) {
+      const system = findSystemBackup(folder(), place);
+      const { found } = await withSecretsOf(folder(), system, (secrets) =>
+        atAnyLocation(folder(), { place, system, secrets }, viewBackupsAt, ({ backups }) => backups.length > 0),
+      );
+      return found;
+    },
     async tryKey(place, positions, key) {
+      const system = findSystemBackup(folder(), place);
       try {
-        const { backups, missed, warnings } = await atFirstPlace(folder(), place, key, (at, context, secrets) =>
-          tryKeyAt(at, { positions, secrets }, context),
-        );
-        return { copies: [...backups.flatMap(({ copies }) => copies), ...missed], warnings };
+        return await withSecretsOf(folder(), system, (secrets) => {
+          const trial = { positions, secrets: storeKeyVariants(secrets, key) };
+          return tryAtAnyLocation(folder(), { place, system, secrets }, trial);
+        });
       } catch (thrown) {
         if (!(thrown instanceof EngineError)) throw thrown;
         return { copies: missPlace(place.at, positions, describeError(thrown).replace(/\.$/u, '')), warnings: [] };
       }
     },
+    listRestorePoints(place) {
+      const system = findSystemBackup(folder(), place);
+      return withSecretsOf(folder(), system, async (secrets) => {
+        const access = { secrets, ...(system && keyOfBackup(system.runbook, system.check)) };
+        const backup = await folder()
+          .proofs.recognise(locationOf(place), access)
+          .catch(() => null);
+        return backup?.copies ?? [];
+      });
+    },
+    tryThroughKit: (place, positions, key) => tryThroughKit(folder(), place, positions, key),
+    listVaultSnapshots: (place, mayUseKit) => listVaultSnapshots(folder(), place, mayUseKit),
   };
-}
-
-/** A system's backup may have a fallback location, and its storage credentials come from the system's secrets. */
-function atFirstPlace<T extends { backups: readonly unknown[] }>(
-  folder: Sources,
-  given: BackupPlace,
-  key: KeyToTry | null,
-  work: (place: BackupPlace, context: BackupContext, secrets: string[]) => Promise<T>,
-): Promise<T> {
-  const system =
-    given.system === undefined ? undefined : listSystemBackups(folder).find(({ set }) => set.id === given.system);
-  const [first = given, second] = (system?.places ?? []).map((place) => ({ ...given, ...place }));
-  const needsSecrets = system !== undefined && (first.credentials ?? second?.credentials) !== undefined;
-  return withRunbookSecrets(folder, needsSecrets ? withoutEscrowedSecrets(system.runbook) : undefined, (secrets) => {
-    const names = key === null ? [] : storeKeyVariants(secrets, key);
-    return folder.proofs.withContext({ at: first.at }, { secrets }, async (context) => {
-      const found = await work(first, context, names);
-      if (found.backups.length > 0 || second === undefined) return found;
-      const other = await work(second, context, names);
-      return other.backups.length > 0 ? other : found;
-    });
-  });
-}
-
-function withoutEscrowedSecrets(runbook: Runbook): Runbook {
-  const secrets = Object.entries(runbook.front.secrets ?? {}).filter(([, { sources }]) =>
-    sources.every((source) => source === 'prompt' || !('escrow' in source)),
-  );
-  return { ...runbook, front: { ...runbook.front, secrets: Object.fromEntries(secrets) } };
 }
 
 /**

@@ -21,12 +21,12 @@ const NOT_OPENED = 'the recovery kit must be opened with key shares first (black
 /** Opens the credential store, together with the secrets of the imported kit. */
 export function openCredentials(options: DataFolderOptions, journal: CredentialsOptions['journal']): Credentials {
   const { dataDir, env, askVaultPassphrase, keyrings: libraries } = options;
-  const openKit = (store: Keychain): KitSecrets => createKitSecrets(dataDir, store);
+  const openKit = (store: Keychain): KitSecrets => createKitSecrets(kitRoot(dataDir), store);
   return createCredentials({ dataDir, journal, env, askVaultPassphrase, libraries, openKit });
 }
 
-function createKitSecrets(dataDir: string, store: Keychain): KitSecrets {
-  const root = kitRoot(dataDir);
+/** @param store Has the snapshot key. */
+export function createKitSecrets(root: string, store: Keychain): KitSecrets {
   const read = async (find: (contents: KitContents) => string | null): Promise<KeychainResult> => {
     const contents = readKitContents(root);
     const file = contents && find(contents);

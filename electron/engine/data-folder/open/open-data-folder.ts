@@ -216,6 +216,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
         await runs.close();
       } finally {
         ssh.close();
+        escrow.access.close();
         credentials.close();
         journal.close();
       }

@@ -188,9 +188,14 @@ async function fetchSecrets(
     await obtainSecret(name, fillSecretSpec(spec, values), context);
 }
 
-/** Drops a file whose path is only known during a run. */
+/** Drops a source whose path is only known during a run. */
 export function fillSecretSpec(spec: SecretSpec, values: Readonly<Record<string, string>>): SecretSpec {
   const sources = spec.sources.flatMap((source): SecretSource[] => {
+    if (source !== 'prompt' && 'escrow' in source && source.vault !== undefined) {
+      const { vault } = source;
+      const path = nullIfRefused(() => fillTemplate(vault.path, values, { in: 'text' }));
+      return path === null ? [] : [{ ...source, vault: { ...vault, path } }];
+    }
     if (source === 'prompt' || !('file' in source)) return [source];
     const file = nullIfRefused(() => fillTemplate(source.file, values, { in: 'path' }));
     return file === null ? [] : [{ ...source, file }];

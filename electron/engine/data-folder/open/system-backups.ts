@@ -3,7 +3,12 @@ import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { BackupPlace, SystemBackup } from '../../keys/register/backup-access.ts';
+import type { ProbeOf } from '../../../contract/check.ts';
+import { escrowSourcesOf } from '../../../contract/front-matter.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
+import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import type { BackupPlace, KeyRoute, SystemBackup } from '../../keys/register/backup-access.ts';
 import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
@@ -15,8 +20,9 @@ export type SystemSources = Pick<CheckSources, 'dataDir' | 'options'> & { readon
 
 export interface PlacedSystemBackup extends SystemBackup {
   runbook: Runbook;
-  /** The second location is a fallback, used if the first has no backup. */
-  places: BackupPlace[];
+  check: ProbeOf<'backup'>;
+  /** The filled request of the step that restores a Vault snapshot from it. */
+  vaultRequest: StageRequest | undefined;
 }
 
 export function listSystemBackups(folder: SystemSources): PlacedSystemBackup[] {
@@ -31,23 +37,57 @@ function backupsOfRunbook(folder: SystemSources, runbook: Runbook): PlacedSystem
   return blocks.flatMap((block) => {
     const check = nullIfRefused(() => fillCheck(block, valuesFor(folder, runbook))) ?? block;
     if (check.kind !== 'backup') return [];
-    const places = sourcesOf(check).map((source) => placeOf(source, runbookFolder(runbook)));
-    if (places[0] === undefined) return [];
+    const [first] = sourcesOf(check);
+    if (first === undefined) return [];
     const { id, title, secrets } = runbook.front;
-    const { at, ...options } = places[0];
+    const { at, ...options } = placeOf(first, runbookFolder(runbook));
     const system = `${id}/${check.id}`;
     const name = blocks.length === 1 ? title : `${title}: ${check.id}`;
     // AEAD encryption cannot be detected from the file contents.
     const answer = check.cipher?.answer?.kind === 'aead' ? { answer: check.cipher.answer } : {};
     const set = { id: system, title: name, samples: at, oldest: null, newest: null, ...options, ...answer, system };
-    const keys = (secrets?.[check.cipher?.secret ?? '']?.sources ?? []).flatMap((source) =>
-      source !== 'prompt' && 'escrow' in source ? [source.escrow] : [],
+    const password = secrets?.[check.cipher?.secret ?? ''];
+    const escrowed = escrowSourcesOf(password);
+    const routes = new Map<string, KeyRoute>(
+      escrowed.map(({ escrow, vault }) => [
+        escrow,
+        vault ? { by: 'vault-secret', secret: vault } : { by: 'decrypting' },
+      ]),
     );
-    return [{ set, keys, runbook, places }];
+    const vault = findVaultRestore(runbook, check.id, check);
+    for (const { escrow } of escrowSourcesOf(secrets?.[vault?.secret ?? ''])) routes.set(escrow, { by: 'unsealing' });
+    const stored = password?.sources.filter((source) => source !== 'prompt') ?? [];
+    const needsKit = escrowed.length === 0 || stored.length > escrowed.length;
+    const dataKeys = Object.values(secrets ?? {}).flatMap((spec) => escrowSourcesOf(spec).map(({ escrow }) => escrow));
+    return [{ set, routes, needsKit, dataKeys, runbook, check, vaultRequest: vault?.request }];
   });
 }
 
-function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): BackupPlace {
+/** `secret` names the unseal key. */
+function findVaultRestore(
+  { steps, system }: Runbook,
+  id: string,
+  check: ProbeOf<'backup'>,
+): { request: StageRequest; secret: string | undefined } | undefined {
+  for (const { block } of steps) {
+    const written = stageRequestOf(block);
+    const backup = system?.definition.backups?.[written?.name ?? ''];
+    if (written?.into !== 'vault' || backup === undefined || checkIdOfBackup(written.name, backup) !== id) continue;
+    const place = system?.definition.places?.[block.at?.name ?? ''];
+    const request: StageRequest = {
+      ...written,
+      backup: { ...check, only: written.backup.only, rows: [], holds: [] },
+      time: undefined,
+      before: '',
+      was_occupied: undefined,
+      new_ids: undefined,
+    };
+    return { request, secret: typeof place === 'object' && 'vault' in place ? place.unseal_key : undefined };
+  }
+  return undefined;
+}
+
+export function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): BackupPlace {
   const absolute = (path: string): string => (isRemoteLocation(path) ? path : resolve(base, path).replaceAll(sep, '/'));
   const isFile = credentials !== undefined && existsSync(absolute(credentials));
   const files = { ca: ca && absolute(ca), credentials: isFile ? absolute(credentials) : credentials };

@@ -19,7 +19,7 @@ import { trySheet } from '../../keys/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../keys/sheet/split-key.ts';
 import { describeStockRestore, type KeyKind } from '../../backups/restore/stock-restore.ts';
-import { requireSnapshotKey, writeKeySample } from '../refresh/snapshot-key.ts';
+import { requireSnapshotKey } from '../refresh/snapshot-key.ts';
 import { findIdentity, snapshotRecipient } from '../../snapshots/store/key.ts';
 import { SEALED_FILES } from '../../snapshots/store/paths.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -63,6 +63,7 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   /** Set if Blackstart generated the key. */
   made: { kind: NewKeyKind; recipient: string | null } | null;
   restore: RestoreInstructions;
+  opensKit?: true;
   /** This laptop's verifier key, if the key opens the kits that it signs. */
   kitSigner?: string | undefined;
   /** Each warning is a full sentence. */
@@ -119,7 +120,6 @@ async function findKitSigner({ dataDir, journal }: DataFolder, secret: Buffer): 
 
 async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const given = await requireSnapshotKey(folder, choice.by ?? accountName());
-  const sample = await writeKeySample(folder.dataDir);
   const title = choice.title ?? 'Recovery kit and snapshots';
   const chosen = await chooseEscrowKey(folder, { ...choice, title, backups: null, from: { given } });
   const restore = {
@@ -130,7 +130,7 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
     advice: 'Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
-  return { ...chosen, restore, backups: { at: sample }, warnings: [] };
+  return { ...chosen, restore, opensKit: true, warnings: [] };
 }
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */

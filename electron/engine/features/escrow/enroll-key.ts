@@ -62,7 +62,9 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
     for (const [label, custodian] of request.custodians ?? [])
       for (const { x } of shares.length === 0 ? [{ x: 1 }] : shares.filter(({ file }) => file === label))
         setCustody(host, { key, version, x }, { custodian }, request.by);
-    const trial = request.backups === undefined ? null : await tryAtEnrolment(host, request, request.backups);
+    if (request.backups !== undefined) defineBackupSet(host, key, { samples: request.backups }, request.by);
+    const trial =
+      request.backups !== undefined || unsealsSystem(host, key) ? await tryAtEnrolment(host, request) : null;
     const isVerified = !isUnchecked(requireKeyVersion(requireKey(host.registerState(), key), version));
     const notes = [
       ...enrolled.notes,
@@ -93,14 +95,13 @@ export async function requireBackups(host: EscrowRegisterHost, at: string): Prom
     });
 }
 
-/** Registers the location as a backup set for the key, and records the test as a regular verification. */
-async function tryAtEnrolment(
-  host: EscrowRegisterHost,
-  request: EnrolmentRequest,
-  at: string,
-): Promise<VerificationRecord> {
+/** A rekey can only be noticed once the keys have opened a snapshot, and the custodians are here now. */
+export const unsealsSystem = ({ backups }: EscrowRegisterHost, key: string): boolean =>
+  backups.listSystemBackups().some(({ routes }) => routes.get(key)?.by === 'unsealing');
+
+/** Records the test as a regular verification. */
+async function tryAtEnrolment(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<VerificationRecord> {
   const { key, scheme, shares, passphrase, by } = request;
-  defineBackupSet(host, key, { samples: at, oldest: null, newest: null }, by);
   const [whole] = isWholeKeyFormat(scheme) ? shares : [];
   const { record } = await verifyKey(host, {
     key,

@@ -144,7 +144,7 @@ export class EscrowDraft {
   /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const host = this.#host;
-    const { key, title, as, secret, backups } = this.chosen;
+    const { key, title, as, secret, backups, opensKit } = this.chosen;
     const { people, locations, by } = this.plan;
     const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
@@ -160,6 +160,7 @@ export class EscrowDraft {
         }),
       ),
       ...sets.map((set) => toEscrowEvent('escrow.set', { key, set, by })),
+      ...(opensKit ? [toEscrowEvent('escrow.kit-key', { key })] : []),
     ];
     const details = { key, title, as, by, sheets: this.layout, alongside };
     const format = isAgeIdentity(secret) ? 'age' : isPlainKey(secret) ? 'passphrase' : 'raw';

@@ -36,7 +36,7 @@ import { saltPath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { adoptKit } from '../../data-folder/open/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
-import { addKeySample, planKitTrials, recordSealedCopy } from './kit-trials.ts';
+import { markKitKey, recordSealedCopy } from './kit-key.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
 import { checkImportedSigner } from './kit-signer.ts';
@@ -108,6 +108,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     adoptKit(journal, dataDir);
     const stored = await readStoredKeys(folder);
     const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by ?? null;
+    if (opener !== null) markKitKey(folder.escrow.host, opener.key);
     const { key, badShares, sealedCopy } = await obtainKitKey(
       folder,
       { ...contents, opened_by: opener },
@@ -117,10 +118,9 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     const identity = await findIdentity(key, recipient).finally(() => key.fill(0));
     if (identity === null) throw wrongKey(brought, recipient);
     if (sealedCopy !== undefined && opener !== null)
-      await recordSealedCopy(folder, contents, { key: opener.key, sheet: sealedCopy, by });
+      await recordSealedCopy(folder.escrow.host, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
     for (const { system } of contents.systems) await adoptBaselines(dataDir, system, identity);
-    if (opener !== null && snapshotRecipient(dataDir) === recipient) await addKeySample(folder, opener.key, by);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {
       number,
@@ -191,11 +191,10 @@ async function obtainKitKey(
     throw new EngineError('refused', 'The key of this kit had no key shares when the kit was packed.', {
       hint: 'Get a newer kit. If shares were printed later, combine them with "blackstart keys combine", and use --secret-file.',
     });
-  const trials = await planKitTrials(folder, contents, opener.key);
   const network = inspectNetwork(host.clock.now());
   const { key, record } = await obtainVerifiedKey(
     host,
-    { key: opener.key, brought: { shares }, trials, purpose: 'transfer', operator: by, network },
+    { key: opener.key, brought: { shares }, trials: [], purpose: 'transfer', operator: by, network },
     { secret: SNAPSHOT_CREDENTIAL, for: 'opening the recovery kit' },
     false,
   );

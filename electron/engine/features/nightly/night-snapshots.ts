@@ -1,4 +1,7 @@
 /** The parts of the nightly run that concern systems with snapshots. A fault in one system never stops the run. */
+import { escrowSourcesOf } from '../../../contract/front-matter.ts';
+import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { describeError } from '../../../contract/errors.ts';
 import { isVerified, type NightlySystem } from '../../../contract/nightly.ts';
 import { measureCoverage } from '../../recovery/run/state/coverage.ts';
@@ -95,6 +98,8 @@ export function findDueRehearsal(
     waiveDifferences(folder.readiness.view(runbook)).state === 'NOT_READY'
   )
     return null;
+  // Only the custodians can unseal a Vault, so the last rehearsal with them has to do. A rekey is a finding of its own.
+  if (needsCustodians(folder, system)) return null;
   const awaited = folder.readiness.view(runbook).checks.filter(awaitsSandbox);
   if (awaited.some((check) => loadsInRehearsal(runbook.system?.definition, check))) return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
@@ -104,6 +109,21 @@ export function findDueRehearsal(
   const now = folder.options.clock.now();
   const hasBaseline = (): boolean => selectBaseline(folder.dataDir, { system, id: latest }, now) !== null;
   return last === undefined || needsRepeating(last, now, hasBaseline) ? runbook : null;
+}
+
+function needsCustodians({ dataDir, library }: DataFolder, system: string): boolean {
+  const runbooks = ownRunbooksIn(library.list());
+  const dependencies = dependenciesInUse(dataDir, runbooks);
+  const needed = new Set([system]);
+  for (const one of needed) for (const other of dependencies.get(one) ?? []) needed.add(other);
+  const needsShares = ({ front, steps }: Runbook): boolean =>
+    steps.some(({ block }) => block.at?.verb === 'unseal') ||
+    Object.values(front.secrets ?? {}).some(
+      (spec) =>
+        escrowSourcesOf(spec).some(({ vault }) => vault !== undefined) &&
+        spec.sources.every((source) => source === 'prompt' || 'escrow' in source),
+    );
+  return runbooks.some((runbook) => needed.has(runbook.front.system) && isRebuild(runbook) && needsShares(runbook));
 }
 
 type NightlyRehearsal = NonNullable<NightlySystem['rehearsal']>;

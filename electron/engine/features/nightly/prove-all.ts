@@ -2,6 +2,7 @@
  * The nightly run. It refreshes the snapshots, tests the latest backup of each series and periodically an older one,
  * and then checks and rehearses the snapshots.
  */
+import { watchKeys } from '../../keys/register/watch-keys.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -154,6 +155,9 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
       skipped.push(`${id}/${HEALTH_CHECK} (skipped with --skip)`);
     else items.push(await startApplication(folder, application, request));
   }
+  const unwatched = await watchKeys(folder.escrow.host, { env: folder.options.env, signal: request.signal }).catch(
+    (thrown: unknown) => [{ key: 'escrow', text: describeError(thrown) }],
+  );
   const work = await examineSnapshots(folder, refreshed, request);
   for (const [system, problem] of altered) work.set(system, { refresh: null, rehearsal: null, problems: [problem] });
   for (const { system, problem } of await checkRemoteDisks(folder, skip, request.signal)) {
@@ -177,7 +181,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
   };
   const earlierScans = readServerStatus(folder, ownRunbooksIn(folder.library.list()));
   const scanned = withWarning(result, await scanServers(folder, refreshed, request.signal));
-  const complete = withEscrowedKeys(await withFindings(scanned, folder, work, earlierScans), folder);
+  const complete = withEscrowedKeys(await withFindings(scanned, folder, work, earlierScans), folder, unwatched);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   return withWarning(complete, wrong && warnOfClock(wrong));
 }

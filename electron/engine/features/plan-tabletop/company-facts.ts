@@ -1,4 +1,5 @@
 /** Collects facts about the organisation for use in scenario templates. Built-in examples are excluded. */
+import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { z } from 'zod';
 import { isKnownGap } from '../../../contract/after-action.ts';
 import { DEMO_ID } from '../../../contract/demo.ts';
@@ -153,7 +154,7 @@ function describeSystem(
 ): Record<string, string | undefined> {
   const duration = (seconds: number | null): string => (seconds === null ? '' : formatDuration(seconds));
   const how = last?.mode === 'live' ? 'in a real incident' : 'in a rehearsal';
-  const places = backups.flatMap((backup) => backup.places.flatMap(({ at }) => describePlace(at) ?? []));
+  const places = backups.flatMap((backup) => sourcesOf(backup.check).flatMap(({ at }) => describePlace(at) ?? []));
   const regions = runbooks.flatMap((runbook) =>
     Object.values(runbook.system?.definition.places ?? {}).flatMap((place) => {
       if (place === 'laptop' || !('aws' in place)) return [];
@@ -193,7 +194,7 @@ function listCustodians({ versions }: EscrowKeyView): { name: string; role: stri
 /** Describes the key for the system's backups, falling back to the first key that has a custodian. */
 function describeKey(keys: readonly EscrowKeyView[], backups: readonly PlacedSystemBackup[]): Facts {
   const held = keys.filter((one) => listCustodians(one).length > 0);
-  const key = held.find((one) => backups.some((backup) => backup.keys.includes(one.key))) ?? held[0];
+  const key = held.find((one) => backups.some((backup) => backup.routes.has(one.key))) ?? held[0];
   const version = key?.versions.find(({ state }) => state === 'current');
   if (key === undefined || version === undefined) return {};
   const holders = [...new Set(listCustodians(key).map(({ name }) => name))];

@@ -1,4 +1,5 @@
 /** The first stage of a runbook. It provides what the commands of the other stages have used. */
+import { describeVaultSecret } from '../../../contract/vault.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
@@ -66,6 +67,8 @@ const isInKit = ({ sources }: SecretSpec): boolean =>
 function describeSources({ values }: Procedure, name: string, { sources, prompt = name }: SecretSpec): string {
   const places = sources.flatMap((source) => {
     if (source === 'prompt') return [];
+    if ('escrow' in source && source.vault !== undefined)
+      return `the ${describeVaultSecret(source.vault)}; restore and unseal Vault first`;
     if ('escrow' in source) return `on the share sheets of the key ${source.escrow}, which say how to reconstruct it`;
     return 'file' in source ? `in ${values.show(source.file)}, once that is restored` : [];
   });

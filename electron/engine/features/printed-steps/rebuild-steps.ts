@@ -63,6 +63,11 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'verify-data':
       // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.
       return [];
+    case 'unseal':
+      list.say(
+        'On the new server, let one custodian after another run "vault operator unseal", until Vault is unsealed.',
+      );
+      return list.mark({ isManual: true }).steps;
     case 'import':
       site.importBackups?.(list);
       return list.steps;

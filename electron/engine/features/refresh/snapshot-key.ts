@@ -3,7 +3,6 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import {
-  encryptTo,
   findIdentity,
   generateSnapshotKey,
   readSnapshotCredential,
@@ -11,9 +10,6 @@ import {
   saveSnapshotRecipient,
   snapshotRecipient,
 } from '../../snapshots/store/key.ts';
-import { tarOfFiles } from '../../backups/restore/write-tar.ts';
-import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { keySamplePath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 
 type Folder = Pick<DataFolder, 'dataDir' | 'credentials'>;
 
@@ -57,19 +53,4 @@ export async function ensureSnapshotKey(folder: Folder, by: string): Promise<str
   key.fill(0);
   saveSnapshotRecipient(folder.dataDir, recipient);
   return recipient;
-}
-
-/**
- * Encrypts a sample to the public key that snapshots and kits use. Shares that decrypt it also decrypt those.
- * @returns Its path.
- */
-export async function writeKeySample(dataDir: string, recipient = snapshotRecipient(dataDir)): Promise<string> {
-  const text = Buffer.from('This sample is encrypted to the snapshot key. It is used to test key shares.\n');
-  const archive = Buffer.concat([...tarOfFiles([{ name: 'README', size: text.length, content: [text] }])]);
-  const sample = await encryptTo(recipient ?? '', archive);
-  withDiskErrors('saving the key sample', () => {
-    createPrivateFolder(snapshotsFolder(dataDir));
-    writeFileDurably(keySamplePath(dataDir), sample);
-  });
-  return keySamplePath(dataDir);
 }

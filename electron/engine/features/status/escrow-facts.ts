@@ -15,6 +15,8 @@ export interface EscrowedKey {
   key: string;
   /** Null if a KMS holds the key. */
   paper: PaperKey | null;
+  /** Why it no longer leads to a latest backup. `set` is `RUNBOOK/CHECK` for that of a system. */
+  faults: readonly { set: string | null; words: string }[];
   judge(backup: LocatedBackup): KeyOnBackup;
 }
 

@@ -1,4 +1,5 @@
 /** Reads the escrowed keys that are in use from the register. */
+import { isReplaced } from '../../keys/register/key-problems.ts';
 import {
   type EscrowAlarm,
   type EscrowKeyView,
@@ -21,11 +22,12 @@ export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now:
     const version = view.versions.find(({ state }) => state === 'current');
     if (version === undefined) return [];
     const paper = version.kms === null ? toPaperKey(view, version) : null;
-    return [{ key: key.key, paper, judge: (backup) => judgeKeyOnBackup(key, backup) }];
+    const faults = view.alarms.filter(isReplaced);
+    return [{ key: key.key, paper, faults, judge: (backup) => judgeKeyOnBackup(key, backup) }];
   });
 }
 
-function toPaperKey({ key, alarms }: EscrowKeyView, version: KeyVersionView): PaperKey {
+function toPaperKey({ key, alarms, opens_kit: opensKit }: EscrowKeyView, version: KeyVersionView): PaperKey {
   const unseen = Array.from({ length: Math.max(0, version.total - version.shares.length) }, () => ({
     person: null,
     place: null,
@@ -33,7 +35,9 @@ function toPaperKey({ key, alarms }: EscrowKeyView, version: KeyVersionView): Pa
   const shares = version.shares
     .filter(({ state }) => !isUnusableShare(state))
     .map(({ custody }) => ({ person: custody?.custodian ?? null, place: custody?.place ?? null }));
-  return { key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, alarms) };
+  // What follows the kit's key are other links, with their own evidence.
+  const own = alarms.filter(({ kind }) => opensKit !== true || kind !== 'never-proven');
+  return { key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, own) };
 }
 
 function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly EscrowAlarm[]): string | null {

@@ -1,4 +1,5 @@
 /** Lists the findings that follow from what is stored, without a check. `status` loads this, so each source must be quick. */
+import { listKeyFindings } from './key-findings.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { describeStopped } from '../../../contract/snapshot-changes.ts';
@@ -26,6 +27,7 @@ export function listStoredFindings(stored: StoredSystem, known: KnownWays): Find
   const exclude = stored.runbooks.map(({ system }) => system?.definition.snapshot?.exclude).find(Boolean);
   return [
     ...findSinglePoints(filled, known),
+    ...listKeyFindings(stored.system, stored.runbooks, known.escrowed),
     ...listRefreshNotes(stored),
     ...listDraftFindings(stored),
     ...findingsOfExclusions(stored.system, exclude),

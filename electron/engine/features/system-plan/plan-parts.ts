@@ -84,7 +84,7 @@ const LOAD_MANUALLY = {
 };
 
 /**
- * Adds a manual step to start the server on a restored data directory, or to load a Redis, etcd, Vault or git backup
+ * Adds a manual step to start the server on a restored data directory, or to load an etcd or git backup
  * with its own tools.
  */
 function addFollowUp(plan: SystemPlan, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {

@@ -102,7 +102,9 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const files = stepsOf(false);
   // An SQL server whose files are restored is started first too, so that it gets the accounts and is examined.
   const copied = restores.flatMap(({ item }) => item.files_of ?? []);
-  const examined = listSqlDatabases(deployment).filter(
+  // So is one that has to be unsealed before its clients start.
+  const sealed = deployment.data.filter((item) => serverOf(deployment, item)?.seal !== undefined);
+  const examined = [...listSqlDatabases(deployment), ...sealed].filter(
     (item) => copied.some((id) => isOn(item, id)) && !excluded.includes(item.id),
   );
   for (const item of examined) places.ofItem(item);
@@ -119,6 +121,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const stagesWith = (lanes: number): PlannedStage[] => [
     { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
     ...buildStages(loaded, { ...order, lanes }, managed.length === 0 ? [] : ['provider-snapshot']),
+    ...(places.needsUnsealing ? [{ title: 'Unseal', steps: ['unseal' as const] }] : []),
     ...importStages,
     { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
     { title: 'Hand over', steps: [...listHandover(deployment), 'update-system-file'] },

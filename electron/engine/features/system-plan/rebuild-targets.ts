@@ -1,4 +1,5 @@
 /** Derives the targets of a system file from what a snapshot found. */
+import { UNSEAL_ESCROW } from '../../../contract/vault.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
@@ -25,6 +26,7 @@ export class RebuildTargets {
   readonly secrets: Record<string, SecretSpec> = {};
   /** The target on which the application is stopped and started. */
   readonly application: string;
+  needsUnsealing = false;
   readonly #deployment: Deployment;
   readonly #host: string;
   readonly #existing: Readonly<Record<string, Target>>;
@@ -80,9 +82,16 @@ export class RebuildTargets {
     const { on, ...login } = this.#accessTo(server);
     const { id, sql, server: engine } = engineOfServer(server);
     const literal = engine.targetFor(server, item, login);
+    const unlock = engine.unlock?.(literal);
+    if (unlock != null) this.#addUnsealKey(unlock.secret);
     const texts = Object.entries(literal).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
     const escaped = Object.fromEntries(texts.map(([field, text]) => [field, escapeTemplate(text)]));
     return this.#add(sql === undefined ? id : 'db', { ...literal, ...escaped, on });
+  }
+
+  #addUnsealKey(secret: string): void {
+    this.needsUnsealing = true;
+    this.secrets[secret] = { sources: [{ escrow: UNSEAL_ESCROW }], binary: true, prompt: "Vault's unseal keys" };
   }
 
   #accessTo(server: DatabaseServer): DatabaseLogin {

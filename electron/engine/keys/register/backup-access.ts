@@ -1,5 +1,6 @@
 /** The register's interface to backups. The implementation is in a higher layer and is injected. */
-import type { BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/escrow-register.ts';
+import type { VaultSecretName } from '../../../contract/vault.ts';
+import type { ChainStep, BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/escrow-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
 export interface BackupPlace extends BackupLocationOptions {
@@ -20,8 +21,34 @@ export interface KeyToTry {
 
 export interface SystemBackup {
   set: RegisteredBackupSet;
-  /** The escrowed keys that the system declares for this backup. */
-  keys: string[];
+  /** Keyed by the escrowed keys that the system declares for this backup. */
+  routes: ReadonlyMap<string, KeyRoute>;
+  /** False if only an escrowed key opens it, so that a recovery kit has no password for it. */
+  needsKit: boolean;
+  /** The escrowed keys that the system needs besides, such as a master key. */
+  dataKeys: readonly string[];
+}
+
+/** How an escrowed key leads to a backup. */
+export type KeyRoute =
+  | { by: 'decrypting' }
+  /** The backup holds a snapshot of the Vault that the key unseals. */
+  | { by: 'unsealing' }
+  | { by: 'vault-secret'; secret: VaultSecretName }
+  | { by: 'kit' };
+
+export interface TriedKey {
+  copies: TriedRestorePoint[];
+  warnings: string[];
+}
+
+export interface VaultSnapshot {
+  name: string;
+  made_at: string;
+  /** Set if it is read from another location than the usual one, such as the recovery kit. */
+  detour?: ChainStep | undefined;
+  /** @throws EngineError if it cannot be fetched */
+  withFile<T>(work: (file: string) => Promise<T>): Promise<T>;
 }
 
 export interface BackupAccess {
@@ -32,9 +59,15 @@ export interface BackupAccess {
    * Returns at least one result per position, with `cannot-tell` for unreachable backups. `warnings` are full
    * sentences.
    */
-  tryKey(
-    place: BackupPlace,
-    positions: readonly CopyPosition[],
-    key: KeyToTry,
-  ): Promise<{ copies: TriedRestorePoint[]; warnings: string[] }>;
+  tryKey(place: BackupPlace, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
+  /** Returns the latest first, and nothing if they cannot be listed. */
+  listRestorePoints(place: BackupPlace): Promise<{ made_at: string }[]>;
+  /** Opens the recovery kit with the key, and tests a system's backup with only the secrets in it. */
+  tryThroughKit(place: BackupPlace, positions: readonly CopyPosition[], key: KeyToTry): Promise<TriedKey>;
+  /**
+   * Returns the latest first, and nothing if the location has other backups.
+   * @param mayUseKit A copy in the recovery kit stands in if the location cannot be reached.
+   * @throws EngineError if it cannot be reached
+   */
+  listVaultSnapshots(place: BackupPlace, mayUseKit: boolean): Promise<VaultSnapshot[]>;
 }

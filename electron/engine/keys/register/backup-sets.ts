@@ -1,7 +1,7 @@
 /** Manages the backup sets of a key, both those registered by a user and those of systems that declare the key. */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { SystemBackup } from './backup-access.ts';
+import type { KeyRoute, SystemBackup } from './backup-access.ts';
 import { RegisteredBackupSet } from './events.ts';
 import type { EscrowRegisterState, RegisteredKey } from './register-state.ts';
 import { type EscrowRegisterHost, requireKey, toEscrowEvent } from './register.ts';
@@ -82,6 +82,13 @@ export function removeBackupSet(host: EscrowRegisterHost, key: string, set: stri
   host.journal.append(toEscrowEvent('escrow.set-removed', { key, set, reason, by }));
 }
 
+export const isSameSet = (own: RegisteredBackupSet, ofSystem: RegisteredBackupSet): boolean =>
+  own.system === ofSystem.system || (own.samples === ofSystem.samples && own.stanza === ofSystem.stanza);
+
+export function routeTo({ routes, needsKit }: SystemBackup, { key, opensKit }: RegisteredKey): KeyRoute | undefined {
+  return routes.get(key) ?? (opensKit && needsKit ? { by: 'kit' } : undefined);
+}
+
 /** Returns a copy of the register in which each key also has the backup sets of the systems that declare it. */
 export function withSystemSets(
   register: EscrowRegisterState,
@@ -91,12 +98,26 @@ export function withSystemSets(
   const backups = listSystemBackups();
   const keys = [...register.keys].map(([id, key]): [string, RegisteredKey] => {
     const sets = new Map(key.sets);
-    for (const { set } of backups.filter((one) => one.keys.includes(id))) {
-      const isSame = (own: RegisteredBackupSet): boolean =>
-        own.system === set.system || (own.samples === set.samples && own.stanza === set.stanza);
-      if (![...sets.values()].some(isSame)) sets.set(set.id, set);
-    }
+    for (const { set } of backups.filter((one) => routeTo(one, key) !== undefined))
+      if (![...sets.values()].some((own) => isSameSet(own, set))) sets.set(set.id, set);
     return [id, { ...key, sets }];
   });
   return { ...register, keys: new Map(keys) };
+}
+
+/** Returns the key's own sets and those of the systems. An own set that is a system's backup is reached like that. */
+export function listRoutedSets(host: EscrowRegisterHost, id: string): { set: RegisteredBackupSet; route: KeyRoute }[] {
+  const ofSystems = host.backups.listSystemBackups();
+  const key = requireKey(
+    withSystemSets(host.registerState(), () => ofSystems),
+    id,
+  );
+  return [...key.sets.values()].map((set) => {
+    for (const backup of ofSystems) {
+      const route = isSameSet(set, backup.set) ? routeTo(backup, key) : undefined;
+      if (route !== undefined && route.by !== 'decrypting')
+        return { set: { ...set, system: backup.set.system }, route };
+    }
+    return { set, route: { by: 'decrypting' } };
+  });
 }

@@ -69,15 +69,18 @@ function listFacts(register: EscrowRegisterState): CopiedFact[] {
   ];
 }
 
-function factsOfKey({ key, versions, sets }: RegisteredKey): CopiedFact[] {
+function factsOfKey({ key, versions, sets, seals }: RegisteredKey): CopiedFact[] {
   return [
     ...versions.flatMap((version): CopiedFact[] => {
       const facts = version.generations.flatMap((generation) => factsOfGeneration(version, generation));
+      for (const seal of version.openedSeals)
+        facts.push({ type: 'escrow.seal-opened', at: null, data: { key, version: version.version, seal } });
       if (version.retired === null) return facts;
       const { at, ...why } = version.retired;
       return [...facts, { type: 'escrow.retired', at, data: { key, version: version.version, ...why } }];
     }),
     ...[...sets.values()].map((set): CopiedFact => ({ type: 'escrow.set', at: null, data: { key, set, by } })),
+    ...[...seals.values()].map((data): CopiedFact => ({ type: 'escrow.seal-seen', at: null, data })),
   ];
 }
 
@@ -158,7 +161,9 @@ function subjectOf({ type, data }: CopiedFact): string {
     'version' in data ? data.version : null,
     'generation' in data ? data.generation : null,
     'x' in data ? data.x : null,
-    'set' in data ? data.set.id : null,
+    type === 'escrow.set' ? data.set.id : null,
+    ...(type === 'escrow.seal-seen' ? [data.set] : []),
+    ...(type === 'escrow.seal-opened' ? [data.seal] : []),
     'shares' in data ? data.shares : null,
   ]);
 }

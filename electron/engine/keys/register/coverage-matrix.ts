@@ -2,6 +2,7 @@
  * Pure functions that compute the matrix of key versions and backup sets (what was verified, how strongly and when) and
  * the resulting alarms.
  */
+import { isRekeyed } from './replaced-keys.ts';
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/escrow-register.ts';
@@ -205,7 +206,8 @@ function latestOf(times: readonly string[]): string | null {
  * the oldest.
  */
 export function rotationAlarms(key: RegisteredKey): EscrowAlarm[] {
-  return [...backupSetsOf(key).flatMap(({ id, title }) => rotationOf(key, id, title)), ...fingerprintAlarms(key)];
+  const sets = backupSetsOf(key).filter(({ id }) => !isRekeyed(key, id));
+  return [...sets.flatMap(({ id, title }) => rotationOf(key, id, title)), ...fingerprintAlarms(key)];
 }
 
 function rotationAlarm(set: string, severity: EscrowAlarm['severity'], words: string): EscrowAlarm {
@@ -224,6 +226,10 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
     .filter(({ tried }) => tried.which === 'oldest' && tried.opens === true)
     .map(({ version }) => version);
   const unopened = findUnopenedLatest(key, set, newest);
+  if (unopened !== undefined && key.opensKit) {
+    const words = `The recovery kit does not open the latest backup of “${title}” (${unopened}). Store its current password, pack the kit again, and verify the shares against the backups.`;
+    return [rotationAlarm(set, 'bad', words)];
+  }
   if (unopened !== undefined) {
     return [
       rotationAlarm(

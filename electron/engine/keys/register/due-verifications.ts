@@ -128,6 +128,12 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
     what: `Version ${version.version}: ${what}`,
     at,
   });
+  if (version.openedAt === null && key.opensKit) {
+    const from = new Date(version.sampledAt ?? copiedAt ?? version.since);
+    return [
+      item('open the recovery kit, and the backups with its passwords', addPeriod(from, enrolled.periods.quorum)),
+    ];
+  }
   if (version.openedAt === null)
     return [item('decrypt a backup for the first time', addDays(copiedAt ?? version.since, GRACE_DAYS))];
   const why = reasonOf(version, version.openedAt);

@@ -2,27 +2,70 @@
  * Provides escrowed keys to runs and checks from a quorum of share files. Each share is verified first, and every
  * access is recorded.
  */
+import { HeldKeys } from './held-keys.ts';
+import { readVaultSecret } from './vault-snapshots.ts';
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import { ShareScheme } from '../../../contract/escrow.ts';
 import { toSentence, capitalize } from '../../../contract/wording.ts';
-import type { EscrowAccess, EscrowKeyRequest } from '../../audit-log/credentials/escrow-access.ts';
+import type { EscrowAccess, EscrowKeyRequest, FoundSecret } from '../../audit-log/credentials/escrow-access.ts';
 import type { SecretSourceResult } from '../../audit-log/credentials/read-source.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { readShareFile } from '../quorum/ask-quorum.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import { currentGeneration, currentVersion, type RegisteredKey } from './register-state.ts';
 import { inspectNetwork } from './network.ts';
-import type { EscrowRegisterHost } from './register.ts';
+import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
 import { obtainVerifiedKey, type VerificationOutcome } from './verify.ts';
 import { joinPages } from '../../../contract/join-pages.ts';
 
 export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
-  return {
-    obtain: async (key, keyRequest) =>
-      keyRequest.mode === 'check' ? orReason(key, obtain(host, key, keyRequest)) : obtain(host, key, keyRequest),
+  const held = new HeldKeys();
+
+  const readFromKey = async (
+    key: string,
+    found: FoundSecret,
+    secret: EscrowKeyRequest['vault'],
+  ): Promise<FoundSecret> => {
+    if (secret === undefined) return found;
+    try {
+      const { value, source } = await readVaultSecret(host, { key, unsealKey: found.bytes, secret });
+      return { kind: 'found', source: `${found.source}, ${source}`, bytes: value };
+    } finally {
+      found.bytes.fill(0);
+    }
   };
+  const resolve: EscrowAccess['resolve'] = (key, found, { run, vault }) => {
+    if (run !== null && (vault !== undefined || isUnsealKey(host, key))) held.put(key, found);
+    return readFromKey(key, found, vault);
+  };
+  const find = async (key: string, request: EscrowKeyRequest): Promise<SecretSourceResult> => {
+    const kept = request.run === null || request.files !== undefined ? undefined : held.get(key);
+    if (kept === undefined) {
+      const found = await obtain(host, key, request);
+      return found.kind === 'absent' ? found : resolve(key, found, request);
+    }
+    recordReuse(host, key, request);
+    return readFromKey(key, kept, request.vault);
+  };
+
+  return {
+    obtain: (key, request) => (request.mode === 'check' ? orReason(key, find(key, request)) : find(key, request)),
+    resolve,
+    isHeld: (key) => held.has(key),
+    close: () => held.forgetAll(),
+  };
+}
+
+function isUnsealKey(host: EscrowRegisterHost, key: string): boolean {
+  return (host.registerState().keys.get(key)?.versions ?? []).some(({ openedSeals }) => openedSeals.size > 0);
+}
+
+function recordReuse(host: EscrowRegisterHost, key: string, { secret, for: purpose, run }: EscrowKeyRequest): void {
+  const first = host.registerState().obtained.findLast((one) => one.key === key);
+  if (first !== undefined)
+    host.journal.append(toEscrowEvent('escrow.obtained', { ...first, secret, for: purpose }, 'engine', run));
 }
 
 async function orReason(key: string, asked: Promise<SecretSourceResult>): Promise<SecretSourceResult> {
@@ -46,8 +89,13 @@ async function obtain(
   const scheme = ShareScheme.safeParse(currentGeneration(currentVersion(found)).enrolled.scheme);
   if (!scheme.success) return absent('the key was not split into shares; provide it as a file or type it');
   const files = keyRequest.files ?? filesAt(found);
-  if (files.length === 0) return absent('the custodians must provide their shares');
-  const shares = readShareFiles(files, scheme.data);
+  const typed = (keyRequest.typed ?? []).map((text, index) => ({
+    label: `typed share ${index + 1}`,
+    bytes: Buffer.from(text),
+    typed: true,
+  }));
+  if (files.length + typed.length === 0) return absent('the custodians must provide their shares');
+  const shares = [...readShareFiles(files, scheme.data), ...typed];
   try {
     const done = await obtainVerifiedKey(
       host,

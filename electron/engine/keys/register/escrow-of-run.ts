@@ -4,11 +4,19 @@ import type { EscrowedKey } from '../../../contract/report.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { readRegister, readVerificationRecord } from './register.ts';
 
-/** Returns one entry per quorum verification in the run. */
-export function escrowedKeysOfRun(journal: Pick<JournalReader, 'events' | 'blobs'>, run: string): EscrowedKey[] {
+/**
+ * Returns one entry per quorum verification that the run relied on.
+ * @param openedKit The verification in which the shares opened the kit.
+ */
+export function escrowedKeysOfRun(
+  journal: Pick<JournalReader, 'events' | 'blobs'>,
+  run: string,
+  openedKit: string | undefined,
+): EscrowedKey[] {
   const registerState = readRegister(journal);
+  const reused = registerState.obtained.filter((one) => one.run === run).map(({ id }) => id);
   return registerState.verifications
-    .filter((one) => one.run === run)
+    .filter((one) => one.run === run || one.id === openedKit || reused.includes(one.id))
     .map(({ id, record }) => escrowedKey(readVerificationRecord(registerState, journal, id), record.sha256));
 }
 

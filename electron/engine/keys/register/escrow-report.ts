@@ -1,6 +1,7 @@
 /**
  * Renders the audit report of one verification, with the same content in every format. The report contains no secrets.
  */
+import { CHAIN_VERDICTS, listChainSteps } from '../../../contract/escrow-register.ts';
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/escrow.ts';
@@ -65,6 +66,11 @@ function verdictOf(record: VerificationRecord): ReportSheet['verdict'] {
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
   if (ok && old.length > 0)
     return { met: null, answer: 'Verified against a stale backup', sentence: `${result} ${old.join('. ')}.` };
+  const untested = [
+    ...new Set(listChainSteps(proofs).flatMap(({ name, verdict }) => (verdict === 'opens' ? [] : name))),
+  ];
+  if (ok && untested.length > 0)
+    return { met: null, answer: 'Partially verified', sentence: `${result} Not tested: ${untested.join('; ')}.` };
   if (ok && proofs.length === 0)
     return { met: true, answer: 'Verified', sentence: `${result} The key was not tested against a backup.` };
   if (ok) return { met: true, answer: 'Verified', sentence: result };
@@ -154,6 +160,7 @@ function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationR
           ['Reconstructed key', quorum === null ? 'not reconstructed' : `${quorum.detail}${used}`],
         ],
       },
+      ...chainTable(proofs),
       {
         kind: 'table',
         head: ['Backup set', 'Backup', 'Created, size', 'Result', 'Strength', 'Detail', 'Sample SHA-256'],
@@ -172,6 +179,18 @@ function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationR
       },
     ],
   };
+}
+
+function chainTable(proofs: VerificationRecord['proofs']): ReportPart['blocks'] {
+  const rows = listChainSteps(proofs).map(({ set, name, verdict, detail }): ReportCell[] => [
+    set ?? '–',
+    name,
+    statusMark(PROOF_TONES[verdict], CHAIN_VERDICTS[verdict]),
+    detail,
+  ]);
+  return rows.length === 0
+    ? []
+    : [{ kind: 'table', head: ['Backup set', 'Link to it', 'Result', 'Detail'], rows, none: '' }];
 }
 
 function circumstancesPart(record: VerificationRecord): ReportPart {

@@ -3,6 +3,7 @@
  * Long lists are split across several events in one transaction to keep each event within 16 KiB.
  */
 import { z } from 'zod';
+import { VaultSeal, VaultSecretName } from '../../../contract/vault.ts';
 import {
   EscrowFormat,
   EscrowLevel,
@@ -165,6 +166,9 @@ export const SamplesTriedEvent = z.object({
       kind: z.string().optional(),
       size: z.int().optional(),
       made_at: z.string().optional(),
+      seal: VaultSeal.optional(),
+      /** The key only led to the backup, such as through the recovery kit. It is not the backup's own key. */
+      is_indirect: z.literal(true).optional(),
     }),
   ),
 });
@@ -184,6 +188,41 @@ export const KeyUsedEvent = z.object({
 });
 /** A restore test decrypted the latest backup of a series with a key that is not enrolled. */
 export const OtherKeyUsedEvent = KeyUsedEvent.pick({ backup: true, at: true, name: true });
+/** The key opens the recovery kit, so its backups are those of the systems. */
+export const KitKeyEvent = z.object({ key: EscrowKeyId });
+
+/** This key version has opened a Vault snapshot with this seal. It is only stated in a copied register. */
+const SealOpenedEvent = z.object({ key: EscrowKeyId, version: z.int(), seal: z.string().max(64) });
+
+/** The backups that were made before a key was replaced, and still need the old one. */
+export const KeptBackups = z.object({ set: Name, count: z.int(), oldest: z.string(), latest: z.string() });
+export type KeptBackups = z.infer<typeof KeptBackups>;
+
+/** The seal of the latest Vault snapshot of a set, which is read without any share. */
+export const SealSeenEvent = z.object({
+  key: EscrowKeyId,
+  set: z.string(),
+  seal: VaultSeal,
+  /** The time of the first snapshot with this seal, if an earlier one has another. */
+  since: z.string().nullable(),
+  older: KeptBackups.nullable(),
+});
+
+/** A command that prints the key's current value, such as from a secret manager. Null removes it. */
+export const KeySourceSetEvent = z.object({
+  key: EscrowKeyId,
+  run: z.array(z.string().max(1000)).min(1).max(50).nullable(),
+  by: Name,
+});
+
+/** The result of comparing that value with the public hashes. Neither the value nor a digest of it is recorded. */
+export const KeyComparedEvent = z.object({
+  key: EscrowKeyId,
+  result: z.enum(['same', 'different', 'not-checked']),
+  detail: Said,
+  older: z.array(KeptBackups).max(10),
+});
+
 /** A signed note over the digest of a verification record. */
 export const RecordSignedEvent = z.object({
   id: z.string(),
@@ -230,6 +269,8 @@ export const KeyCombineStartedEvent = z.object({
   out: z.string().max(1000),
   by: Name,
   proven_by: z.enum(['commitment', 'nothing']),
+  /** Set if this secret of a Vault snapshot is written instead of the key. */
+  vault_secret: VaultSecretName.optional(),
 });
 export const KeyCombinedEvent = z.object({ id: z.string(), ok: z.boolean(), detail: Said, bytes: z.int() });
 /** The key was passed to a run or check in memory. */
@@ -260,6 +301,8 @@ export const CopiedFact = z.discriminatedUnion('type', [
   copied('escrow.destroyed', SharesDestroyedEvent),
   copied('escrow.retired', VersionRetiredEvent),
   copied('escrow.set', BackupSetDefinedEvent),
+  copied('escrow.seal-opened', SealOpenedEvent),
+  copied('escrow.seal-seen', SealSeenEvent),
 ]);
 export type CopiedFact = z.infer<typeof CopiedFact>;
 
@@ -283,6 +326,11 @@ export const ESCROW_EVENTS = {
   'escrow.samples': SamplesTriedEvent,
   'escrow.key-used': KeyUsedEvent,
   'escrow.other-key-used': OtherKeyUsedEvent,
+  'escrow.kit-key': KitKeyEvent,
+  'escrow.seal-opened': SealOpenedEvent,
+  'escrow.seal-seen': SealSeenEvent,
+  'escrow.source': KeySourceSetEvent,
+  'escrow.compared': KeyComparedEvent,
   'escrow.signed': RecordSignedEvent,
   'escrow.ceremony': CeremonyBegunEvent,
   'escrow.ceremony-step': CeremonyStepEvent,

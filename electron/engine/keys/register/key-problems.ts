@@ -17,5 +17,9 @@ export function listKeyProblems(keys: EscrowKeyView[]): KeyProblem[] {
   );
 }
 
+/** The shares would not lead to the latest backup. */
+export const isReplaced = ({ kind, severity }: Pick<KeyProblem, 'kind' | 'severity'>): boolean =>
+  kind === 'silent-rotation' && severity === 'bad';
+
 /** Intact shares cannot clear these problems, because the backups may now use another key. */
 export const isAboutDecryption = ({ kind }: KeyProblem): boolean => kind === 'other-key' || kind === 'silent-rotation';

@@ -1,18 +1,18 @@
 /** Identifies the enrolled version of a key that was not obtained from its custodians. */
 import { proveKey } from '../quorum/ask-quorum.ts';
 import type { KeyToTry } from './backup-access.ts';
-import { currentGeneration, type EscrowRegisterState } from './register-state.ts';
+import { currentGeneration, type RegisteredKey } from './register-state.ts';
 import { wholeFormat } from './verify.ts';
 
 /** Checks the latest versions first, because each comparison costs about 0.5 s of scrypt. */
 export async function findEnrolledVersion(
-  register: EscrowRegisterState,
+  keys: Iterable<RegisteredKey>,
   { secret, passphrase }: KeyToTry,
   options: { nodePath: string; signal: AbortSignal },
 ): Promise<{ key: string; version: number } | null> {
   const spellings = rawVariants(Buffer.from(secret));
   try {
-    for (const { key, versions } of register.keys.values())
+    for (const { key, versions } of keys)
       for (const version of versions.filter(({ retired }) => retired === null).toReversed()) {
         const { scheme, commitment, secret_bytes: length } = currentGeneration(version).enrolled;
         const format = wholeFormat(scheme);
@@ -29,7 +29,7 @@ export async function findEnrolledVersion(
 }
 
 /**
- * The secret that was split may have had a trailing newline, been hex-decoded, or been just the identity line of an age
+ * The secret that was split may have had a trailing newline, been decoded from hex or base64, or been just the identity line of an age
  * file.
  */
 function rawVariants(secret: Buffer): Buffer[] {
@@ -39,6 +39,7 @@ function rawVariants(secret: Buffer): Buffer[] {
     secret,
     Buffer.concat([secret, Buffer.from('\n')]),
     ...(/^(?:[\da-f]{2})+$/u.test(text) ? [Buffer.from(text, 'hex')] : []),
+    ...(/^[\w+/-]{22,}={0,2}$/u.test(text) ? [Buffer.from(text, 'base64')] : []),
     ...(identity === text ? [] : [Buffer.from(identity), Buffer.from(`${identity}\n`)]),
   ];
 }

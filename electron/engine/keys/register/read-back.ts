@@ -105,7 +105,9 @@ export class SheetReadBack {
       });
     const brought = this.progress().layout.share_lines === 0 ? { whole: first.bytes } : { shares };
     const network = inspectNetwork(this.#host.clock.now());
-    return (await verifyKey(this.#host, { ...this.#request(), brought, network, backups: true })).record;
+    // No kit has been packed with new sheets yet.
+    const backups = !requireKey(this.#host.registerState(), this.key).opensKit;
+    return (await verifyKey(this.#host, { ...this.#request(), brought, network, backups })).record;
   }
 
   forget(): void {

@@ -63,14 +63,18 @@ function eventsOf(
   const numbered = findings.shares.flatMap(({ x, ...share }) =>
     x === null ? [] : [{ ...share, x, generation: share.generation ?? generation, bag: share.bag_found }],
   );
-  const tried = proofs.map((proof) => ({ ...proof, name: proof.name.slice(0, 300) }));
+  const tried = proofs.map((proof) => ({
+    ...proof,
+    name: proof.name.slice(0, 300),
+    ...(proof.via?.some(({ verdict }) => verdict === 'opens') && { is_indirect: true as const }),
+  }));
   const known = findVersion(host.registerState(), key, version);
   const doubt = known !== null && isUnchecked(known) ? { unchecked: true } : {};
   // Each event's schema strips the fields that it does not define.
   return [
     toEscrowEvent('escrow.verified', { ...findings, ...doubt, result: result.slice(0, 500), quorum: proven, record }),
     ...inChunks(numbered).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
-    ...inChunks(tried).map((samples) => toEscrowEvent('escrow.samples', { id, key, version, samples })),
+    ...inChunks(tried, 20).map((samples) => toEscrowEvent('escrow.samples', { id, key, version, samples })),
   ].map((event) => ({ ...event, run }));
 }
 

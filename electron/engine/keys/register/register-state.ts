@@ -23,6 +23,8 @@ import {
   type KeyObtainedEvent,
   type RegisteredBackupSet,
   type KeyUsedEvent,
+  type KeyComparedEvent,
+  type SealSeenEvent,
   type KeyVerifiedEvent,
   type OtherKeyUsedEvent,
 } from './events.ts';
@@ -102,6 +104,10 @@ export interface KeyVersion {
   openedAt: string | null; // When the key last decrypted a sample.
   /** A change that makes L3 and L4 due before the end of their interval. */
   changed: { at: string; why: string } | null;
+  /** When an earlier release last opened its own sample, which is no backup. */
+  sampledAt?: string;
+  /** The ids of the Vault seals that it has opened. */
+  openedSeals: Set<string>;
   drilledAt: string | null;
   rehearsed: Map<string, { at: string; run: string }>; // Keyed by set.
 }
@@ -112,6 +118,14 @@ export interface RegisteredKey {
   witnesses: number;
   versions: KeyVersion[]; // Oldest first.
   sets: Map<string, RegisteredBackupSet>;
+  opensKit: boolean;
+  /** The seal of the latest Vault snapshot, keyed by set. */
+  seals: Map<string, z.infer<typeof SealSeenEvent>>;
+  /** The command that prints its current value. */
+  source: readonly string[] | null;
+  /** A comparison without a result does not replace one that found another value. */
+  compared: (z.infer<typeof KeyComparedEvent> & { at: string }) | null;
+  matchedAt: string | null;
   /** Folder to search for share files when none are entered. */
   sharesAt: string | null;
   fingerprints: Map<string, { fingerprint: string; at: string }>; // The fingerprint seen on the latest backup of each set.
@@ -245,6 +259,7 @@ const TAKERS: EventReducers = {
   },
   'escrow.set': (registerState, { key, set }) => {
     const found = registerState.keys.get(key);
+    if (set.samples?.endsWith(KEY_SAMPLE) === true) return markKitKey(registerState, { key });
     const before = found?.sets.get(set.id);
     // Results for one location say nothing about another.
     if (before !== undefined && locationOf(before) !== locationOf(set)) forgetResults(found, set.id);
@@ -278,6 +293,15 @@ const TAKERS: EventReducers = {
     for (const { otherKeyUses } of [...registerState.keys.values()].flatMap(({ versions }) => versions))
       if (!otherKeyUses.has(use.backup)) otherKeyUses.set(use.backup, { ...use, usedAt: wall });
   },
+  'escrow.kit-key': markKitKey,
+  'escrow.seal-opened': (registerState, { key, version, seal }) =>
+    void findVersion(registerState, key, version)?.openedSeals.add(seal),
+  'escrow.seal-seen': (registerState, seen) => void registerState.keys.get(seen.key)?.seals.set(seen.set, seen),
+  'escrow.source': (registerState, { key, run }) => {
+    const found = registerState.keys.get(key);
+    if (found !== undefined) Object.assign(found, { source: run, compared: null });
+  },
+  'escrow.compared': takeCompared,
   'escrow.signed': (registerState, { id, person, role, note }, { wall }) =>
     void registerState.verifications.find((one) => one.id === id)?.signatures.push({ person, role, note, at: wall }),
   'escrow.ceremony': (registerState, { id, key }, { wall }) =>
@@ -297,10 +321,30 @@ const TAKERS: EventReducers = {
   },
 };
 
+/** Earlier releases registered this file as the backup set of the kit's key. */
+const KEY_SAMPLE = 'key-sample.tar.age';
+
+function markKitKey(register: EscrowRegisterState, { key }: { key: string }): void {
+  const found = register.keys.get(key);
+  if (found !== undefined) found.opensKit = true;
+}
+
+function takeCompared(
+  register: EscrowRegisterState,
+  compared: z.infer<typeof KeyComparedEvent>,
+  { wall }: JournalEvent,
+): void {
+  const key = register.keys.get(compared.key);
+  if (key === undefined || (compared.result === 'not-checked' && key.compared?.result === 'different')) return;
+  key.compared = { ...compared, at: wall };
+  if (compared.result === 'same') key.matchedAt = wall;
+}
+
 const locationOf = ({ samples, newest }: RegisteredBackupSet): string | null => newest ?? samples;
 
 function forgetResults(key: RegisteredKey | undefined, set: string): void {
   key?.fingerprints.delete(set);
+  key?.seals.delete(set);
   for (const { tried, latestTried, rehearsed } of key?.versions ?? [])
     for (const results of [tried, latestTried, rehearsed]) results.delete(set);
 }
@@ -316,6 +360,11 @@ function takeEnrolled(
     witnesses: enrolled.witnesses,
     versions: [],
     sets: new Map(),
+    opensKit: false,
+    seals: new Map(),
+    source: null,
+    compared: null,
+    matchedAt: null,
     sharesAt: null,
     fingerprints: new Map(),
   };
@@ -338,6 +387,8 @@ function takeEnrolled(
     });
   const known = key.versions.find(({ version }) => version === enrolled.version);
   if (known === undefined) {
+    // That comparison was with the earlier versions.
+    key.compared = null;
     key.versions.push({
       version: enrolled.version,
       since: wall,
@@ -351,6 +402,7 @@ function takeEnrolled(
       quorumFailedAt: null,
       openedAt: null,
       changed: enrolled.why === 'rotation' ? { at: wall, why: 'the key was rotated' } : null,
+      openedSeals: new Set(),
       drilledAt: null,
       rehearsed: new Map(),
     });
@@ -436,19 +488,22 @@ function takeVerified(
   // Verifying an unsplit key also counts as checking its single item, even if the verification has no row for it.
   if (share !== undefined && isWholeKeyFormat(current.enrolled.scheme) && verified.quorum !== null) {
     share.last = { at: wall, level: 'L3', result: verified.quorum ? 'match' : 'no-match' };
-    if (verified.quorum) takeReading(current, share, verified, wall);
+    if (verified.quorum) takeReading(register, current, share, verified, wall);
   }
 }
 
+/** The sheets of the kit's key are printed before there is a kit, so their public hash has to do. */
 function takeReading(
+  register: EscrowRegisterState,
   generation: ShareGeneration,
   share: RegisteredShare,
-  { level, quorum }: z.infer<typeof KeyVerifiedEvent>,
+  { key, level, quorum }: z.infer<typeof KeyVerifiedEvent>,
   wall: string,
 ): void {
   share.wasRead = true;
   share.lostAt = undefined;
-  if (level === 'L4' && quorum === true) generation.provenAt = wall;
+  const isEnough = level === 'L4' || register.keys.get(key)?.opensKit === true;
+  if (isEnough && quorum === true) generation.provenAt = wall;
 }
 
 function takeVerifiedShares(
@@ -467,7 +522,7 @@ function takeVerifiedShares(
     if (result !== 'not-entered') share.last = { at: wall, level: level ?? 'L0', result };
     if (seal !== 'not-looked') share.seen = { at: wall, seal, bag: share.custody === null ? (new_bag ?? bag) : bag }; // Without a custodian, this is the only field that tracks the current bag.
     if (result === 'superseded') share.lostAt = undefined;
-    if (result === 'match' && found !== null) takeReading(found, share, verification, wall);
+    if (result === 'match' && found !== null) takeReading(register, found, share, verification, wall);
     if (share.custody !== null && new_bag !== null)
       share.custody = { ...share.custody, bag: new_bag, seal: new_seal ?? share.custody.seal };
   }
@@ -479,21 +534,35 @@ function takeSamples(
   { wall, run }: JournalEvent,
 ): void {
   const found = findVersion(register, key, version);
+  const verification = register.verifications.findLast((one) => one.id === id);
   // Results obtained with a key other than the enrolled one do not apply to this version.
-  if (found === null || register.verifications.findLast((one) => one.id === id)?.quorum === false) return;
-  for (const { set, which, name, verdict, strength, sample_sha256, ...copy } of samples) {
+  if (found === null || verification?.quorum === false) return;
+  const backups = samples.filter(({ name }) => name !== KEY_SAMPLE);
+  if (backups.length === 0 && verification?.level === 'L4') {
+    verification.level = 'L3';
+    found.sampledAt = wall;
+  }
+  for (const { set, which, name, verdict, strength, sample_sha256, seal, is_indirect, ...copy } of backups) {
+    if (seal !== undefined && verdict === 'opens') found.openedSeals.add(seal.id);
+    if (seal !== undefined && set !== null && which === 'newest') noteSeal(register, { key, set, seal });
     const ofSet = found.tried.get(set ?? '') ?? new Map<SamplePosition, SampleAttempt>();
     found.tried.set(set ?? '', ofSet);
     const opens = verdict === 'cannot-tell' ? null : verdict === 'opens';
     const attempt = { ...copy, id, at: wall, which, name, opens, strength, sampleSha256: sample_sha256 };
     if (replacesAttempt(attempt, ofSet.get(which))) ofSet.set(which, attempt);
-    if (set !== null && which === 'newest' && opens !== null)
+    if (set !== null && which === 'newest' && opens !== null && is_indirect !== true)
       found.latestTried.set(set, [...(found.latestTried.get(set) ?? []), { name, opens, at: wall }]);
     if (verdict !== 'opens') continue;
     found.openedAt = wall;
     if (run !== null)
       register.openedInRuns.set(run, [...(register.openedInRuns.get(run) ?? []), { key, version, set: set ?? '' }]);
   }
+}
+
+/** What the nightly run has found out about the same seal stays. */
+function noteSeal(register: EscrowRegisterState, seen: Omit<z.infer<typeof SealSeenEvent>, 'since' | 'older'>): void {
+  const seals = register.keys.get(seen.key)?.seals;
+  if (seals?.get(seen.set)?.seal.id !== seen.seal.id) seals?.set(seen.set, { ...seen, since: null, older: null });
 }
 
 /**

@@ -2,16 +2,20 @@
  * Tests a key against the oldest and latest backups of each set. It uses the set's canary where applicable and
  * otherwise detects the encryption from the content.
  */
+import { EngineError } from '../../../contract/errors.ts';
+import { describeVaultSecret } from '../../../contract/vault.ts';
+import { afterSteps, endOfChain } from './chain-steps.ts';
+import { readVaultSecret, tryUnsealing, type VaultSecretRequest } from './vault-snapshots.ts';
 import { basename, dirname } from 'node:path';
 import type { BackupInSet, SampleProof } from '../../../contract/escrow-register.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { WHOLE_BYTES } from '../verify/sample.ts';
-import type { BackupPlace, CopyPosition, KeyToTry } from './backup-access.ts';
+import type { BackupPlace, CopyPosition, KeyRoute, KeyToTry, TriedKey } from './backup-access.ts';
 import { placesOfSet } from './backup-locations.ts';
-import { withSystemSets } from './backup-sets.ts';
+import { listRoutedSets } from './backup-sets.ts';
 import type { RegisteredBackupSet } from './events.ts';
-import { type EscrowRegisterHost, requireKey } from './register.ts';
+import { type EscrowRegisterHost } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 
 const SAMPLE = /\{\{\s*sample\s*\}\}/gu;
@@ -23,6 +27,8 @@ const PROGRAMS: Readonly<Partial<Record<KnownAnswer['kind'], string>>> = {
 };
 
 interface ContentTrial {
+  key: string;
+  route: KeyRoute;
   set: RegisteredBackupSet;
   place: BackupPlace;
   positions: CopyPosition[];
@@ -37,17 +43,23 @@ export interface SetTrials {
 export const NO_SET_TRIALS: SetTrials = { byAnswer: [], byContent: [] };
 
 export async function planSetTrials(host: EscrowRegisterHost, key: string): Promise<SetTrials> {
-  const register = withSystemSets(host.registerState(), () => host.backups.listSystemBackups());
   const plan: SetTrials = { byAnswer: [], byContent: [] };
-  for (const set of requireKey(register, key).sets.values())
+  for (const { set, route } of listRoutedSets(host, key))
     for (const { place, positions } of placesOfSet(set, set.answer !== undefined)) {
-      const { answer } = set;
+      const answer = route.by === 'decrypting' ? set.answer : undefined;
       const [backup] = answer === undefined ? [] : (await host.backups.findBackups(place)).backups;
       const trials = positions.flatMap((which) =>
         answer === undefined || backup === undefined ? [] : trialByAnswer(set.id, answer, backup, which),
       );
       if (trials.length === positions.length) plan.byAnswer.push(...trials);
-      else plan.byContent.push({ set, place: answer?.kind === 'command' ? repositoryAround(place) : place, positions });
+      else
+        plan.byContent.push({
+          key,
+          set,
+          route,
+          place: answer?.kind === 'command' ? repositoryAround(place) : place,
+          positions,
+        });
     }
   return plan;
 }
@@ -72,15 +84,50 @@ function trialByAnswer(set: string, answer: KnownAnswer, backup: BackupInSet, wh
   return !isFile(at) || isOtherKind || (program === 'gpg' && size > WHOLE_BYTES) ? [] : [trial];
 }
 
+function tryRoute(host: EscrowRegisterHost, trial: ContentTrial, key: KeyToTry): Promise<TriedKey> {
+  const { route, place, positions } = trial;
+  switch (route.by) {
+    case 'decrypting':
+      return host.backups.tryKey(place, positions, key);
+    case 'kit':
+      return host.backups.tryThroughKit(place, positions, key);
+    case 'unsealing':
+      return tryUnsealing(host, place, positions, key.secret);
+    case 'vault-secret':
+      return tryVaultSecret(host, trial, { key: trial.key, unsealKey: key.secret, secret: route.secret });
+  }
+}
+
+async function tryVaultSecret(
+  host: EscrowRegisterHost,
+  { place, positions }: ContentTrial,
+  request: VaultSecretRequest,
+): Promise<TriedKey> {
+  const name = describeVaultSecret(request.secret);
+  let value: Buffer | undefined;
+  try {
+    const read = await readVaultSecret(host, request);
+    value = read.value;
+    const tried = await host.backups.tryKey(place, positions, { secret: value });
+    return afterSteps([{ name, verdict: 'opens', detail: `read ${read.source}` }], tried);
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return endOfChain([{ name, verdict: 'cannot-tell', detail: thrown.message.replace(/\.$/u, '') }], place, positions);
+  } finally {
+    value?.fill(0);
+  }
+}
+
 export async function tryByContent(
-  { backups }: EscrowRegisterHost,
+  host: EscrowRegisterHost,
   trials: readonly ContentTrial[],
   key: KeyToTry,
 ): Promise<{ proofs: SampleProof[]; warnings: string[] }> {
   const proofs = new Array<SampleProof>();
   const warnings = new Array<string>();
-  for (const { set, place, positions } of trials) {
-    const tried = await backups.tryKey(place, positions, key);
+  for (const trial of trials) {
+    const { set } = trial;
+    const tried = await tryRoute(host, trial, key);
     proofs.push(...tried.copies.map((copy) => ({ ...copy, set: set.id, sample_sha256: null })));
     warnings.push(...tried.warnings);
     if (set.answer?.kind === 'command' && tried.copies.some(({ verdict }) => verdict === 'cannot-tell'))

@@ -2,6 +2,7 @@
  * Verifies shares or an unsplit key against the register, up to the highest level (L1 to L4) that the inputs allow, and
  * records the result.
  */
+import { withoutOlderSeals } from './chain-steps.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import type { QuorumResult, SampleProof, ShareResult, VerificationRecord } from '../../../contract/escrow-register.ts';
 import {
@@ -337,9 +338,11 @@ function findingsOf(
   host: EscrowRegisterHost,
   request: VerificationRequest,
   version: KeyVersion,
-  found: ShareFindings,
+  all: ShareFindings,
 ): VerificationFindings {
   const now = host.clock.now();
+  const current = withoutOlderSeals(requireKey(host.registerState(), request.key), version, all.proofs);
+  const found = { ...all, proofs: current.proofs, warnings: [...new Set(all.warnings), ...current.warnings] };
   const shares = found.verdicts.map((one, position) => verifiedShare(host, request, version, found, one, position));
   const isVerified = found.verdict?.key.state === 'match' || found.verdict?.key.state === 'self-proven';
   const hasNoSet = request.backups === true && isVerified && found.proofs.length === 0;
@@ -368,7 +371,7 @@ function findingsOf(
       ...describeMixedGenerations(shares),
       ...(hasNoSet ? [NO_SET] : []),
       ...warnOfOldCopies(found.proofs, now),
-      ...(found.warnings ?? []),
+      ...found.warnings,
     ],
     network: request.network,
     operator: request.operator,

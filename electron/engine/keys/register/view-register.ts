@@ -7,6 +7,7 @@ import type {
   KeyVersionView,
   VerificationRow,
 } from '../../../contract/escrow-register.ts';
+import { replacementAlarms } from './replaced-keys.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
@@ -56,7 +57,9 @@ const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'not-destroyed': '. Destroy the old shares, then record them as destroyed',
 };
 
-function nextStepOf({ kind, version }: EscrowAlarm, { versions }: EscrowKeyView): string {
+function nextStepOf({ kind, version }: EscrowAlarm, { versions, opens_kit }: EscrowKeyView): string {
+  if (kind === 'never-proven' && opens_kit === true)
+    return '. Pack the kit, then verify the shares against the backups';
   const isUnchecked = versions.some((one) => one.version === version && one.quorum.unchecked !== undefined);
   return isUnchecked && kind === 'share-wrong' ? `. Type it again. ${IF_SHARE_IS_RIGHT}` : (NEXT_STEPS[kind] ?? '');
 }
@@ -133,6 +136,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
       view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(key, view)]),
     ),
     ...exposureAlarms(register, key, now),
+    ...replacementAlarms(key),
     ...rotationAlarms(key),
     ...overdueAlarms(due, versions),
     ...unprovenSetAlarms(key),
@@ -143,6 +147,8 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     title: key.title,
     state,
     witnesses: key.witnesses,
+    ...(key.opensKit && { opens_kit: true }),
+    ...(key.source !== null && { source: { run: [...key.source], matched_at: key.matchedAt } }),
     versions,
     sets: backupSetsOf(key),
     matrix: coverageMatrix(key, now),
@@ -237,7 +243,9 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     yield alarm(
       'never-proven',
       'warning',
-      `No backup was opened with version ${view.version} yet, so nothing says that it is the right key`,
+      key.opensKit
+        ? 'No ceremony has followed the sheets through the recovery kit to the backups yet'
+        : `No backup was opened with version ${view.version} yet, so nothing says that it is the right key`,
     );
 }
 

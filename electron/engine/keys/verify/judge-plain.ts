@@ -1,5 +1,6 @@
 /** Checks whether decrypted bytes are the original plaintext, for ciphers that do not authenticate. */
 import { createHash } from 'node:crypto';
+import type { VaultSeal } from '../../../contract/vault.ts';
 import type { ProofStrength, KeyProof } from '../../../contract/known-answer.ts';
 
 /** The result for one sample. `opens` is null if the test was inconclusive. */
@@ -7,6 +8,13 @@ export interface SampleVerdict {
   opens: boolean | null;
   strength: ProofStrength;
   detail: string;
+  /** Set for a Vault snapshot. */
+  seal?: VaultSeal;
+}
+
+export function verdictCodeOf(opens: SampleVerdict['opens']): KeyProof['verdict'] {
+  if (opens === null) return 'cannot-tell';
+  return opens ? 'opens' : 'refused';
 }
 
 export const sampleOpened = (strength: ProofStrength, detail: string): SampleVerdict => ({

@@ -1,4 +1,5 @@
 /** Reads what the report of an incident needs in addition to the run that carries it. */
+import { listShareUses } from './share-uses.ts';
 import { summariseIncident, toIncidentFacts } from '../../../contract/summarise-incident.ts';
 import { orderAttempts, type IncidentFacts, type IncidentSummary } from '../../../contract/incident-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -37,7 +38,7 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
   const failedReboots = listReboots(sites).filter(({ state }) => state === 'failed');
   const items = readNormalList(reader, id, sites)?.items.concat(failedReboots);
   const normal = items?.map(({ kind, title, detail, state }) => ({ kind, title, detail, is_done: state === 'done' }));
-  return toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
+  const facts = toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
     ...(normal === undefined ? {} : { normal }),
     rotation: listStolenSecrets({ journal: reader }, id),
     action_items: open.toSorted(compareByDueDate).flatMap(({ run, runbook, id: item, title, owner, due }) => {
@@ -46,6 +47,16 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
       return system === undefined ? [] : { system, title, owner, due, is_rotation };
     }),
   });
+  const until = facts.closed?.at ?? new Date(clock.now()).toISOString();
+  const uses = facts.is_rehearsal
+    ? []
+    : listShareUses(
+        reader,
+        runs.map((run) => run.id),
+        facts.outage_at,
+        until,
+      );
+  return uses.length === 0 ? facts : { ...facts, share_uses: uses };
 }
 
 /** @param view Returns the view of a run. */

@@ -2,6 +2,7 @@
  * Reads a run's report from the audit log: either a frozen revision with its signatures, or a draft of the next
  * revision. Read-only.
  */
+import { findKitOpening } from './share-uses.ts';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -142,6 +143,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
   const created = createdOf(view.id, events);
   const signature = SignatureState.shape.state.safeParse(created.data.signature);
   const findings = readActionItems(reader);
+  const openedKit = view.mode === 'live' ? findKitOpening(reader, events.at(-1)?.wall ?? '')?.verification : undefined;
   return buildReport({
     view,
     runbook,
@@ -160,7 +162,8 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     record: recordFacts(record, events),
     plan: planOf(view.id, created, reader),
     blocks: blocksOf([...takenEvents(reader, created), ...events], reader),
-    escrow: record.checkpoint === undefined ? escrowedKeysOfRun(reader, view.id) : [], // A bundle has no escrow register.
+    // A bundle has no escrow register.
+    escrow: record.checkpoint === undefined ? escrowedKeysOfRun(reader, view.id, openedKit) : [],
     version: VERSION,
     now: new Date(clock.now()),
   });

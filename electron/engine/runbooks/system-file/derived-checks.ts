@@ -1,4 +1,5 @@
 /** Derives implicit checks from the system file and the runbook's steps. */
+import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
@@ -104,11 +105,13 @@ function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: r
   });
 }
 
-function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derived[] {
+function keyChecks(steps: readonly Step[], { secrets = {}, places = {} }: SystemFile): Derived[] {
+  const unsealKeys = Object.values(places).map(
+    (place) => typeof place === 'object' && 'vault' in place && place.unseal_key,
+  );
+  const hasSnapshot = steps.some(({ block }) => stageRequestOf(block)?.into === 'vault');
   return Object.entries(secrets).flatMap(([name, { sources }]) => {
-    const [key] = sources.flatMap((source) =>
-      typeof source === 'object' && 'escrow' in source ? [source.escrow] : [],
-    );
+    const { escrow: key, vault } = escrowSourcesOf({ sources })[0] ?? {};
     if (key === undefined) return [];
     const named = new RegExp(`"secret":"${name}"|secret_file:${name}\\}`, 'u');
     const block: CheckBlock = {
@@ -116,6 +119,8 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
       id: `key-${asPartOfId(name)}`,
       title: `The custodians hold the shares of key ${key}`,
       key,
+      // Any quorum of Vault shares gives some key, and recovery keys look the same.
+      ...((vault !== undefined || (hasSnapshot && unsealKeys.includes(name))) && { level: 'L4' }),
       severity: sources.length === 1 ? 'blocker' : 'warning',
       expires: '30d',
       remedy: "Enroll the key, and verify the custodians' key shares.",

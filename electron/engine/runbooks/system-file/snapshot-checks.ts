@@ -107,6 +107,9 @@ export function probeOfRestoredData(resolver: ResolvedTargets, places: readonly 
     if (client === undefined) return [];
     return [{ into, run: placer.at(place, client, { readsInput: true }) }];
   });
-  const restored = { snapshot: '{{snapshot_id}}', secret: SNAPSHOT_KEY, databases };
+  const { master_key: key, secrets = {} } = resolver.system ?? {};
+  const declared =
+    key !== undefined && 'secret' in key && key.secret in secrets ? { master_key: { secret: key.secret } } : {};
+  const restored = { snapshot: '{{snapshot_id}}', secret: SNAPSHOT_KEY, ...declared, databases };
   return { kind: 'snapshot', system: system.system, prerequisite: 'keys', restored };
 }

@@ -19,6 +19,13 @@ const NOTES = {
   }),
   /** The encrypted columns that the reason in `master_key.none` covers. */
   'excused-columns': z.object({ reason: z.string(), columns: z.array(z.string()) }),
+  /** The last test of a master key that only the custodians can provide. */
+  'master-key-test': z.object({
+    secret: z.string(),
+    at: z.iso.datetime(),
+    outcome: ProbeResult.shape.outcome,
+    text: z.string(),
+  }),
   /** The last result of the Keys check that had the snapshot key. */
   keys: z.object({
     at: z.iso.datetime(),

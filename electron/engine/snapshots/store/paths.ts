@@ -7,7 +7,6 @@ export const SEALED_FILES = { files: 'files.tar.age', values: 'values.json.age' 
 export const snapshotsFolder = (dataDir: string): string => join(dataDir, 'snapshots');
 export const saltPath = (dataDir: string): string => join(snapshotsFolder(dataDir), 'salt');
 /** A small archive that is encrypted like a snapshot, so that key shares can be tested before there is one. */
-export const keySamplePath = (dataDir: string): string => join(snapshotsFolder(dataDir), 'key-sample.tar.age');
 /** An OCI image layout that all systems share. */
 export const imagesFolder = (dataDir: string): string => join(snapshotsFolder(dataDir), 'images');
 /** Unfinished snapshots. It is on the same file system, so that they can be moved into place. */

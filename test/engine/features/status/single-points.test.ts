@@ -43,7 +43,12 @@ function pointsOf(backups: object[], more: object = {}, system = 'shop'): Findin
   const known = {
     mounts,
     escrowed: [
-      { key: 'shared', paper: null, judge: () => ({ hasOpened: false, isOutdated: false, isOnLaptop: false }) },
+      {
+        key: 'shared',
+        paper: null,
+        faults: [],
+        judge: () => ({ hasOpened: false, isOutdated: false, isOnLaptop: false }),
+      },
     ],
     isInKeychain: () => true,
     keptOf: () => [],

@@ -53,7 +53,13 @@ const withSql = (client: string) => ({
   count: `${client} 'SELECT count(*) FROM items'`,
 });
 
-const DATABASES: Record<DatabaseId, { add(item: string): string; count: string; file: string; dump: string }> = {
+/** Vault needs its custodians, and has a site of its own. */
+export const DEPOT_ENGINES = DatabaseId.exclude(['vault']).options;
+
+const DATABASES: Record<
+  (typeof DEPOT_ENGINES)[number],
+  { add(item: string): string; count: string; file: string; dump: string }
+> = {
   postgres: {
     ...withSql(`${inside('postgres')} psql -U postgres orders -Atc`),
     file: 'orders.dump',
@@ -99,12 +105,12 @@ export async function installDepot(host: Host): Promise<void> {
 }
 
 export async function addItem(host: Host, item: string): Promise<void> {
-  await host.run(DatabaseId.options.map((id) => DATABASES[id].add(item)).join('\n'));
+  await host.run(DEPOT_ENGINES.map((id) => DATABASES[id].add(item)).join('\n'));
 }
 
 /** Returns one line for each engine. */
 export const countItems = (host: Host): Promise<string> =>
-  host.run(DatabaseId.options.map((id) => `echo ${id} "$(${DATABASES[id].count} 2>&1)"`).join('\n'));
+  host.run(DEPOT_ENGINES.map((id) => `echo ${id} "$(${DATABASES[id].count} 2>&1)"`).join('\n'));
 
 /** The backup of the site leaves its database out. Returns the paths of the dumps. */
 export async function backUpDepot(host: Host, folder: string): Promise<string[]> {

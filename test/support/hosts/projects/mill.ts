@@ -10,7 +10,7 @@ export interface Mill {
 const CLUSTER = 'postgresql@17-main';
 const SETTINGS = '/etc/postgresql/17/main';
 /** These are large, and nothing here uses them. */
-const SHRINK =
+export const SHRINK =
   'rm -rf /usr/lib/*/lib{LLVM,z3}* /usr/lib/postgresql/*/lib/{bitcode,llvmjit*} /usr/share/{locale,man}/* /var/lib/apt/lists/*';
 
 export const psql = (sql: string): string =>

@@ -12,7 +12,7 @@ import { countByPrefix, keyContent, type KeyCounts, queryKeyCounts } from '../..
 import { faultTruncated, faultCorrupt, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../../core/ladder.ts';
-import { readEntryKey } from '../protobuf.ts';
+import { readEntryKey } from '../../../base/files/protobuf.ts';
 import { BOLT_MARK, BoltFile } from './bolt-file.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';

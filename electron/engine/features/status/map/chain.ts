@@ -128,9 +128,23 @@ function chainSystems(system: string, own: readonly FilledRunbook[], sources: Ch
   };
 }
 
+/** The shares of a Vault with automatic unsealing open nothing. */
+function chainSeals(system: string, own: readonly FilledRunbook[]): Chain {
+  const places = own.flatMap(({ runbook }) => Object.values(runbook.system?.definition.places ?? {}));
+  const seals = places.flatMap((place) => (typeof place === 'object' && 'vault' in place ? (place.seal ?? []) : []));
+  const items = seals.map(
+    (seal) => ({ id: `outside:${seal} seal`, kind: 'outside', name: `Vault's ${seal} seal` }) as const,
+  );
+  const to = idOfSystem(system);
+  return {
+    items,
+    links: items.map(({ id, name }) => ({ kind: 'outside', from: id, to, what: name, has_alternative: false })),
+  };
+}
+
 export function buildChain(sources: ChainSources): Chain {
   const parts = [...sources.runbooks].flatMap(([system, own]) =>
-    [chainSecrets, chainStores, chainSystems].map((chain) => chain(system, own, sources)),
+    [chainSecrets, chainStores, chainSystems, chainSeals].map((chain) => chain(system, own, sources)),
   );
   const items = parts.flatMap((part) => part.items);
   const links = parts.flatMap((part) => part.links);

@@ -38,11 +38,12 @@ const OF_VERDICT: Readonly<Record<SystemVerdict, MapState>> = {
 
 function judgeShares(id: string, { escrowed }: MapFacts): MapItem {
   const key = id.slice('shares:'.length);
-  const paper = escrowed.find((one) => one.key === key)?.paper;
+  const { paper, faults = [] } = escrowed.find((one) => one.key === key) ?? {};
   const item = { id, kind: 'shares', systems: [] } satisfies Partial<MapItem>;
   if (paper == null) return { ...item, name: `Key ${key}`, state: 'unknown', summary: 'Held by a KMS' };
   const name = `Key shares, ${paper.threshold} of ${paper.shares.length}`;
   if (paper.shares.length < paper.threshold) return { ...item, name, state: 'failed', summary: 'Too few are left' };
+  if (faults.length > 0) return { ...item, name, state: 'failed', summary: `The key ${key} no longer opens a backup` };
   if (paper.doubt !== null) return { ...item, name, state: 'unknown', summary: capitalize(paper.doubt) };
   return { ...item, name, state: 'ok', summary: `Verified, for the key ${key}` };
 }

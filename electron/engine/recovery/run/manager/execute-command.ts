@@ -284,10 +284,10 @@ function askedSecret(live: LiveRun, path: string): { step: StepState; name: stri
 
 async function giveQuorum(
   live: LiveRun,
-  { step: path, shares, passphrase }: Extract<RunCommand, { do: 'quorum' }>,
+  { step: path, shares, typed, passphrase }: Extract<RunCommand, { do: 'quorum' }>,
 ): Promise<ResolvedCommand> {
   const { step, name } = askedSecret(live, path);
-  const { bytes, source } = await obtainFromShares(live, step, name, { files: shares, passphrase });
+  const { bytes, source } = await obtainFromShares(live, step, name, { files: shares, typed, passphrase });
   try {
     return giveSecret(live, path, bytes, source);
   } finally {

@@ -5,6 +5,7 @@
  * With pace `step` (the window), the operator starts each command. With `auto` (unattended), commands start as soon as
  * they are ready. To read runs without locking the data folder, see `read-runs.ts`.
  */
+import { supplyHeldKeys } from './supply-held-keys.ts';
 import type { RunCommand, RunView } from '../../../../contract/run.ts';
 import type { RunPace } from '../../../../contract/run/events.ts';
 import type { RunState } from '../state/state.ts';
@@ -492,6 +493,8 @@ export class RunManager {
         : endedError(run, finished);
     }
     await executeCommand(live, this.#deps.people, command, options);
+    if (command.do === 'quorum' || command.do === 'secret')
+      await supplyHeldKeys([...this.#liveRuns.values()], this.#deps.people);
     return live.view();
   }
 

@@ -1,4 +1,5 @@
 /** Fetches a step's secrets from the runbook's sources, in order. The operator must supply any that remain. */
+import { type EscrowSource, escrowSourcesOf } from '../../../../contract/front-matter.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SecretSource, SecretSpec } from '../../../../contract/front-matter.ts';
 import type { StepState } from '../state/state.ts';
@@ -77,6 +78,9 @@ function escrowRequestOf(context: RunContext, step: StepState): Omit<EscrowKeyRe
   };
 }
 
+export const findEscrowSource = (context: RunContext, step: StepState, name: string): EscrowSource | undefined =>
+  escrowSourcesOf(filledSpec(context, step, { sources: escrowSourcesOf(findSecretSpec(context, step, name)) }))[0];
+
 /**
  * Reconstructs an escrowed secret from the share files that the user specifies.
  * @throws EngineError `refused` if the secret is not escrowed. Share errors are thrown by `EscrowAccess`.
@@ -85,11 +89,9 @@ export async function obtainFromShares(
   context: RunContext,
   step: StepState,
   name: string,
-  shares: { files: readonly string[]; passphrase?: Uint8Array | undefined },
+  shares: { files: readonly string[]; typed?: readonly string[] | undefined; passphrase?: Uint8Array | undefined },
 ): Promise<{ bytes: Uint8Array; source: string }> {
-  const [key] = findSecretSpec(context, step, name).sources.flatMap((source) =>
-    source !== 'prompt' && 'escrow' in source ? [source.escrow] : [],
-  );
+  const { escrow: key, vault } = findEscrowSource(context, step, name) ?? {};
   if (context.escrow === null || key === undefined)
     throw new EngineError('refused', `Secret ${name} is not escrowed and cannot be reconstructed from shares.`, {
       hint: 'Enter the value directly. The runbook defines no `escrow` source for this secret.',
@@ -97,7 +99,10 @@ export async function obtainFromShares(
   const answer = await context.escrow.obtain(key, {
     ...escrowRequestOf(context, step),
     secret: name,
-    files: shares.files,
+    vault,
+    typed: shares.typed,
+    // Without any share, the key comes from an earlier step or from the share folder.
+    ...(shares.files.length + (shares.typed?.length ?? 0) > 0 && { files: shares.files }),
     ...(shares.passphrase === undefined ? {} : { passphrase: shares.passphrase }),
   });
   if (answer.kind === 'absent')
@@ -111,11 +116,12 @@ function filledSpec(context: RunContext, step: StepState, spec: SecretSpec): Sec
   const names = context.templateVariables(step.plan.scope);
   return {
     ...spec,
-    sources: spec.sources.map((source): SecretSource =>
-      source !== 'prompt' && 'file' in source
-        ? { ...source, file: fillWithVariables(source.file, names, 'path') }
-        : source,
-    ),
+    sources: spec.sources.map((source): SecretSource => {
+      if (source === 'prompt') return source;
+      if ('file' in source) return { ...source, file: fillWithVariables(source.file, names, 'path') };
+      if (!('escrow' in source) || source.vault === undefined) return source;
+      return { ...source, vault: { ...source.vault, path: fillWithVariables(source.vault.path, names, 'text') } };
+    }),
   };
 }
 

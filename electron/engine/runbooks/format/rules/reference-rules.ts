@@ -125,5 +125,5 @@ export function checkRpoCapture(draft: RunbookDraft): LintFinding[] {
 }
 
 export function comesFromEscrow(sources: readonly SecretSource[] | undefined): boolean {
-  return sources?.some((source) => typeof source === 'object' && 'escrow' in source) === true;
+  return sources?.some((source) => typeof source === 'object' && 'escrow' in source && !source.vault) === true;
 }

@@ -6,7 +6,7 @@ import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { clusterActions, clusterTarget } from '../../../platforms/kubernetes/steps/cluster-target.ts';
 import { composeTarget, containerEngineOf } from '../../../platforms/compose/steps/compose-target.ts';
-import { databaseActions, listDatabaseServers } from './database-actions.ts';
+import { databaseActions, unsealActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { hostActions, reviewedPackageActions } from './host-actions.ts';
 import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
@@ -26,6 +26,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   install: '1m',
   'start-database': '2m',
   'verify-data': '2m',
+  unseal: '10m',
   import: '30m',
   start: '2m',
   'health-check': '5m',
@@ -95,6 +96,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
         ...target.startDatabase(),
         ...databases.flatMap(({ wait, accounts, settings }) => [wait, accounts, ...settings]),
       ];
+    case 'unseal':
+      return site.databases.flatMap((place) => unsealActions(site, place));
     case 'import':
       return target.importBackups?.() ?? [];
     case 'start':

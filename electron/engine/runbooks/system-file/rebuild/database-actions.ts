@@ -115,3 +115,12 @@ function settingsActions(site: RebuildSite, place: ResolvedTarget, wait: StepAct
     { ...apply, title: `Apply the remaining settings on the server of ${name}`, only_if },
   ];
 }
+
+export function unsealActions(site: RebuildSite, place: ResolvedTarget): StepAction[] {
+  const database = databaseOf(place.definition);
+  const unlock = database?.engine.server?.unlock?.(database.target);
+  if (unlock == null) return [];
+  const run = site.placer.at(place, unlock.command, { readsInput: true });
+  const by_hand = 'Instead, let each custodian run: vault operator unseal';
+  return [{ title: `Unseal the server of ${place.name}`, run, stdin: { secret: unlock.secret }, by_hand }];
+}

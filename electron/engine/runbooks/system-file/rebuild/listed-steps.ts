@@ -49,6 +49,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
     budget: '1h',
   },
   'verify-data': automated('verify-data', 'Verify the data against the software'),
+  unseal: automated('unseal', 'Unseal Vault with the unseal keys'),
   import: automated('import', "Import the backup with the application's own command"),
   start: automated('start', 'Start the application'),
   'health-check': automated('health-check', HEALTH_CHECK),

@@ -1,4 +1,5 @@
 /** Tries the master key on real values. Only their number is reported, and nothing that is decrypted is kept. */
+import { judgeDeclaredKey } from './declared-key.ts';
 import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { pluralize, toSentence } from '../../../../contract/wording.ts';
@@ -27,6 +28,7 @@ interface Trial {
   doubtful: readonly DoubtfulSecret[] | null;
   /** Without a baseline, Ready needs a health check that reads stored data. */
   isMeasured: boolean;
+  keyPlace?: 'was provided';
   /** Each returns possible keys besides the secrets. The cheapest comes first. */
   keySearches: readonly (() => Promise<string[]>)[];
 }
@@ -64,7 +66,17 @@ const namesOf = (columns: readonly ColumnValues[]): string =>
   listSome([...new Set(columns.map(({ column }) => column))]);
 const idOf = ({ column, scheme }: ColumnValues): string => `${column} (${scheme?.name ?? ''})`;
 
-export async function judgeMasterKey(trial: Trial, host: Host): Promise<Statement> {
+export function judgeMasterKey(trial: Trial, host: Host): Promise<Statement> {
+  const name = host.masterKey !== undefined && 'secret' in host.masterKey ? host.masterKey.secret : undefined;
+  const { secrets, declaredSecrets } = host.context;
+  const isDeclared = name !== undefined && (secrets.get(name) ?? declaredSecrets?.[name]) != null;
+  if (!isDeclared || Object.hasOwn(trial.secrets, name)) return judgeWithSecrets(trial, host);
+  return judgeDeclaredKey(name, host, (value) =>
+    judgeWithSecrets({ ...trial, secrets: { ...trial.secrets, [name]: value }, keyPlace: 'was provided' }, host),
+  );
+}
+
+async function judgeWithSecrets(trial: Trial, host: Host): Promise<Statement> {
   const columns = trial.encrypted.flatMap((database) => database.columns);
   const found = host.masterKey === undefined ? findDecryptingSecret(trial.secrets, columns) : undefined;
   const masterKey = found === undefined ? host.masterKey : { secret: found };
@@ -137,7 +149,7 @@ async function findLocked(
 
 /** Data may be encrypted in a way that no search finds. Then only the secrets of the backup's time can open it. */
 function judgeUntested(name: string | undefined, trial: Trial): Statement {
-  const { encrypted, subject, doubtful } = trial;
+  const { encrypted, subject, doubtful, keyPlace = 'is in the snapshot' } = trial;
   const untested = name === undefined ? NOT_TESTED : `The master key ${name} was not tested`;
   const error = encrypted.find((database) => database.error !== undefined)?.error;
   if (error !== undefined) return notChecked('no-proof', `${untested}, because ${error}.`);
@@ -148,7 +160,7 @@ function judgeUntested(name: string | undefined, trial: Trial): Statement {
     );
   // Only the columns that an application file names can show that the key is not in use.
   if (name !== undefined && encrypted.some(({ described }) => described === 'empty'))
-    return passed(`The master key ${name} is in the snapshot. Nothing in ${subject} is encrypted with it yet.`);
+    return passed(`The master key ${name} ${keyPlace}. Nothing in ${subject} is encrypted with it yet.`);
   const undated = (doubtful ?? []).filter((secret) => (name === undefined ? !isLogin(secret) : secret.name === name));
   const hasOpaqueValues = encrypted.some(({ columns }) => columns.length > 0);
   const changed = undated.filter(({ hasSignOfChange }) => hasSignOfChange || hasOpaqueValues);
@@ -158,7 +170,7 @@ function judgeUntested(name: string | undefined, trial: Trial): Statement {
       `${untested}, and ${listSome(changed.map((secret) => secret.name))} may have changed since ${subject}. Create a new backup, and run the checks again. ${howToSkip(trial)}`,
     );
   const why = `${NOT_TESTED}, because no encrypted value was found.`;
-  if (name !== undefined) return passed(`The master key ${name} is in the snapshot. ${why}`);
+  if (name !== undefined) return passed(`The master key ${name} ${keyPlace}. ${why}`);
   if (doubtful === null || doubtful.length > 0) return passed(`The snapshot key opens the secrets. ${why}`);
   return passed(`The snapshot has the secrets from the time of ${subject}. ${why}`);
 }

@@ -1,9 +1,9 @@
-/** Lists the backups that the key was tested against, and those that could not be tested. */
-import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+/** Lists the links from the key to the backups, the backups that it was tested against, and what could not be tested. */
+import { type CeremonyView, listChainSteps } from '../../../../../electron/contract/escrow-register.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { WEAKNESS } from '../texts.ts';
-import { FINDINGS, PROOF_LABELS } from './texts.ts';
+import { FINDINGS, LINK_LABELS, PROOF_LABELS } from './texts.ts';
 import {
   describeCopy,
   warnOfOldCopies,
@@ -25,6 +25,20 @@ export function RestoreTester({ ceremony: { proofs, goal, quorum } }: { ceremony
   if (proofs.length === 0) return null;
   return (
     <ul className="shares-list">
+      {[...Map.groupBy(listChainSteps(proofs), ({ name }) => name)].map(([name, steps]) => {
+        const step = steps.find(({ verdict }) => verdict !== 'opens') ?? steps[0];
+        return (
+          step && (
+            <li key={name}>
+              <span className="grow">
+                {name}
+                {step.verdict !== 'opens' && <span className="s12 t2 block">{step.detail}</span>}
+              </span>
+              <StatusWord state={LINK_LABELS[step.verdict]} />
+            </li>
+          )
+        );
+      })}
       {withoutRepeats(proofs).map((proof) => (
         <li key={`${proof.set ?? ''} ${proof.which} ${proof.name}`}>
           <span className="grow">
@@ -37,7 +51,9 @@ export function RestoreTester({ ceremony: { proofs, goal, quorum } }: { ceremony
                 WEAKNESS[proof.strength],
               )}
             </span>
-            {proof.verdict !== 'opens' && <span className="s12 t2 block">{proof.detail}</span>}
+            {(proof.verdict !== 'opens' || proof.seal !== undefined) && (
+              <span className="s12 t2 block">{proof.detail}</span>
+            )}
           </span>
           <StatusWord state={PROOF_LABELS[proof.verdict]} />
         </li>

@@ -326,6 +326,12 @@ export const PROOF_LABELS: Readonly<Record<SampleProof['verdict'], StatusLabel>>
   'cannot-tell': { word: 'Could not be tested', shape: 'unknown', tone: 'amber' },
 };
 
+export const LINK_LABELS: Readonly<Record<SampleProof['verdict'], StatusLabel>> = {
+  opens: { ...PROOF_LABELS.opens, word: 'Passed' },
+  refused: { ...PROOF_LABELS.refused, word: 'Failed' },
+  'cannot-tell': { ...PROOF_LABELS['cannot-tell'], word: 'Not tested' },
+};
+
 export const SIGN = {
   head: {
     title: 'Sign the verification record',

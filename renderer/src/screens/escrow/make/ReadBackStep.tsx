@@ -41,7 +41,7 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
   const [backups, setBackups] = useState('');
   const [record, setRecord] = useState<VerificationRecord | null>(null);
   const [by] = useYourName(PROVE.by);
-  const needsPlace = view.sets.length === 0 && !sheets.is_proven;
+  const needsPlace = view.opens_kit !== true && view.sets.length === 0 && !sheets.is_proven;
   const params = { key: view.key, backups: needsPlace ? emptyToNull(backups) : null, by };
   const prove = useCall('sheets.prove', params, setRecord);
   const countNeeded = ({ held }: EscrowSetupView): number => version.threshold - (held?.sheets.length ?? 0);
@@ -50,7 +50,7 @@ export function ReadBackStep({ way, view, version, sheets, making, onMaking }: P
     const reading = await client.call('sheets.read', { key: view.key, sheet });
     onMaking(reading.making);
     if (reading.result !== 'match') throw new EngineError('bad', reading.detail, { hint: SHEET.retry });
-    // The kit's test file always exists. Another key may be so new that no backup uses it yet.
+    // The kit's key needs no backup. Another key may be so new that no backup uses it yet.
     if (way.isForKit && !needsPlace && !sheets.is_proven && countNeeded(reading.making) === 0) await prove.run();
   };
   const list = <SheetList id={view.key} shares={version.shares} canReprint={making.draft !== null} />;
@@ -123,8 +123,7 @@ function TestResult({ record, isForKit }: { record: VerificationRecord; isForKit
   return (
     <>
       <Notice tone={record.ok ? 'green' : 'red'}>
-        {record.ok && isForKit ? PROVE.opensSample : capitalize(record.result)}{' '}
-        {!record.ok && !isForKit && PROVE.unproven}
+        {record.ok && isForKit ? PROVE.isKitKey : capitalize(record.result)} {!record.ok && !isForKit && PROVE.unproven}
       </Notice>
       {record.deviations.map((deviation) => (
         <Notice key={deviation} tone="amber">

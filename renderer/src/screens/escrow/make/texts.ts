@@ -33,7 +33,7 @@ export const WIZARD_STEPS = {
       : `${pluralize(total, 'sheet', 'sheets')}, printed ${at}. Blackstart does not keep a copy.`,
   read: 'Read back each sheet',
   readDetail: (isForKit: boolean) =>
-    `The key that they reconstruct must decrypt ${isForKit ? 'a test file' : 'the latest backup'}.`,
+    `The key that they reconstruct must ${isForKit ? 'be the key of the kit' : 'decrypt the latest backup'}.`,
 };
 
 export const CHOOSE_KEY = {
@@ -130,9 +130,9 @@ export const READ = {
 
 export const PROVE = {
   lead: 'Next, test the key. Blackstart stores no shares, so it uses only the sheets that you enter in this session.',
-  submit: (isForKit: boolean) => (isForKit ? 'Decrypt test file' : 'Decrypt backup'),
+  submit: (isForKit: boolean) => (isForKit ? 'Reconstruct key' : 'Decrypt backup'),
   busy: 'Decrypting…',
-  opensSample: 'The sheets reconstruct the key, and it decrypts the test file.',
+  isKitKey: 'The sheets reconstruct the key. Once the kit is packed, a ceremony can follow it to the backups.',
   needBackups: 'Enter the backup location',
   unproven: 'The key is not verified yet. If it is new, finish this step after the backup job has used it.',
   doneTitle: 'Escrow setup complete',

@@ -1,0 +1,25 @@
+/** Reads the seal of a snapshot, which needs no key. */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+
+export const SEAL_CONFIG = 'core/seal-config';
+/** The root key, encrypted by the seal. A Vault from before 1.3 that was never rekeyed lacks it. */
+export const STORED_KEYS = 'core/hsm/barrier-unseal-keys';
+export const KEYRING = 'core/keyring';
+
+const SealConfig = z.looseObject({
+  type: z
+    .string()
+    .regex(/^[\w-]{0,60}$/u)
+    .default(''),
+});
+
+/** Returns null if the snapshot has no readable seal. */
+export function readSeal(entries: ReadonlyMap<string, Buffer>): VaultSeal | null {
+  const config = SealConfig.safeParse(parseJson(entries.get(SEAL_CONFIG)?.toString() ?? '')).data;
+  if (config === undefined) return null;
+  const id = hash('sha256', entries.get(STORED_KEYS) ?? '').slice(0, 32);
+  return { type: config.type || SHAMIR_SEAL, id };
+}
