@@ -31,7 +31,9 @@ async function typeLine(io: ProcessContext, label: string, note = '', first?: st
     const line = withoutLabel(label, typed);
     if (fitsCheckGroup(line)) return line;
     const isWithoutCheck = [SHARE_LINE_DIGITS, KEY_LINE_DIGITS].includes(typedDigits(line).length);
-    const advice = isWithoutCheck ? `Include the ${CHECK_DIGITS} characters in the Check column.` : 'Type it again.';
+    const advice = isWithoutCheck
+      ? `Include the ${CHECK_DIGITS} characters in the Check column.`
+      : 'Type only this line again.';
     new Questions(io).say(`  Line ${label} does not match its checksum. ${advice}`);
   }
   return null;

@@ -21,6 +21,7 @@ const GROUPS: Readonly<Record<CheckKind, KitGroup>> = {
   backup: 'Restores',
   's3-object': 'Restores',
   'known-answer': 'Restores',
+  'stored-data': 'Restores',
   escrow: 'Restores',
   credential: 'Credentials',
   tls: 'TLS certificates',

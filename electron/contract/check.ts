@@ -5,7 +5,8 @@ import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Duration, Id, Name, Period, Sha256, Size } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
-import { RestoreKind } from './databases.ts';
+import { StoredData } from './stored-data.ts';
+import { DatabaseId, RestoreKind } from './databases.ts';
 
 export const BackupEngine = z.enum([
   'postgres-custom',
@@ -140,6 +141,8 @@ const backupKind = defineKind('backup', {
   level: ProofLevel,
   assert: z.array(QueryAssertion).min(1).optional(),
   key: z.strictObject({ secret: Name, query: z.string(), answer: KnownAnswer }).optional(),
+  /** Derived from the system file. */
+  stored_data: StoredData.optional(),
   sums: z.string().optional(),
   sha256: Sha256.optional(),
   cipher: BackupCipher.optional(),
@@ -236,10 +239,14 @@ const [firstKind, ...otherKinds] = [
     ...keeping,
   }),
   defineKind('known-answer', { secret: Name, answer: KnownAnswer }),
+  /** `run` reads SQL from stdin. */
+  defineKind('stored-data', { rules: StoredData, engine: DatabaseId, run: Argv }),
   defineKind('escrow', {
     key: z.string(),
     level: z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']).optional(),
     quorum: z.int().min(1).optional(),
+    /** The key must have matched its current value in the secret manager. */
+    compared: z.boolean().optional(),
   }),
   defineKind('tls', {
     cert: z.string(),

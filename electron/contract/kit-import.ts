@@ -16,6 +16,6 @@ export type KitLabel = z.infer<typeof KitLabel>;
 export const SignerMatch = z.enum(['match', 'mismatch', 'unknown']);
 export type SignerMatch = z.infer<typeof SignerMatch>;
 
-export const SIGNER_MATCH = 'The kit’s signature matches the fingerprint on the share sheets.';
+export const SIGNER_MATCH = 'The kit’s signature matches the device key fingerprint on the share sheets.';
 export const SIGNER_MISMATCH =
-  'The kit’s signature does not match the fingerprint on the share sheets. It was packed on another laptop, or it is forged.';
+  'The kit’s signature does not match the device key fingerprint on the share sheets. It was packed on another laptop, or it is forged.';

@@ -69,7 +69,7 @@ export type ReportVerification = z.infer<typeof ReportVerification>;
 export const UNKNOWN_KEY = {
   kind: 'signature.unknown-key',
   message:
-    'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for the fingerprint from "blackstart audit-log key", then run: blackstart report verify FILE --trust "TWELVE WORDS"',
+    'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for the device key fingerprint from "blackstart audit-log key", then run: blackstart report verify FILE --trust "TWELVE WORDS"',
 };
 
 export const NO_PERSONAL_SIGNATURE = {

@@ -1,4 +1,5 @@
 /** The system file (`system.yaml`), which contains the settings that all runbooks of a system share. */
+import { StoredData } from './stored-data.ts';
 import { z } from 'zod';
 import { Application, HealthCheck } from './application.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount, BucketCopy } from './check.ts';
@@ -265,6 +266,7 @@ export const SystemFile = z.strictObject({
   /** Keyed by the folder target. */
   imports: z.record(Id, BackupImport).optional(),
   master_key: MasterKey.optional(),
+  stored_data: StoredData.optional(),
   not_needed: z.partialRecord(Prerequisite, Reason).optional(),
   works: HealthCheck.optional(),
   application: Application.optional(),

@@ -1,4 +1,4 @@
-/** Reads a key fingerprint as a person types or pastes it, and computes that of a key. */
+/** Reads a device key fingerprint as a person types or pastes it, and computes that of a key. */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
@@ -22,10 +22,11 @@ export function parseFingerprint(typed: string): { fingerprint: string } | { mis
     .toLowerCase();
   const words = plain.replace(/^[^]*fingerprint[^:\n]*:/u, '').match(/\p{L}+/gu) ?? [];
   const unknown = words.find((word) => !wordlist.includes(word));
-  if (unknown !== undefined) return { mistake: `“${unknown}” is not a fingerprint word. Check its spelling.` };
+  if (unknown !== undefined)
+    return { mistake: `“${unknown}” is not a word of a device key fingerprint. Check its spelling.` };
   return words.length === WORD_COUNT
     ? { fingerprint: words.join(' ') }
     : {
-        mistake: `A key fingerprint has ${WORD_COUNT} words, but this one has ${words.length}. Enter all of them, in order.`,
+        mistake: `A device key fingerprint has ${WORD_COUNT} words, but this one has ${words.length}. Enter all of them, in order.`,
       };
 }

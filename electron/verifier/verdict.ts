@@ -15,7 +15,7 @@ export const OTHER_KEY: PackProblem = {
   kind: 'signature.other-key',
   path: null,
   message:
-    'The signing key does not match the fingerprint. Check the words with the sender. If they are correct, the signature is not the sender’s.',
+    'The signing key does not match the device key fingerprint. Check the words with the sender. If they are correct, the signature is not the sender’s.',
 };
 
 export function rejected(subject: Inspection['subject'], problem: PackProblem): Inspection {
@@ -40,7 +40,7 @@ export function decideVerdict(
     unconfirmed:
       caveat !== undefined && (isKnown || vkey === null)
         ? caveat
-        : `Not verified: the ${subject} matches its signature, but without the key fingerprint the signer is unknown.`,
+        : `Not verified: the ${subject} matches its signature, but without the device key fingerprint the signer is unknown.`,
     failed: `Failed: do not rely on this ${subject}.`,
   }[verdict];
   return { ok: verdict === 'verified', verdict, headline, signed, problems, ignored };

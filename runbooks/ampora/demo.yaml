@@ -7,7 +7,7 @@ backup:
 restore:
   step: start-database
   target: db
-local_steps: [have-backup, restore-database, count-tenants, newest-row, right-database, take-sample, prove-key, tls-holds]
+local_steps: [have-backup, restore-database, count-tenants, newest-row, right-database, prove-key, tls-holds]
 decisions:
   scope: total
   restore_way: pgbackrest
@@ -21,7 +21,6 @@ params:
   pg_host: newdb.acme.example
   tenants_min: 8
   newest_query: SELECT max(created_at) FROM audit_events
-  sample_query: SELECT secret FROM credentials LIMIT 1
 tables:
   audit_events:
     rows: 300

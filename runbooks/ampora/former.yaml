@@ -4,6 +4,8 @@ checks:
   update-script: tool-bash
   target-script: tool-curl
   sandbox-drill: iac
+unused_values:
+  sample_query: string
 unused_services: [kit-image, kit-tls, secret-manager]
 runbooks:
   ampora-total-loss:
@@ -26,6 +28,7 @@ runbooks:
       - tell-customers
       - tell-restored
       - have-key
+      - take-sample
   ampora-federated:
     renamed:
       agree-on-handover: start-handover

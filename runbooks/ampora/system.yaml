@@ -72,14 +72,23 @@ values:
     type: host
     default: newdb.acme.io
   production_overlay: acme-prod
-  # These optional queries return the latest row's timestamp, a sample encrypted value and the agent CA certificate.
+  # These optional queries return the latest row's timestamp and the agent CA certificate.
   newest_query: ''
-  sample_query: ''
   agent_ca_query: ''
   rehearsing:
     type: enum
     values: ['no', 'yes']
     default: 'no'
+stored_data:
+  encrypted:
+    secret: master_key
+    answer:
+      kind: aead
+      alg: aes-256-gcm
+      prefix: 'enc:v1:'
+      encoding: base64url
+      key:
+        kdf: sha256
 places:
   cluster:
     kubernetes: current

@@ -39,6 +39,11 @@ secrets:
       - file: '{{kit}}/dr-cluster-password.json'
       - prompt
     prompt: 'db_password as {"MasterUserPassword": "…"}'
+  vault_unseal_key:
+    sources:
+      - escrow: kredete-vault
+    binary: true
+    prompt: Vault's unseal keys
 values:
   # These values come from the source document.
   primary_region: af-south-1
@@ -125,6 +130,8 @@ values:
   wal_bucket: kredete-postgres-wal
   archive_bucket: kredete-postgres-archive
   vault_bucket: kredete-vault-snapshots
+  vault_namespace: vault
+  vault_pod: pod/vault-0
   tfstate_bucket: kredete-terraform-state
   tfstate_table: kredete-terraform-locks
   health_word: Failure # Route 53 health checkers report this status for the failed region.
@@ -161,6 +168,17 @@ values:
   admin_url:
     type: url
     default: 'https://admin.dr.kredete.com/health'
+backups:
+  vault:
+    check: vault-snapshot
+    at: 's3://{{vault_bucket}}/'
+    engine: vault
+    endpoint: '{{s3_url}}'
+    region: '{{standby_region}}'
+    credentials: '{{aws_profile}}'
+    schedule: 0 */4 * * *
+    max_age: 5h
+    needs_alive: [s3-eu-west-1]
 places:
   primary:
     aws: '{{primary_region}}'
@@ -188,6 +206,17 @@ places:
     kubernetes: '{{dr_context}}'
     namespace: '{{k8s_namespace}}'
     new: true
+  dr-vault-k8s:
+    kubernetes: '{{dr_context}}'
+    namespace: '{{vault_namespace}}'
+    new: true
+  dr-vault-pod:
+    pod: '{{vault_pod}}'
+    on: dr-vault-k8s
+  dr-vault:
+    vault: 8200
+    unseal_key: vault_unseal_key
+    on: dr-vault-pod
   primary-db:
     postgres: '{{db_name}}'
     host: '{{primary_host}}'
@@ -213,6 +242,7 @@ rehearsal:
     primary-db: none
     standby-db: none
     dr-db: none
+    dr-vault: none
   values:
     aws_profile: drill
     velero_schedule: drill # Use backups of test applications, because production backups contain production secrets.

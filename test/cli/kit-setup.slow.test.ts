@@ -32,7 +32,7 @@ let words: string;
 
 async function packAndSign(): Promise<void> {
   packed = (await first.run('kit', 'pack', stick, '--no-program')).stdout;
-  words = /fingerprint words: (.+)/u.exec((await first.run('kit', 'sign', stick)).stdout)?.[1] ?? 'no words';
+  words = /device key fingerprint[^:]*: (.+)/u.exec((await first.run('kit', 'sign', stick)).stdout)?.[1] ?? 'no words';
 }
 
 function freshLaptop(): CommandFolder {

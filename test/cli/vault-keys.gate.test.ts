@@ -11,6 +11,7 @@ import { SampleProof } from '../../electron/contract/escrow-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS } from '../support/conda-programs.ts';
+import { ENROLL } from '../support/hosts/operator.ts';
 import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
@@ -60,7 +61,7 @@ beforeAll(async () => {
 }, DOWNLOAD_MS);
 
 beforeEach(() => {
-  here = commandFolder();
+  here = commandFolder({ PASSPHRASE: 'a made-up passphrase' });
   mkdirSync(at('snapshots'));
 });
 afterEach(() => here.remove());
@@ -207,7 +208,7 @@ describe('a system whose backup has its password in Vault', () => {
   });
 
   it('is restored after the custodians have given their shares once', async () => {
-    await here.run('people', 'enroll', 'Kim', '--role', 'operator', '--no-passphrase');
+    await here.run(...ENROLL);
     const answers = here.write(
       'answers.yaml',
       'secrets: { token: { shares: [first/1.txt, first/3.txt, first/5.txt] } }',

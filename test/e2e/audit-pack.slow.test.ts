@@ -86,7 +86,7 @@ it('verifies that pack offline, and names what was changed, removed or added', a
 
   expect(await select(zip)).toMatch(/^\? Not verified/u);
   await look('unconfirmed');
-  await page.getByLabel('Enter the key fingerprint').fill(fingerprint.toUpperCase().replaceAll(' ', '\n'));
+  await page.getByLabel('Enter the device key fingerprint').fill(fingerprint.toUpperCase().replaceAll(' ', '\n'));
   expect(await result.innerText()).toMatch(/^✓ Verified/u);
   await look('verified');
 

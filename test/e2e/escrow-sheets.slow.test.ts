@@ -71,7 +71,7 @@ it('prints one page per custodian, with the fingerprint of the kit', SLOW, async
   await page.getByRole('dialog').locator('[data-primary]').click();
   await saveSheets(page);
   const printed = execFileSync('pdftotext', [pdf, '-'], { encoding: 'utf8' });
-  const words = /Kit fingerprint: (.+)/u.exec(printed)?.[1] ?? 'no fingerprint';
+  const words = /Device key fingerprint: (.+)/u.exec(printed)?.[1] ?? 'no fingerprint';
   expect.soft((await cli.run('audit-log', 'key')).stdout.replace(/\s+/gu, ' ')).toContain(words);
   expect(printed.match(/\f/gu)).toHaveLength(3);
 });
@@ -82,7 +82,10 @@ it('reads back typed and scanned sheets in any order, and tests the key', SLOW, 
   await page.getByText(SHEET.repeated('3')).waitFor();
   await typeSheetLines(page, [withTypo(third)]);
   await page.getByText(SHEET.typo('3')).waitFor();
+  await page.getByLabel(SHEET.show).check();
+  expect(await page.locator('.sheet-entry input[type=text]').inputValue()).toBe(withTypo(third));
   await look('typo');
+  await page.getByLabel(SHEET.show).uncheck();
   expect(await wholePage(page)).not.toContain(first);
   await typeSheetLines(page, [third, ...rest]);
   await selectSheets(page, [scanOfPdf(pdf, 3), cli.write('one.txt', linesOfPdf(pdf, 1).join('\n'))]);

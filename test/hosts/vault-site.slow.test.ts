@@ -19,6 +19,7 @@ import { writeShares } from '../support/vault-server.ts';
 useCheapScryptStandIn();
 
 const inVault = (field: string) => ({ escrow: 'vault-unseal', vault: { path: 'secret/till', field } });
+const snapshotName = (): string => `vault-${new Date().toISOString().replaceAll(/[:-]|\.\d+/gu, '')}.snap`;
 
 describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
   let lab: HostLab;
@@ -36,10 +37,10 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
   function answersOf(laptop: Laptop): string {
     const folder = writeShares(join(laptop.folder, 'unseal'), old.shares.slice(1, 4));
     const given = { shares: [1, 2, 3].map((number) => join(folder, `${number}.txt`)) };
-    const secrets = { vault_unseal_key: given, backup_passphrase: given, master_key: given };
+    const systems = { safe: { secrets: { vault_unseal_key: given } } };
     return laptop.write(
       'answers.yaml',
-      JSON.stringify({ confirmations: { review: {}, fence: {}, cutover: {} }, secrets }),
+      JSON.stringify({ confirmations: { review: {}, fence: {}, cutover: {} }, systems }),
     );
   }
 
@@ -64,7 +65,7 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
   it('is added, and a ceremony follows the unseal keys to both backups', async () => {
     old = await startTill(lab);
     for (const folder of ['nas/safe', 'dumps']) mkdirSync(at(folder), { recursive: true });
-    await saveSnapshot('vault-1.snap');
+    await saveSnapshot(snapshotName());
     await old.till.run(`${DUMP}; cat /var/backups/all.sql`, { outputFile: at('dumps/all.sql') });
     const env = {
       PATH: process.env['PATH'],
@@ -88,16 +89,17 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
         ...(name === 'till' ? ['--passphrase-file', password] : []),
       );
       expect(added.stdout, added.stderr).toContain('Stored');
-      console.log(added.stdout, added.stderr, readFileSync(join(owner.folder, `${name}.system.yaml`), 'utf8'));
     }
-    const file = join(owner.folder, 'till.system.yaml');
+    const file = join(owner.folder, 'till-server.system.yaml');
     const system = parseDocument(readFileSync(file, 'utf8'));
-    system.setIn(['secrets', 'backup_passphrase', 'sources'], [{ file: password }, inVault('backup_password')]);
+    system.setIn(['secrets', 'backup_key', 'sources'], [{ file: password }, inVault('backup_password')]);
     system.setIn(['secrets', 'master_key'], { sources: [inVault('master_key')] });
     system.setIn(['master_key'], { secret: 'master_key' });
     writeFileSync(file, system.toString());
-    const signed = await owner.run('runbook', 'add', 'till-rebuild.runbook.md', 'till.runbook.md', '--sign');
-    expect(signed.status, signed.stderr).toBe(0);
+    for (const runbook of ['till-server-rebuild', 'till-server']) {
+      const signed = await owner.run('runbook', 'add', `${runbook}.runbook.md`, '--sign');
+      expect(signed.status, signed.stderr).toBe(0);
+    }
 
     const folder = writeShares(at('unseal'), old.shares);
     const enrolled = await owner.run(
@@ -113,19 +115,20 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
       folder,
     );
     expect(enrolled.status, enrolled.stdout + enrolled.stderr).toBe(0);
-    expect(enrolled.stdout).toMatch(/decrypts vault-1\.snap.* in till/u);
+    expect(enrolled.stdout).toMatch(/decrypts vault-\S+\.snap.* in till/u);
   });
 
   it('is Ready after a rehearsal with the custodians, and stays so without them', async () => {
     const rehearsed = await owner.run('rehearse', '--all', '--answers', answersOf(owner));
-    console.log(rehearsed.stdout, rehearsed.stderr);
     expect(rehearsed.status, rehearsed.stdout + rehearsed.stderr).toBe(0);
-    expect(rehearsed.stdout + rehearsed.stderr).toMatch(/✓ Safe: Unseal Vault[^]*▶ Till: Start the application/u);
+    expect(rehearsed.stdout + rehearsed.stderr).toMatch(
+      /✓ Safe: Unseal Vault[^]*▶ Till Server: Start the application/u,
+    );
     const night = await owner.run('prove', '--all');
-    console.log(night.stdout, night.stderr);
+    expect(night.status, night.stdout).toBe(0);
     expect(await verdicts()).toEqual({
       safe: expect.stringMatching(/^ready/u),
-      till: expect.stringMatching(/^ready/u),
+      'till-server': expect.stringMatching(/^ready/u),
     });
   });
 
@@ -134,22 +137,22 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
     rmSync(join(owner.folder, 'password'));
     await pack(owner, at('kit'));
     owner.write('password', TILL.backupPassword);
-    expect(readFileSync(at('kit/contents.json'), 'utf8')).not.toContain('backup_passphrase');
+    expect(readFileSync(at('kit/contents.json'), 'utf8')).not.toContain('backup_key');
   });
 
   it('is Not ready in the morning after a rekey', async () => {
     const keys = old.shares.slice(0, 3).join(' ');
     await old.asRoot(`nonce=$(vault operator rekey -init -key-shares=5 -key-threshold=3 -format=json | sed -n 's/.*"nonce": "\\(.*\\)".*/\\1/p')
 for key in ${keys}; do vault operator rekey -nonce=$nonce $key; done`);
-    await saveSnapshot('vault-2.snap');
+    const rekeyed = snapshotName();
+    await saveSnapshot(rekeyed);
     const night = await owner.run('prove', '--all');
-    console.log(night.stdout, night.stderr, (await owner.run('status')).stdout);
     expect(night.status).toBe(1);
     expect(await verdicts()).toEqual({
       safe: expect.stringMatching(/^not-ready: .*Vault was rekeyed/u),
-      till: expect.stringMatching(/^not-ready/u),
+      'till-server': expect.stringMatching(/^not-ready/u),
     });
-    rmSync(at('nas/safe/vault-2.snap'));
+    rmSync(at(`nas/safe/${rekeyed}`));
   });
 
   it('is recovered by a colleague, and the application decrypts its data', async () => {
@@ -176,7 +179,6 @@ for key in ${keys}; do vault operator rekey -nonce=$nonce $key; done`);
       'A new laptop',
     ];
     const { status, stdout, stderr } = await colleague.run('recover', '--all', ...targets, ...start);
-    console.log(stdout, stderr);
     expect(status, stdout + stderr).toBe(0);
     expect(await (await fetch(`http://${fresh[1]?.address}:8080/`)).text()).toBe(TILL.card);
 

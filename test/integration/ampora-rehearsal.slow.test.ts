@@ -7,7 +7,6 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import {
   missingForLab,
   paramOptions,
@@ -154,32 +153,20 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     },
   );
 
-  it.runIf(isLongRun)("needs only the document's tables and no cipher sample, unless they are configured", async () => {
+  it.runIf(isLongRun)("needs only the document's tables, unless queries are configured", async () => {
     const { values } = lab.copyKit((folder) => {
-      for (const name of ['canary.txt', 'agent.crt']) rmSync(join(folder, name));
+      rmSync(join(folder, 'agent.crt'));
     });
     const plain = Object.fromEntries(Object.entries(values).filter(([name]) => !name.endsWith('_query')));
     const answer = RunAnswer.parse((await rehearse(dataDir(), plain)).json());
     expect(answer.run).toMatchObject({ state: 'succeeded', rpo: { met: true } });
-    for (const id of ['take-sample', 'prove-key', 'agent-chain']) expect(stepOf(answer, id).state, id).toBe('skipped');
+    expect(['prove-key', 'agent-chain'].map((id) => stepOf(answer, id).state)).toEqual(['succeeded', 'skipped']);
   });
 
-  it.runIf(isLongRun)('warns at the canary if the kit has the wrong key', async () => {
-    const { values } = lab.copyKit((folder) => {
-      writeFileSync(join(folder, 'master.key'), 'another key, not the one of that time\n');
-    });
-    const readiness = await ready(values, 'key-canary');
-    expect(ReadyAnswer.parse(readiness.json()).checks.find(({ id }) => id === 'key-canary')).toMatchObject({
-      outcome: 'fail',
-      suspects: ['wrong-key'],
-    });
-  });
-
-  it('detects a silent key rotation: the canary decrypts, but the restored value does not', async () => {
+  it('detects a silent key rotation: readiness and the recovery both test the key on the data', async () => {
     const { kit, values } = lab.copyKit((folder) => {
       const rotated = randomBytes(32).toString('base64url');
       writeFileSync(join(folder, 'master.key'), `${rotated}\n`);
-      writeFileSync(join(folder, 'canary.txt'), sealValue('This is the canary of Ampora.', Buffer.from(rotated)));
     });
     const data = dataDir();
     const result = await rehearse(data, values);
@@ -189,8 +176,11 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(stepOf(answer, 'write-ampora-secrets').state).not.toBe('succeeded');
     await command('resume', answer.run.id, '--answers', abortAnswers(kit), '--data-dir', data, '--json');
     expectNothingLeft(data);
-    const readiness = ReadyAnswer.parse((await ready(values, 'key-canary')).json());
-    expect(readiness.checks.find(({ id }) => id === 'key-canary')?.outcome).toBe('pass');
+    const readiness = ReadyAnswer.parse((await ready(values, 'newest-backup')).json());
+    expect(readiness.checks.find(({ id }) => id === 'newest-backup')).toMatchObject({
+      outcome: 'fail',
+      summary: expect.stringContaining('the key master_key does not decrypt this backup'),
+    });
   });
 
   /** Writes an answers file that aborts the run when key verification fails. */
@@ -229,7 +219,6 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
             'repository',
             'archive-fresh',
             'newest-backup',
-            'key-canary',
             'tls',
             'manifests',
             'image',
@@ -240,7 +229,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
           ].includes(id) && outcome !== 'pass',
       ),
     ).toEqual([]);
-    expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('restored');
+    expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('key-proven');
     expect(answer.state).toBe('READY');
     expect(result.status).toBe(0);
   });

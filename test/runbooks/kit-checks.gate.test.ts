@@ -1,7 +1,7 @@
 // @needs skopeo
 /** Runs the key, TLS, image and configuration checks of AKKO, Kredete and Veza against a kit, intact and broken. */
 import { execFileSync } from 'node:child_process';
-import { createCipheriv, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -94,23 +94,14 @@ const akko: Example = {
 };
 
 const kredete: Example = {
-  checks: { 'kredete-full-recovery': ['backup-key', 'certificate', 'images', 'repository', 'configuration'] },
+  checks: { 'kredete-full-recovery': ['certificate', 'images', 'repository', 'configuration'] },
   params: () => ({ public_name: HOSTNAME }),
   async fill(kit) {
-    const key = randomBytes(32);
-    const nonce = randomBytes(12);
-    const cipher = createCipheriv('aes-256-gcm', key, nonce);
-    write(join(kit, 'backup-key'), `${key.toString('base64')}\n`);
-    write(
-      join(kit, 'backup-canary'),
-      Buffer.concat([nonce, cipher.update('canary'), cipher.final(), cipher.getAuthTag()]),
-    );
     await writeImage(join(kit, 'images'));
     writeRepository(kit, 'scripts/dr-smoke-test.sh');
     writeBundle(join(kit, 'configuration.bundle'));
   },
   damage(kit) {
-    write(join(kit, 'backup-key'), otherKey());
     truncateLayer(join(kit, 'images'));
     write(join(kit, 'repository', 'scripts/dr-smoke-test.sh'), 'exit 0\n');
     truncate(join(kit, 'configuration.bundle'));

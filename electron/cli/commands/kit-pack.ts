@@ -95,6 +95,6 @@ function printSignature({ terminal, command }: Session, { kit, signer }: PackedK
   }
   terminal.line(
     `${terminal.paint('green', 'Signed')} kit ${kit.number} (${pluralize(kit.files, 'file', 'files')}, ${formatBytes(kit.bytes)}).`,
-    `Send these fingerprint words separately from the drive: ${keyFingerprint(signer)}`,
+    `Send the device key fingerprint separately from the drive: ${keyFingerprint(signer)}`,
   );
 }

@@ -50,7 +50,7 @@ export function kitSignCommand(): CliCommand {
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
       session.terminal.line(`Signed kit ${kit.number} (${formatKitSize(kit)}) as ${name}.`);
       session.terminal.line(
-        `A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyFingerprint(vkey)}`,
+        `A laptop that does not trust this key yet will ask you to compare the device key fingerprint: ${keyFingerprint(vkey)}`,
       );
     });
 }

@@ -98,13 +98,13 @@ async function confirmSigner(
     });
   const questions = new Questions(session.io);
   questions.say(
-    `Kit ${number}, created ${made_at.slice(0, 10)}, is signed with an unknown key. Its fingerprint words are:`,
+    `Kit ${number}, created ${made_at.slice(0, 10)}, is signed with an unknown key. Its device key fingerprint is:`,
   );
   questions.print(`\n  ${fingerprint}\n`);
   questions.say(
     match === 'mismatch'
       ? `${SIGNER_MISMATCH} Continue only if the person who packed it confirms these words.`
-      : 'Compare them with “Kit fingerprint” on a share sheet, or get the words from the signer, not from the USB drive.',
+      : 'Compare it with the twelve words on a share sheet, or get them from the signer, not from the USB drive.',
   );
   const answer = await questions
     .oneOf('Do the words match? If so, this key will be trusted from now on (yes/no): ', ['yes', 'no', ''])
@@ -114,7 +114,7 @@ async function confirmSigner(
     });
   if (answer !== 'yes')
     throw new EngineError('refused', 'The key is not trusted. Nothing was imported.', {
-      hint: 'Ask the signer for the fingerprint words or for a new USB drive.',
+      hint: 'Ask the signer for the device key fingerprint or for a new USB drive.',
     });
 }
 

@@ -13,7 +13,7 @@ import { withPeriod } from './report-year.ts';
 export function reportPackCommand(): CliCommand {
   return withPeriod(new CliCommand('pack'))
     .description('export the recovery plan and all evidence of a period as one signed zip for an auditor')
-    .note('Send the verifier page and the key fingerprint by another channel than the zip.')
+    .note('Send the verifier page and the device key fingerprint by another channel than the zip.')
     .example('blackstart report pack 2026 -o audit-2026.zip')
     .handle(async (session, year: string | undefined, { from, to }: PeriodRequest, command: CliCommand) => {
       const { terminal, folderOptions } = session;
@@ -38,7 +38,7 @@ export function reportPackCommand(): CliCommand {
         'Give the auditor these two by another channel than the zip, because a forged pack can bring its own:',
       );
       terminal.line(`  Verifier page:   ${pack.verifier}`);
-      terminal.line(`  Key fingerprint: ${pack.fingerprint}`);
+      terminal.line(`  Device key fingerprint: ${pack.fingerprint}`);
     });
 }
 
@@ -55,6 +55,6 @@ export function printPackVerification(terminal: Terminal, verification: PackVeri
   for (const { message } of problems) terminal.line(`  ${terminal.paint('red', '×')} ${message}`);
   for (const path of ignored) terminal.line(`  Ignored, because Windows or macOS added it: ${path}`);
   if (verdict === 'unconfirmed')
-    terminal.line('Ask the sender for the key fingerprint, and add --trust "TWELVE WORDS".');
+    terminal.line('Ask the sender for the device key fingerprint, and add --trust "TWELVE WORDS".');
   return ok ? EXIT.good : EXIT.bad;
 }

@@ -93,6 +93,8 @@ interface SqlEngine<T> {
   quotes: { "'": 'sql' | 'mysql' } & Readonly<Record<string, string>>;
   /** Missing if there is no server. */
   catalog?: SqlCatalog<T>;
+  /** Like `SqlCatalog.rowsCommand`, for a database that is a file. */
+  fileRowsCommand?(path: string): string[];
 }
 
 /** Queries about a server. Each returns one value, unless it says otherwise. */

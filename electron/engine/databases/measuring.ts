@@ -16,6 +16,8 @@ interface SharedMeasuring {
   units: Units;
   /** True if a table exists only while it has rows. */
   hasImplicitTables?: true;
+  /** True if production tells nothing about its data, so that any backup of this engine may be its own. */
+  isOpaque?: true;
   /**
    * Lists the tables of a restored backup. Each line has the measured name and the name for `SqlDialect.quote`, both as
    * JSON, then `MeasuredTable.position`, and optionally the queries for `texts` and `last_rowid` as JSON. An engine has

@@ -22,7 +22,6 @@ export const TENANTS = 1250;
 const DATABASE = 'ampora';
 /** Queries against the lab's schema, for the runbook's optional tests. */
 export const QUERIES = {
-  sample_query: 'SELECT secret FROM agent_credentials ORDER BY id DESC LIMIT 1',
   agent_ca_query: "SELECT certificate FROM pki_authorities WHERE purpose = 'agents'",
 };
 /** Debian keeps these files in /etc, so a backup of the data folder does not include them. */
@@ -128,7 +127,6 @@ export async function makeKit(
 ): Promise<{ answers: string }> {
   if (primary.config !== join(site.kit, 'pgbackrest.conf'))
     copyFileSync(primary.config, join(site.kit, 'pgbackrest.conf'));
-  writeFileSync(join(site.kit, 'canary.txt'), sealValue('This is the canary of Ampora.', Buffer.from(site.masterKey)));
   makeServerTls(join(site.kit, 'tls'), HOSTNAME, (argv, input) => inSite(site, argv, input), issuer);
   copyFileSync(join(site.folder, 'pki', 'agent.crt'), join(site.kit, 'agent.crt'));
   makeKubeconfig(join(site.kit, 'kubeconfig'), join(site.folder, 'pki'));

@@ -1,5 +1,5 @@
 /** Per-database SQL for listing tables and reading timestamps. */
-import { mysqlName, sqlName } from '../../../contract/quoting.ts';
+import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
 import { isTimeName } from '../../databases/core/row-dates.ts';
 import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
@@ -21,6 +21,8 @@ export interface SqlDialect {
   /** Query that counts at least the tables in `columns`. It is kept short enough to show in a runbook. */
   tableCount: string;
   quote(name: string): string;
+  /** Returns a string literal. */
+  text(value: string): string;
   /** Returns an expression that converts the column to a timestamp, or null if its type cannot hold one. */
   instant(column: string, type: string): string | null;
   /** Like `instant` for a numeric or text column that is known to hold timestamps, but short enough for a system file. */
@@ -49,6 +51,7 @@ export const POSTGRES: SqlDialect = {
     ORDER BY 1, a.attnum`,
   rows: POSTGRES_ROWS,
   quote: (name) => name,
+  text: sqlText,
   instant(column, type) {
     if (/^(?:date|timestamp|timestamptz)$/u.test(type)) return column;
     return /^int[48]$/u.test(type) && isTimeName(column) ? `to_timestamp(${asSeconds(column)})` : null;
@@ -67,6 +70,7 @@ export const MYSQL: SqlDialect = {
     ORDER BY 1, ordinal_position`,
   rows: MYSQL_ROWS,
   quote: mysqlName,
+  text: (value) => sqlText(value.replaceAll('\\', '\\\\')),
   instant(column, type) {
     if (/^(?:date|datetime|timestamp)$/u.test(type)) return column;
     return /^(?:big)?int$/u.test(type) && isTimeName(column) ? `from_unixtime(${asSeconds(column)})` : null;
@@ -84,6 +88,7 @@ export const SQLITE: SqlDialect = {
     AND (t.type = 'table' OR t.type = 'shadow' AND t.name GLOB '*_content') ORDER BY 1, c.cid`,
   rows: SQLITE_ROWS,
   quote: sqlName,
+  text: sqlText,
   instant(column, type) {
     if (!/date|time/u.test(type) && !isTimeName(column)) return null;
     return `CASE WHEN ${column} LIKE '____-%' THEN datetime(${column}) ELSE datetime(${asSeconds(column)}, 'unixepoch') END`;

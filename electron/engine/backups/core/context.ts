@@ -123,6 +123,8 @@ export interface BackupContext {
   sendDump?: ((input: BackupInput, date: (read: BackupInspection) => number | null) => Promise<SentDump>) | undefined;
   /** Used if this laptop has no server that matches the backup. */
   productionImages?: ProductionImages | undefined;
+  /** Whether escrowed unseal keys have opened a Vault snapshot with this seal. */
+  isSealOpened?: ((seal: string) => boolean) | undefined;
   /** The variables that locate the user's container engine. */
   containerEnv?: Readonly<Record<string, string>> | undefined;
   /** Complete environment for external tools. PATH already starts with the kit's toolbox. */

@@ -6,6 +6,7 @@
  *   SHA256SUMS          checksums of those two files
  *   SHA256SUMS.sealed   the same checksums, encrypted; Vault requires this file for a restore
  */
+import { WITHOUT_OWNERS } from './dump-pass.ts';
 import { createGzip } from 'node:zlib';
 import { createHash, type Hash } from 'node:crypto';
 import { z } from 'zod';
@@ -16,10 +17,10 @@ import { countByPrefix, keyContent, queryKeyCounts } from '../contents/keys.ts';
 import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { type FileFormat, notListed } from './format.ts';
 import { levelVerified } from '../core/ladder.ts';
-import { describeOutsideSeal, SHAMIR_SEAL } from '../../../contract/vault.ts';
+import { describeOutsideSeal, SHAMIR_SEAL, STILL_SEALED } from '../../../contract/vault.ts';
 import { EntrySplitter, LARGEST_ENTRY_BYTES } from '../../keys/vault/entries.ts';
 import { VAULT_SNAPSHOT, VAULT_SNAPSHOT_MARK } from '../../keys/vault/open-snapshot.ts';
-import { KEYRING, readSeal, SEAL_CONFIG } from '../../keys/vault/seal.ts';
+import { KEYRING, readSeal, SEAL_CONFIG, STORED_KEYS } from '../../keys/vault/seal.ts';
 import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
 import { withPlainFile } from '../commands/stock-command.ts';
 import { readCompressed } from '../layers/read-compressed.ts';
@@ -34,7 +35,7 @@ function describeSealed({ core }: State): { reason: string; message: string } {
   const why =
     type === SHAMIR_SEAL ? 'that takes the unseal keys. A key ceremony opens it with them' : describeOutsideSeal(type);
   const message = `The snapshot is complete and matches its checksums. Its values were not decrypted: ${why}.`;
-  return { reason: 'sealed', message };
+  return { reason: STILL_SEALED, message };
 }
 
 export const vault: FileFormat = {
@@ -51,6 +52,11 @@ export const vault: FileFormat = {
     return name;
   },
 
+  async writeAllDatabases(path, file, context) {
+    await readCompressed(path, { unpackTo: file, change: createGzip() }, context);
+    return { ...WITHOUT_OWNERS, form: 'archive' };
+  },
+
   async inspect(path, context) {
     const state = await readSnapshot(path, context);
     if ('fault' in state) return notListed(state);
@@ -64,8 +70,11 @@ export const vault: FileFormat = {
   async restore(path, context) {
     const state = await readSnapshot(path, context);
     if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
-    const detail = 'entries counted, not restored into Vault';
-    return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: describeSealed(state) };
+    const counted = { query: queryKeyCounts(state.counts), stop: async () => {} };
+    const seal = readSeal(state.core);
+    return seal !== null && context.isSealOpened?.(seal.id) === true
+      ? { ...counted, detail: 'entries counted; the escrowed unseal keys have opened a snapshot with the same seal' }
+      : { ...counted, detail: 'entries counted, not restored into Vault', unproven: describeSealed(state) };
   },
 };
 
@@ -113,7 +122,7 @@ class State {
   take(chunk: Buffer): void {
     for (const { path, value } of this.splitter.take(chunk)) {
       countByPrefix(this.counts, path);
-      if (path === KEYRING || path === SEAL_CONFIG) this.core.set(path, value);
+      if ([KEYRING, SEAL_CONFIG, STORED_KEYS].includes(path)) this.core.set(path, value);
     }
   }
 }

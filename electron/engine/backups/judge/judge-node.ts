@@ -110,6 +110,8 @@ function judgeRestored(
       climb.levels['key-proven'] = { ...key.result, ms: key.ms };
     }
   }
+  // Data without any encrypted value has nothing to test the key on. It has a warning instead.
+  if (key === null && content.needsNoKey === true && climb.wanted === 'key-proven') climb.wanted = 'restored';
   if (unproven === undefined || firstFailed(climb.levels) !== undefined) return judgeLevels(climb, wording);
   return inconclusive(unproven.reason, unproven.message, unproven.facts);
 }

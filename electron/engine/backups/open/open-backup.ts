@@ -2,6 +2,7 @@
  * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
  * evaluates.
  */
+import { applyRules } from '../stored-data/apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
@@ -29,11 +30,11 @@ import type { ContentOrigin } from '../core/content-origin.ts';
 import { matchesPath } from '../names/selection.ts';
 import { type DumpSummary, isCountedExactly } from '../core/dump-summary.ts';
 import { isNoSuchObject } from '../core/without-values.ts';
-import { askQuery } from './ask-queries.ts';
+import { answerOrError, askQuery } from './ask-queries.ts';
 import { chooseDatabase } from './choose-database.ts';
 import { countContent } from './count-content.ts';
 import { openParts, type PartOpener } from './open-parts.ts';
-import { tryKey } from './try-key.ts';
+import { tryKeyOn } from './try-key.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 import { countUnloaded, unloadedContent } from './unloaded-content.ts';
 
@@ -151,7 +152,8 @@ function examineUnloaded({ spec, request, assertions }: Opening, dump: DumpSumma
   const { content } = FORMATS[spec.engine];
   const counts = countUnloaded(dump, content, spec.database);
   if (isCountedExactly(dump)) request.tally?.noteTables(content, counts.tables, counts.databases[0]?.name);
-  return unloadedContent(request.name ?? spec.at, counts, assertions.length > 0 || spec.key !== undefined);
+  const hasQueries = assertions.length > 0 || (spec.key ?? spec.stored_data) !== undefined;
+  return unloadedContent(request.name ?? spec.at, counts, hasQueries);
 }
 
 async function examine(opening: Opening, whole: RestoredContent): Promise<NodeContent> {
@@ -170,16 +172,38 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   await request.tally?.noteRows(content, { query, databases }, context.signal);
   const { answers, leftOut } = await askQueries(opening, query);
   answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
+  const { stored_data: rules, key: ownKey } = spec;
+  const { dialect } = content;
+  const applied = rules && dialect ? await applyRules(rules, { dialect, query }, context) : {};
+  if (applied.chain !== undefined) answers.push(applied.chain);
   const cut = await taker.takeDatabase(content, { query, databases }, tables);
   const isJudged: PathFilter = (path) => path === '.' || opening.isInScope(`${opening.above}${path}`);
   const parts = files === undefined ? [] : await openInner(opening, files, isJudged);
   const gaps = files === undefined ? [] : await findGapsInFiles(files, context, isJudged);
+  if (applied.warning !== undefined) gaps.push(applied.warning);
   const tested = parts.map(({ found }) => found.name);
   const mainFiles = files && (await checkMainFiles(files, tested, context, isJudged));
   const ms = Math.round(context.clock.uptime() - start);
   const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
-  const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
-  return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, mainFiles, parts, unproven, ms };
+  const key =
+    ownKey !== undefined && mayTryKey
+      ? await tryKeyOn(ownKey, () => answerOrError(query, ownKey.query), context)
+      : (applied.key ?? null);
+  const needsNoKey = rules !== undefined && key === null;
+  return {
+    name: request.name ?? spec.at,
+    counts,
+    answers,
+    leftOut,
+    cut,
+    key,
+    needsNoKey,
+    gaps,
+    mainFiles,
+    parts,
+    unproven,
+    ms,
+  };
 }
 
 /**

@@ -4,21 +4,22 @@ import type { BackupContext } from '../core/context.ts';
 import { faultUnproven, NOT_SHOWN } from '../core/fault.ts';
 import { levelFailed, levelVerified, levelUnverified } from '../core/ladder.ts';
 import { withShownDetail } from '../core/reading.ts';
-import { QueryFailed, type RestoredContent } from '../core/restored.ts';
+import { QueryFailed } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { KeyTrial } from '../tree/node.ts';
-import { answerOrError } from './ask-queries.ts';
 
 /** More samples add no confidence, and each one costs a key derivation. */
 const MAX_SAMPLES = 1_000;
 const BY = 'test decryption';
 
-type Key = NonNullable<BackupSpec['key']>;
+type Key = Omit<NonNullable<BackupSpec['key']>, 'query'>;
+/** Returns one encrypted value on each line. */
+type ReadValues = () => Promise<string | QueryFailed>;
 
-export async function tryKey(key: Key, query: RestoredContent['query'], context: BackupContext): Promise<KeyTrial> {
+export async function tryKeyOn(key: Key, read: ReadValues, context: BackupContext): Promise<KeyTrial> {
   context.tracker?.begin('key-proven');
   const start = context.clock.uptime();
-  const { result, facts = {} } = await decryptSamples(key, query, context);
+  const { result, facts = {} } = await decryptSamples(key, read, context);
   const shown = withShownDetail(result, context);
   const detail = context.redactor.text(shown.detail);
   return { result: { ...shown, detail }, facts, ms: Math.round(context.clock.uptime() - start) };
@@ -26,7 +27,7 @@ export async function tryKey(key: Key, query: RestoredContent['query'], context:
 
 async function decryptSamples(
   key: Key,
-  query: RestoredContent['query'],
+  read: ReadValues,
   context: BackupContext,
 ): Promise<Pick<KeyTrial, 'result'> & Partial<KeyTrial>> {
   const secret = context.secrets.get(key.secret);
@@ -35,7 +36,7 @@ async function decryptSamples(
       result: levelUnverified(BY, `the secret ${key.secret} is not available`),
       facts: { key_missing: key.secret },
     };
-  const answer = await answerOrError(query, key.query);
+  const answer = await read();
   if (answer instanceof QueryFailed) {
     const failed = 'the query for an encrypted value failed';
     const detailWithData = `${failed}: ${answer.message}`;

@@ -61,6 +61,8 @@ export interface NodeContent {
   /** Absent if the backup has no files. */
   mainFiles?: MainFiles | undefined;
   parts: PartNode[];
+  /** The system's rules found no encrypted value. */
+  needsNoKey?: boolean;
   unproven: RestoredContent['unproven'];
   ms: number;
 }

@@ -77,7 +77,9 @@ async function judgePattern(pattern: string, text: string, wanted: boolean): Pro
     case 'match':
       return {
         ok: wanted,
-        actual: wanted ? quote(result.groups[0] ?? '') : `a match: ${quote(result.groups[0] ?? '')}`,
+        actual: wanted
+          ? quote(result.groups[0] ?? '')
+          : `the line ${quote(linesAt(text, result.index, result.groups[0] ?? ''))}`,
       };
     case 'none':
       return { ok: !wanted, actual: quote(removeLastNewline(text)) };
@@ -86,6 +88,13 @@ async function judgePattern(pattern: string, text: string, wanted: boolean): Pro
     case 'invalid':
       return fails(`no result (the pattern /${pattern}/ could not be evaluated: ${result.message})`);
   }
+}
+
+/** The rest of the line usually explains the match. */
+function linesAt(text: string, index: number, match: string): string {
+  const start = index === 0 ? 0 : text.lastIndexOf('\n', index - 1) + 1;
+  const end = text.indexOf('\n', index + Math.max(0, match.length - 1));
+  return text.slice(Math.max(start, index - 60), end < 0 ? undefined : end);
 }
 
 /** Uses the first version in the text: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */

@@ -5,7 +5,7 @@ import { runWithTimeLimit } from './within-limit.ts';
 
 /** `groups[0]` is the entire match. */
 export type PatternResult =
-  | { kind: 'match'; groups: (string | null)[] }
+  | { kind: 'match'; groups: (string | null)[]; index: number }
   | { kind: 'none' }
   | { kind: 'timeout' }
   | { kind: 'invalid'; message: string };
@@ -18,7 +18,8 @@ export async function matchPattern(pattern: string, text: string): Promise<Patte
     const found = runWithTimeLimit(() => expression.exec(text));
     if (!found.done) return { kind: 'timeout' };
     if (found.value === null) return { kind: 'none' };
-    return { kind: 'match', groups: Array.from(found.value, (group: string | undefined) => group ?? null) };
+    const groups = Array.from(found.value, (group: string | undefined) => group ?? null);
+    return { kind: 'match', groups, index: found.value.index };
   } catch (error) {
     return { kind: 'invalid', message: errorMessage(error) };
   }

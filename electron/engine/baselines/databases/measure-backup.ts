@@ -52,6 +52,7 @@ export async function measureBackupDatabase(
   if (restored?.unproven?.isPartial === true) return [unmeasuredDatabase(item, restored.unproven.message)];
   const { dialect } = FORMATS[opened.engine].content;
   const measure = async (): Promise<MeasuredTable[] | null | 'unknown'> => {
+    if (engine.measuring.isOpaque) return [];
     if (restored === null) return dump === undefined ? 'unknown' : measureDump(dump, engine, item, database);
     const source = { opened, restored, engine, database, key };
     return dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect);

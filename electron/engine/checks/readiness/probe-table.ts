@@ -16,6 +16,7 @@ import { probeDisk, probeEncryption, probeMemory, probePower } from './probes/la
 import { probeManifests } from './probes/manifests.ts';
 import { probeS3Object } from './probes/s3-object.ts';
 import { probeSnapshot } from './probes/snapshot.ts';
+import { probeStoredData } from './probes/stored-data.ts';
 import { probeTls } from './probes/tls.ts';
 import { probeTool } from './probes/tool.ts';
 import type { ProbeRunner } from './probe.ts';
@@ -27,6 +28,7 @@ export const PROBES: { [K in CheckKind]: ProbeRunner<K> } = {
   backup: probeBackup,
   's3-object': probeS3Object,
   'known-answer': probeKnownAnswer,
+  'stored-data': probeStoredData,
   escrow: probeEscrow,
   tls: probeTls,
   image: probeImage,

@@ -1,4 +1,5 @@
 /** Runs a runbook's checks concurrently, records the results in the journal and computes the readiness state. */
+import { isSealOpened } from '../../keys/register/register.ts';
 import { mkdirSync } from 'node:fs';
 import { isRebuild } from '../../../contract/step.ts';
 import { isRemoteVariable } from '../../backups/sources/remote/remote-address.ts';
@@ -366,6 +367,7 @@ export class ReadinessChecks {
       runbooks,
       asSystem: (system, work) => this.#asSystem(check, run, system, work),
       acceptances: (system) => readAcceptances(this.#deps.journal, system),
+      isSealOpened: (seal) => isSealOpened(this.#deps.journal, seal),
       otherBackups: () => listOtherBackups(runbooks?.() ?? [], runbook),
       ...(escrow === undefined ? {} : { escrow }),
       ...(snapshots === undefined ? {} : { snapshot: (probe, context) => snapshots.probe(probe, context, runbook) }),

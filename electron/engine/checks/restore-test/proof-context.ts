@@ -1,4 +1,5 @@
 /** Provides the secrets, toolbox and temporary folder that are needed to read a backup without a runbook. */
+import { isSealOpened } from '../../keys/register/register.ts';
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -56,12 +57,12 @@ export function keyOfBackup({ front }: Runbook, { cipher }: ProbeOf<'backup'>): 
 }
 
 export async function withProofContext<T>(
-  deps: Omit<RestoreTestDeps, 'journal'>,
+  deps: Omit<RestoreTestDeps, 'journal'> & Partial<RestoreTestDeps>,
   source: BackupSource,
   access: BackupAccess,
   work: (context: BackupContext) => Promise<T>,
 ): Promise<T> {
-  const { clock, runTool, dataDir, nodePath, keychain } = deps;
+  const { clock, runTool, dataDir, nodePath, keychain, journal } = deps;
   const env = toolEnvironment(deps.env, []);
   const scratchDir = join(dataDir, 'scratch');
   const secrets = createSecretStore();
@@ -86,6 +87,7 @@ export async function withProofContext<T>(
       marker: `${MARKER}/${randomUUID()}`,
       resolve: (path) => resolve(path),
       hosts: access.hosts,
+      isSealOpened: journal && ((seal) => isSealOpened(journal, seal)),
       reads: access.reads,
       progress: () => {},
       signal: access.signal ?? new AbortController().signal,

@@ -22,7 +22,10 @@ export const sqlite = {
     withoutOwner:
       'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',
   },
-  sql: { quotes: STANDARD_QUOTES },
+  sql: {
+    quotes: STANDARD_QUOTES,
+    fileRowsCommand: (path) => ['sqlite3', '-bail', '-list', '-noheader', '-separator', '\t', `file:${path}?mode=rw`],
+  },
   file: {
     endings: ['.db', '.db3', '.sqlite', '.sqlite3'],
     header: 'SQLite format 3',

@@ -112,6 +112,7 @@ export const vault = {
     kind: 'server',
     units: { group: 'path', item: 'sealed value' },
     hasImplicitTables: true,
+    isOpaque: true,
     script: READ,
     parse: parseMeasurement,
     isRestored: () => true,

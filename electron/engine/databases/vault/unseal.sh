@@ -6,7 +6,7 @@ key=$(od -An -v -tx1 | tr -d ' \n')
 
 send_shares() {
   threshold=$(status | field t)
-  "$vault" write sys/unseal reset=true >/dev/null || return
+  "$vault" operator unseal -reset >/dev/null || return
   [ "$threshold" != 1 ] || printf %s "$key" | "$vault" write sys/unseal key=- >/dev/null || return
   number=1
   while [ "$threshold" != 1 ] && [ "$number" -le "$threshold" ]; do

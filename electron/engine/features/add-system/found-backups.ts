@@ -35,7 +35,7 @@ import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { ProductionImages } from '../../backups/servers/production-image.ts';
 import type { Production } from '../system-plan/match-contents.ts';
-import { findUsableContents } from './usable-contents.ts';
+import { awaitsUnsealKeys, findUsableContents } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sampledIn } from '../../baselines/files/measure-backup.ts';
 import { SharedReads } from '../../backups/core/shared-reads.ts';
@@ -318,7 +318,7 @@ export class FoundBackups {
       if (usable != null) tested.set(key, { ...usable, proof, passphrase, ownKey, credential });
     }
     const isOfVelero = [...tested.values()].some(({ velero }) => velero !== undefined);
-    const problem = isVerified(proof.outcome) || isOfVelero ? null : proof.summary;
+    const problem = isVerified(proof.outcome) || isOfVelero || awaitsUnsealKeys(proof.evidence) ? null : proof.summary;
     this.#found.set(keyOf(source), { name, source, needs, problem, tested });
   }
 

@@ -1,4 +1,5 @@
 /** What a person should know before accepting a proposal: guesses, and what a rebuild cannot prevent. */
+import { awaitsUnsealKeys } from './usable-contents.ts';
 import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { applicationOfImage } from '../../applications/detect.ts';
@@ -61,7 +62,7 @@ function describeCovers(covers: Covers): string[] {
         tested: { proof, velero },
       },
     }) =>
-      isVerified(proof.outcome) || velero !== undefined
+      isVerified(proof.outcome) || velero !== undefined || awaitsUnsealKeys(proof.evidence)
         ? []
         : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
   );

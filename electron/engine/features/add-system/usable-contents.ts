@@ -3,9 +3,16 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { STILL_SEALED } from '../../../contract/vault.ts';
 import { NEEDS_VELERO } from '../../../contract/velero.ts';
 import { BY_MAIN_FILES } from '../../backups/judge/judge-main-files.ts';
 import type { BackupContents } from '../system-plan/backup-contents.ts';
+
+/** The keys of a Vault are enrolled after it has been added. */
+export function awaitsUnsealKeys(evidence: BackupProof['evidence']): boolean {
+  const { reason, reason_of_part: reasonOfPart } = factsOf(evidence);
+  return (reasonOfPart ?? reason) === STILL_SEALED;
+}
 
 /**
  * A fault inside an intact archive may be another system's. The system's own check then judges the paths that it restores.
@@ -15,7 +22,7 @@ export function findUsableContents(
   contents: BackupContents,
   { outcome, evidence }: BackupProof,
 ): BackupContents | null {
-  if (isVerified(outcome)) return contents;
+  if (isVerified(outcome) || awaitsUnsealKeys(evidence)) return contents;
   const { failed_parts: failed, fault, reason, level, rungs = [] } = factsOf(evidence);
   if (fault === 'ransomware') return null;
   if (contents.velero !== undefined) return reason === NEEDS_VELERO ? contents : null;

@@ -36,7 +36,7 @@ a{color:var(--blue)} ul{margin:.25rem 0;padding-left:1.1rem} .contents td:first-
 .rows th:nth-child(1){width:5.2rem} .rows th:nth-child(2){width:7.5rem} .rows th:nth-child(4){width:6.5rem}
 `;
 const HOW_TO_VERIFY =
-  'Ask the sender for the verifier page (blackstart-verifier.html) and the twelve-word key fingerprint, by another channel than this pack. Open the page in a browser, enter the words, and select the zip or this folder. The pack contains no verifier. Do not use a fingerprint printed in the pack: a forged pack would print its own.';
+  'Ask the sender for the verifier page (blackstart-verifier.html) and the twelve-word device key fingerprint, by another channel than this pack. Open the page in a browser, enter the words, and select the zip or this folder. The pack contains no verifier. Do not use a fingerprint printed in the pack: a forged pack would print its own.';
 
 const countTests = (rows: readonly SelectedEvidence[]): number => rows.reduce((sum, row) => sum + row.earlier + 1, 0);
 

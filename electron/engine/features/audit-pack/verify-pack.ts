@@ -46,11 +46,11 @@ async function inspect(path: string): Promise<Inspection> {
 export function requireFingerprint(typed: string): string {
   const parsed = parseFingerprint(typed);
   if ('fingerprint' in parsed) return parsed.fingerprint;
-  throw new EngineError('usage', 'The key fingerprint is invalid.', { hint: parsed.mistake });
+  throw new EngineError('usage', 'The device key fingerprint is invalid.', { hint: parsed.mistake });
 }
 
 /**
- * @param given Key fingerprints or verifier keys, as typed. If there are none, the keys that this laptop trusts count.
+ * @param given Device key fingerprints or verifier keys, as typed. If there are none, the keys that this laptop trusts count.
  * @throws EngineError `usage` if a fingerprint is mistyped, or `not-found` if the pack cannot be read.
  */
 export async function verifyPack(dataDir: string, path: string, given: readonly string[]): Promise<PackVerification> {

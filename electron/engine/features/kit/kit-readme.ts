@@ -29,7 +29,7 @@ export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
     ...describeBackups(facts),
     [
       'MANIFEST lists the SHA-256 of every file, and is signed. Do not change or add files.',
-      "Get the signer's twelve fingerprint words from a share sheet or a colleague, not from this drive.",
+      'Get the device key fingerprint, twelve words, from a share sheet or a colleague, not from this drive.',
     ],
   ];
   draft.written.set(path, `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`);

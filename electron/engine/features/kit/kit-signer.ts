@@ -84,5 +84,5 @@ export function checkNamedSigner(
 
 export const wrongSigner = (): EngineError =>
   new EngineError('refused', SIGNER_MISMATCH, {
-    hint: 'Do not use this kit, unless the person who packed it confirms its fingerprint. To compare it, run "blackstart kit setup FOLDER" in a terminal, without --trust.',
+    hint: 'Do not use this kit, unless the person who packed it confirms its device key fingerprint. To compare it, run "blackstart kit setup FOLDER" in a terminal, without --trust.',
   });

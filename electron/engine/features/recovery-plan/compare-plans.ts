@@ -22,7 +22,7 @@ const NOUNS: Readonly<Record<Topic, (systems: string) => string>> = {
   order: () => 'the recovery order',
   keys: () => 'the key shares or their custodians',
   kit: () => 'the recovery kit’s location or contents',
-  fingerprint: () => 'the key fingerprint',
+  fingerprint: () => 'the device key fingerprint',
 };
 
 const digest = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 16);

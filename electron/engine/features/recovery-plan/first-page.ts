@@ -100,7 +100,7 @@ function describeBlackstart({ kit }: PlanFacts): (string | Element)[] {
     ...here,
     'On another laptop, open Blackstart and select “Recover from a kit”, or first run ',
     h('code', 'blackstart kit setup'),
-    ' with the kit’s folder. If it shows a fingerprint, continue only if that matches ',
+    ' with the kit’s folder. If it shows a device key fingerprint, continue only if that matches ',
     ...describeFingerprint(kit),
     '. The kit’s README says whether it includes an installer.',
   ];

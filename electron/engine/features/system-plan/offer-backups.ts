@@ -253,7 +253,10 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
       tables: dump.tables,
       differences: [],
     };
-    const match = matchDatabase({ name, tables: held }, expected, tables, unit);
+    const { family, measuring } = engineOf(wanted);
+    const match = measuring.isOpaque
+      ? { isMatch: true, evidence: `is a snapshot of a ${family}, whose content is sealed` }
+      : matchDatabase({ name, tables: held }, expected, tables, unit);
     if (kind !== wanted || match === null || isInPlace(part, production, tested)) return [];
     // Without SQL, a dump is loaded under its own names.
     const isShared = engineOf(wanted).sql === undefined && name !== null;

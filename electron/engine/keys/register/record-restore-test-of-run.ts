@@ -1,5 +1,6 @@
 /** Records the result of a run's check that used an escrowed key as an L4 verification linked to that run. */
 import { basename } from 'node:path';
+import { factsOf } from '../../../contract/backup-facts.ts';
 import type { Probe } from '../../../contract/check.ts';
 import { ProofStrength } from '../../../contract/known-answer.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
@@ -14,7 +15,7 @@ export function recordRestoreTestOfRun(
   probe: Probe,
   { outcome, evidence }: ProbeResult,
 ): void {
-  const secret = probe.kind === 'known-answer' ? probe.secret : probe.kind === 'backup' ? probe.key?.secret : undefined;
+  const secret = testedSecretOf(probe, evidence);
   // A failed restore is not evidence about the key.
   if (secret === undefined || outcome === 'unknown' || (probe.kind === 'backup' && evidence['level'] !== 'key-proven'))
     return;
@@ -23,7 +24,7 @@ export function recordRestoreTestOfRun(
   const key = obtained === undefined ? undefined : registerState.keys.get(obtained.key);
   if (obtained === undefined || key === undefined) return;
   const path = typeof evidence['path'] === 'string' ? evidence['path'] : '';
-  const proven = probe.kind === 'backup' || outcome === 'pass';
+  const proven = probe.kind === 'backup' || outcome !== 'fail';
   const sha256 = evidence['sample_sha256'];
   const samples = placesOf(key, path).map(({ set, which }) => ({
     set,
@@ -41,6 +42,11 @@ export function recordRestoreTestOfRun(
       run,
     ),
   );
+}
+
+function testedSecretOf(probe: Probe, evidence: ProbeResult['evidence']): string | undefined {
+  if (probe.kind === 'known-answer') return probe.secret;
+  return probe.kind === 'backup' || probe.kind === 'stored-data' ? factsOf(evidence).key?.secret : undefined;
 }
 
 /** Returns the sets in which this file is the oldest or latest sample. If there are none, it is a standalone sample. */

@@ -134,6 +134,12 @@ export function viewEscrowKey(journal: Pick<JournalReader, 'events'>, key: strin
   return found === undefined ? null : keyView(registerState, found, now);
 }
 
+/** Whether an escrowed key has opened a Vault snapshot with this seal. It then opens every other one. */
+export function isSealOpened(journal: Pick<JournalReader, 'events'>, seal: string): boolean {
+  const versions = [...readRegister(journal).keys.values()].flatMap((key) => key.versions);
+  return versions.some(({ openedSeals }) => openedSeals.has(seal));
+}
+
 /** @throws EngineError `not-found` */
 export function requireKey(register: EscrowRegisterState, key: string): RegisteredKey {
   const found = register.keys.get(key);

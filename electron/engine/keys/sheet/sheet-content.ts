@@ -126,10 +126,10 @@ function blackstartSteps({ id, title, kitSigner }: SheetFacts, which: string): P
       runs: [
         'Select ',
         { strong: 'Recover from a kit' },
-        `, and type or scan ${which}. The kit must have this fingerprint.`,
+        `, and type or scan ${which}. The kit must have this device key fingerprint.`,
       ],
     },
-    { runs: ['Kit fingerprint: ', { strong: keyFingerprint(kitSigner) }] },
+    { runs: ['Device key fingerprint: ', { strong: keyFingerprint(kitSigner) }] },
   ];
 }
 

@@ -149,6 +149,7 @@ function thingsOf(block: CheckBlock): Thing[] {
       return paths(block.cert, block.key, block.ca, block.chain);
     case 's3-object':
     case 'known-answer':
+    case 'stored-data':
     case 'escrow':
     case 'snapshot':
     case 'disk':

@@ -4,6 +4,7 @@ import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { Backup, SystemFile } from '../../../contract/system.ts';
 import { locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { withStoredData } from './stored-data.ts';
 
 export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
 
@@ -44,7 +45,12 @@ export function checkOfBackup(
   const block: CheckBlock = {
     ...probeOfBackup(backup),
     id: checkIdOfBackup(name, backup),
-    level: key === undefined ? (assert === undefined ? 'restored' : 'asserted') : 'key-proven',
+    level:
+      (key ?? system.stored_data?.encrypted) === undefined
+        ? assert === undefined
+          ? 'restored'
+          : 'asserted'
+        : 'key-proven',
     title: `Restore test of backup ${name}`,
     assert,
     key,
@@ -61,5 +67,5 @@ export function checkOfBackup(
     remedy:
       'Check the backup job, and test an older backup. If the change in the data is intended, update the system file.',
   };
-  return CheckBlock.parse(JSON.parse(JSON.stringify(block)));
+  return withStoredData(CheckBlock.parse(JSON.parse(JSON.stringify(block))), system);
 }

@@ -1,6 +1,7 @@
 /**
  * Compiles a `restore` step. The backup is read, loaded next to the existing data and counted before it is swapped in.
  */
+import { unsealActions } from './rebuild/database-actions.ts';
 import { STAGE_FACTS, type StageRequest } from '../../../contract/stage-request.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import type { Backup, Target } from '../../../contract/system.ts';
@@ -86,8 +87,10 @@ export function compileRestore(
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
+  // A rebuild has a stage for this, after all data is back.
+  const unsealing = step.new_host === true ? [] : unsealActions(placer, place);
   return {
-    actions: [stageAction(stage, loadTarget), ...loadActions(stage, loadTarget, placer)],
+    actions: [stageAction(stage, loadTarget), ...loadActions(stage, loadTarget, placer), ...unsealing],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
 }

@@ -1,4 +1,6 @@
 /** Compiles a step or check to commands for standard tools, for one mode. */
+import { STORED_DATA_CHECK } from '../../../contract/stored-data.ts';
+import { probeOfStoredData, withStoredData } from './stored-data.ts';
 import { type Assertion, needsStepOutput } from '../../../contract/assertion.ts';
 import { CheckBlock } from '../../../contract/check.ts';
 import { type StepAction, StepBlock } from '../../../contract/step.ts';
@@ -52,7 +54,7 @@ function compileWith(written: WrittenStep, resolver: ResolvedTargets, work: type
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileCheck(written: WrittenCheck, resolver: ResolvedTargets): CheckBlock {
-  if (!('on' in written)) return CheckBlock.parse(finish(written, resolver));
+  if (!('on' in written)) return withStoredData(CheckBlock.parse(finish(written, resolver)), resolver.system);
   const { on, ...check } = written;
   const placer = new StepPlacer(resolver, on, false);
   const verify = check.verify.map((item) => placer.assertion(item));
@@ -110,6 +112,10 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
         url: undefined,
         ...withActions(step, compileRebuild(step.do, placer, step), placer),
       };
+    case 'check': {
+      const isBuiltIn = step.check === STORED_DATA_CHECK && placer.resolver.system?.stored_data !== undefined;
+      return { ...(isBuiltIn && { check: probeOfStoredData(placer) }), ...compileResults(step, placer) };
+    }
     case 'stop':
     case 'start': {
       const { actions, undo } = compileStopOrStart(step, placer);

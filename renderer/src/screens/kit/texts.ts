@@ -23,7 +23,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 
 const amount = ({ files, bytes }: KitSummary): string => `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
 
-export const FINGERPRINT = 'Kit fingerprint';
+export const FINGERPRINT = 'Device key fingerprint';
 
 export const KIT = {
   title: 'Recovery kit',

@@ -167,7 +167,13 @@ function secretsOfCheck(block: CheckBlock): string[] {
     case 'known-answer':
       return [block.secret];
     case 'backup':
-      return [...new Set([block.cipher?.secret, block.key?.secret].filter((name) => name !== undefined))];
+      return [
+        ...new Set(
+          [block.cipher?.secret, block.key?.secret, block.stored_data?.encrypted?.secret].filter(
+            (name) => name !== undefined,
+          ),
+        ),
+      ];
     case 'escrow':
       return [block.key];
     default:

@@ -47,7 +47,7 @@ export const FROM_KIT = {
 export const NEEDS = {
   sheets: (count: number) => `Add ${pluralize(count, 'more sheet', 'more sheets')}.`,
   key: 'Enter the snapshot key.',
-  signer: 'Compare the fingerprint.',
+  signer: 'Compare the device key fingerprint.',
   kit: (isRefused: boolean) => (isRefused ? 'The kit cannot be imported. See the message above.' : 'Reading the kit…'),
   space: 'Not enough disk space.',
   reason: 'Enter a reason for importing an older kit.',
@@ -56,7 +56,7 @@ export const NEEDS = {
 
 export const SIGNER = {
   compare:
-    'A photo of a sheet with a “Kit fingerprint” verifies who signed the kit. Otherwise, compare these words with a sheet or the printed plan, never with a file on the drive.',
+    'A photo of a sheet with the device key fingerprint verifies who signed the kit. Otherwise, compare these words with a sheet or the printed plan, never with a file on the drive.',
   isSame: 'All twelve words match.',
   isConfirmed: 'The person who packed this kit has confirmed all twelve words.',
   trusted: (names: readonly string[]) => `Signed with the trusted key ${names.join(', ')}.`,

@@ -39,11 +39,11 @@ export const AUDIT_PACK = {
   sendSeparately:
     'Give the auditor these two by another channel than the zip, because a forged pack can bring its own:',
   verifier: 'Verifier page',
-  fingerprint: 'Key fingerprint',
+  fingerprint: 'Device key fingerprint',
   copy: 'Copy',
   copied: 'Copied',
   absent: 'Not in the pack',
-  useVerifier: 'Open the sender’s verifier page in a browser, and enter their fingerprint there.',
+  useVerifier: 'Open the sender’s verifier page in a browser, and enter their device key fingerprint there.',
 };
 
 export const SUMMARY = {

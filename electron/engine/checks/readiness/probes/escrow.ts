@@ -28,6 +28,12 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   const evidence = evidenceOf(view, current);
   const alarm = view.alarms.find(({ severity }) => severity === 'bad');
   if (alarm !== undefined) return fail(toSentence(describeAlarm(alarm, view)), evidence);
+  if (probe.compared === true && view.source?.matched_at == null)
+    return unknown(
+      'not-compared',
+      `Key ${probe.key} has not been compared with the secret manager, so a rotation would go unnoticed. Name the command that prints it: blackstart keys source`,
+      evidence,
+    );
   const wanted = probe.quorum ?? 1;
   if (current.quorum.unchecked !== undefined) {
     const isEnough = wanted === 1 && probe.level !== 'L4' && probe.level !== 'L5';

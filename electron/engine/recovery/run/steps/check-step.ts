@@ -1,4 +1,5 @@
 /** Executes a `check` step, which runs a readiness probe during a run. */
+import { captureValues } from './evaluate-assertions.ts';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Probe } from '../../../../contract/check.ts';
@@ -10,7 +11,7 @@ import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { StepState } from '../state/state.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
 import { recordRestoreTestOfRun } from '../../../keys/register/record-restore-test-of-run.ts';
-import { viewEscrowKey } from '../../../keys/register/register.ts';
+import { isSealOpened, viewEscrowKey } from '../../../keys/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
 import { runProbe } from '../../../checks/readiness/run-probe.ts';
@@ -60,14 +61,16 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   ];
   if (ok)
     results.push(...(await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal })));
-  const reason = ok ? describeFailures(results) : probed.summary.slice(0, 2000);
+  const evidence = { text: context.redactor().text(JSON.stringify(probed.evidence)), truncated: false };
+  const captured = await captureValues(step.plan.block.capture ?? {}, evidence);
+  const reason = ok ? (describeFailures(results) ?? captured.problem) : probed.summary.slice(0, 2000);
   const tookMs = context.clock.uptime() - begun;
   await context.record(() => {
     const data = createJudgedResult(context, execution, 'work', { attempt, results, reason, tookMs });
     return createFinalEvents(context, execution, {
       ...data,
       output: evidenceOf(context, probed),
-      captures: data.ok ? capturesOf(probe, probed) : {},
+      captures: data.ok ? { ...capturesOf(probe, probed), ...captured.values } : {},
       ...faultOf(probed),
     });
   });
@@ -147,6 +150,7 @@ export function probeContextOf(
     hosts: hostsOfSystem(context.dataDir, runbookOf(context.runState.plan, step.plan.scope).system?.definition),
     pinned: readPinnedTools(context.journal),
     escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
+    isSealOpened: (seal) => isSealOpened(context.journal, seal),
     snapshot: (probe, probing) =>
       new SnapshotChecks(context.dataDir).probe(probe, probing, runbookOf(context.runState.plan, step.plan.scope)),
     credentialsEnv: { ...pickStoreVariables(context.processEnv), ...env },

@@ -74,7 +74,9 @@ function stepReferences(draft: RunbookDraft, adder: (locate: FieldLocator) => Ad
 
 function probeSecrets(probe: Probe, path: FieldPath, add: Add): void {
   if (probe.kind === 'known-answer') add('secret', probe.secret, [...path, 'secret']);
+  if (probe.kind === 'stored-data') add('secret', probe.rules.encrypted?.secret, path);
   if (probe.kind !== 'backup') return;
+  add('secret', probe.stored_data?.encrypted?.secret, path);
   add('secret', probe.key?.secret, [...path, 'key', 'secret']);
   add('secret', probe.cipher?.secret, [...path, 'cipher', 'secret']);
 }

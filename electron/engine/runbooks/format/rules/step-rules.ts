@@ -151,7 +151,7 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
         'Add assert with a query and the expected result.',
       ),
     ];
-  if (probe.level === 'key-proven' && probe.key === undefined)
+  if (probe.level === 'key-proven' && (probe.key ?? probe.stored_data?.encrypted) === undefined)
     return [
       errorAt(
         locate(['level']),

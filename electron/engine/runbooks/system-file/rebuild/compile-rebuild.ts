@@ -97,7 +97,7 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
         ...databases.flatMap(({ wait, accounts, settings }) => [wait, accounts, ...settings]),
       ];
     case 'unseal':
-      return site.databases.flatMap((place) => unsealActions(site, place));
+      return site.databases.flatMap((place) => unsealActions(site.placer, place));
     case 'import':
       return target.importBackups?.() ?? [];
     case 'start':

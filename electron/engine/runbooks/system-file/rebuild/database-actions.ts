@@ -1,4 +1,5 @@
 /** Prepares the database servers of a rebuild for their restores. */
+import type { StepPlacer } from '../step-placer.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { databaseOf, replacedDatabaseOf } from '../../../databases/registry.ts';
 import { kindOf } from '../targets/behaviour-of.ts';
@@ -116,11 +117,11 @@ function settingsActions(site: RebuildSite, place: ResolvedTarget, wait: StepAct
   ];
 }
 
-export function unsealActions(site: RebuildSite, place: ResolvedTarget): StepAction[] {
+export function unsealActions(placer: StepPlacer, place: ResolvedTarget): StepAction[] {
   const database = databaseOf(place.definition);
   const unlock = database?.engine.server?.unlock?.(database.target);
   if (unlock == null) return [];
-  const run = site.placer.at(place, unlock.command, { readsInput: true });
+  const run = placer.at(place, unlock.command, { readsInput: true });
   const by_hand = 'Instead, let each custodian run: vault operator unseal';
   return [{ title: `Unseal the server of ${place.name}`, run, stdin: { secret: unlock.secret }, by_hand }];
 }

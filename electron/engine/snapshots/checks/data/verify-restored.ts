@@ -6,10 +6,9 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { DatabaseId } from '../../../../contract/databases.ts';
 import type { DumpToLoad } from '../../../backups/core/context.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
-import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { answerOrError } from '../../../backups/open/ask-queries.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
-import { runWithSecrets } from '../../../checks/readiness/run-with-secrets.ts';
+import { queryTarget } from '../../../checks/readiness/query-target.ts';
 import { engineOf } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { CheckNotes } from '../check-notes.ts';
@@ -21,9 +20,6 @@ import { judgeServers } from './judge-servers.ts';
 import { type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 
 type Restored = NonNullable<ProbeOf<'snapshot'>['restored']>;
-
-const QUERY_MS = 10 * 60_000;
-const ANSWER_BYTES = 16 * 1024 * 1024;
 
 /** Returns the problems that would make loading this backup fail. The dump has not reached the target yet. */
 export async function judgeBeforeLoading(
@@ -71,18 +67,7 @@ async function sampleTarget(
   const catalog = engineOf(engine).sql?.catalog;
   const { dialect } = databaseContentOf(engine);
   if (catalog === undefined || dialect === undefined) throw new Error(`${engine} has no SQL server to examine`);
-  const query = async (sql: string): Promise<string> => {
-    const stdin = { bytes: Buffer.from(`${sql};\n`) };
-    const outcome = await runWithSecrets(context, {
-      argv: run,
-      cwd: context.scratchDir,
-      stdin,
-      timeoutMs: QUERY_MS,
-      keepBytes: ANSWER_BYTES,
-    });
-    if (outcome.ok) return outcome.stdout.text.replace(/\n$/u, '');
-    throw new QueryFailed(lastErrorLine({ ...outcome, stdout: { ...outcome.stdout, text: '' } }));
-  };
+  const query = queryTarget(run, context);
   const [accounts, encrypted] = await Promise.all([
     // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
     answerOrError(query, catalog.passwordHashes),

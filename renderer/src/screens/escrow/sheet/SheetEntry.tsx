@@ -14,6 +14,7 @@ import {
 } from '../../../../../electron/contract/sheet-lines.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import { CheckField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { useAction } from '../../../engine-context.ts';
 import { type EnteredSheet, readSheetFiles, wipeSheets, isSameBytes } from './entered-sheets.ts';
@@ -42,7 +43,7 @@ interface TypedLines {
   count: number;
   problem: string | null;
   /** Returns the sheet after its last line. The caller must zero it. */
-  add(text: string): Uint8Array<ArrayBuffer> | null;
+  add(text: string): { hasTypo: boolean; sheet?: Uint8Array<ArrayBuffer> };
   wipe(): void;
 }
 
@@ -79,15 +80,15 @@ function useTypedLines(labels: readonly string[]): TypedLines {
     if (isRepeated || !fitsCheckGroup(digits)) {
       bytes.fill(0);
       setProblem(isRepeated ? SHEET.repeated(label) : SHEET.typo(label));
-      return null;
+      return { hasTypo: !isRepeated };
     }
     lines.push({ label, bytes });
     setCount(lines.length);
     setProblem(null);
-    if (lines.length < labels.length) return null;
+    if (lines.length < labels.length) return { hasTypo: false };
     const sheet = joinLines(lines);
     wipe();
-    return sheet;
+    return { hasTypo: false, sheet };
   };
   return { count, problem, add, wipe };
 }
@@ -98,6 +99,7 @@ export function SheetEntry({ format, skipsWrappedKey = false, autoFocus = false,
   const lines = useTypedLines(labels);
   const field = useRef<HTMLInputElement>(null);
   const statusId = useId();
+  const [isShown, setShown] = useState(false);
   const submit = async (sheets: EnteredSheet[]): Promise<void> => {
     lines.wipe();
     try {
@@ -106,17 +108,21 @@ export function SheetEntry({ format, skipsWrappedKey = false, autoFocus = false,
       wipeSheets(sheets);
     }
   };
+  const clearField = (): void => field.current?.setRangeText('', 0, field.current.value.length);
   const read = useAction(async (input: Uint8Array<ArrayBuffer> | readonly File[]) => {
     if (input instanceof Uint8Array) await submit([{ label: TYPED_SHEET, bytes: input }]);
     else await readSheetFiles(input, layout === null ? format.scheme : 'ssss', submit);
+    clearField();
   });
   const enter = (text = field.current?.value.trim() ?? ''): void => {
     field.current?.focus();
     if (text === '' || read.busy) return;
-    field.current?.setRangeText('', 0, field.current.value.length);
     read.clear();
-    const sheet = layout === null || WHOLE_SHEET.test(text) ? new TextEncoder().encode(text) : lines.add(text);
-    if (sheet !== null) void read.run(sheet);
+    if (layout === null || WHOLE_SHEET.test(text)) return void read.run(encode(text));
+    // A line with a typo stays in the field, so that it can be corrected.
+    const { hasTypo, sheet } = lines.add(text);
+    if (!hasTypo) clearField();
+    if (sheet !== undefined) void read.run(sheet);
   };
   const press = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' || event.ctrlKey) return;
@@ -142,7 +148,8 @@ export function SheetEntry({ format, skipsWrappedKey = false, autoFocus = false,
           <input
             ref={field}
             className="input"
-            type="password"
+            type={isShown ? 'text' : 'password'}
+            spellCheck={false}
             autoComplete="off"
             autoFocus={autoFocus}
             data-keys="text"
@@ -164,6 +171,7 @@ export function SheetEntry({ format, skipsWrappedKey = false, autoFocus = false,
           </Button>
         )}
       </div>
+      <CheckField label={SHEET.show} value={isShown} onChange={setShown} />
       <p id={statusId} role="status" className={lines.problem === null ? 's13 t2' : 's13 tx c-red'}>
         {read.busy ? SHEET.busy : (lines.problem ?? progress)}
       </p>
