@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { vi } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { installPrograms, programFolder } from './conda-programs.ts';
 import { freePort } from './ssh-host.ts';
@@ -71,6 +71,10 @@ export async function startVault(folder: string, seal = ''): Promise<VaultServer
       ({ status }) => status,
       () => 0,
     );
+  const waitFor = async (path: string): Promise<void> => {
+    const signal = AbortSignal.timeout(60_000);
+    while ((await statusOf(path)) !== 200) await sleep(50, undefined, { signal });
+  };
 
   const server: VaultServer = {
     port,
@@ -101,7 +105,7 @@ export async function startVault(folder: string, seal = ''): Promise<VaultServer
     },
   };
   try {
-    await vi.waitUntil(async () => (await statusOf('sys/seal-status')) === 200, 60_000);
+    await waitFor('sys/seal-status');
     const kind = seal === '' ? 'secret' : 'recovery';
     const Started = z.object({
       keys_base64: z.array(z.string()).nullish(),
@@ -112,7 +116,7 @@ export async function startVault(folder: string, seal = ''): Promise<VaultServer
     env.VAULT_TOKEN = keys.root_token;
     server.shares = keys.recovery_keys_base64 ?? keys.keys_base64 ?? [];
     for (const key of seal === '' ? server.shares.slice(0, 3) : []) await server.post('sys/unseal', { key });
-    await vi.waitUntil(async () => (await statusOf('sys/health')) === 200, 60_000);
+    await waitFor('sys/health');
     return server;
   } catch (thrown) {
     await server.stop();

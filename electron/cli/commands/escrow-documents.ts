@@ -102,7 +102,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   terminal.line(`${terminal.paint('bold', key.title)} (${key.key}): ${terminal.paint(COLOUR[key.state], key.state)}`);
   for (const version of key.versions) {
     terminal.line(
-      `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, fingerprint: ${version.words}`}`,
+      `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, public hash: ${version.words}`}`,
     );
     if (version.state === 'retired') {
       const destroyed = version.shares.filter(({ state }) => state === 'destroyed').length;
@@ -118,6 +118,10 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
       terminal.line(
         `    on ${cell.set}: ${terminal.paint(COLOUR[cell.state], `${cell.level ?? '–'} ${cell.words}`)}${cell.strength === null ? '' : `, ${cell.strength}`}${cell.at === null ? '' : `, ${cell.at.slice(0, 10)}`}`,
       );
+  }
+  if (key.source !== undefined) {
+    const { run, matched_at: matchedAt } = key.source;
+    terminal.line(`  Compared nightly with: ${run.join(' ')} (last match: ${matchedAt?.slice(0, 10) ?? 'never'})`);
   }
   for (const { severity, words } of key.alarms)
     terminal.line(`  ${terminal.paint(severity === 'bad' ? 'red' : 'amber', severity === 'bad' ? '✕' : '!')} ${words}`);

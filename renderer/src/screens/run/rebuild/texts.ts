@@ -35,6 +35,7 @@ const FACTS: Readonly<Partial<Record<RebuildVerb, string>>> = {
   'load-images': 'The software loads from this laptop, without a registry.',
   install: 'The config, secrets and certificates install on an empty host.',
   'verify-data': 'No conflict was found between the restored data and the stored keys and passwords.',
+  unseal: 'The unseal keys open the restored Vault.',
   start: 'The application starts without network access.',
 };
 
