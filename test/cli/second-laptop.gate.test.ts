@@ -229,7 +229,8 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   const opened = await second.run('kit', 'open', '--json', '--shares', ...writeSheets(second, sheets.slice(2)));
   expect(opened.json(), opened.stderr).toMatchObject({ opened: { systems: ['shop'], secrets: 3, bad_shares: [] } });
   const [key] = (await keysOf(second)).keys;
-  expect(key).toMatchObject({ versions: [{ sheets: { is_proven: true } }], matrix: [{ state: 'good' }] });
+  // Opening the kit tests no backup.
+  expect(key).toMatchObject({ versions: [{ sheets: { is_proven: true } }], matrix: [{ state: 'none' }] });
   // Only the old sheets are left to deal with.
   expect(key?.alarms.map(({ kind }) => kind)).toEqual(['mixed-generations', 'not-destroyed']);
 

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { SampleProof } from '../../electron/contract/escrow-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
@@ -254,4 +254,32 @@ describe('a system whose backup has its password in Vault', () => {
     expect(rotated.status, rotated.stdout).toBe(0);
     expect((await keysAtNight()).keys).toEqual([]);
   });
+});
+
+it('restores a snapshot into a new Vault, and unseals it with the shares', { timeout: 120_000 }, async () => {
+  const fresh = await startVault(join(made, 'fresh'), '', true);
+  const laptop = commandFolder({ PATH: fresh.env['PATH'] ?? '', PASSPHRASE: 'a made-up passphrase' });
+  onTestFinished(async () => {
+    await fresh.stop();
+    laptop.remove();
+  });
+  const system = {
+    secrets: { unseal_key: { sources: [{ escrow: 'unseal' }], binary: true } },
+    backups: { vault: { at: join(made, 'first.snap') } },
+    places: { vault: { vault: fresh.port, unseal_key: 'unseal_key' } },
+  };
+  const steps = [{ id: 'vault', kind: 'restore', backup: 'vault', on: 'vault', replace: false }];
+  writeSystem(join(laptop.folder, 'shop'), system, { 'shop-restore': runbookText('shop-restore', steps) });
+  await laptop.run('runbook', 'add', 'shop', '--sign');
+  await laptop.run(...ENROLL);
+  const from = ['--from-dir', writeShares(join(laptop.folder, 'keys'), shares.first)];
+  await laptop.run('keys', 'enroll', '--key', 'unseal', '--scheme', 'vault', '--threshold', '3', ...from);
+  const answers = laptop.write(
+    'answers.yaml',
+    'secrets: { unseal_key: { shares: [keys/1.txt, keys/2.txt, keys/3.txt] } }',
+  );
+  const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', answers];
+  const { status, stdout, stderr } = await laptop.run('recover', 'shop-restore', ...start);
+  expect(status, stdout + stderr).toBe(0);
+  expect(JSON.parse(fresh.ask('status', '-format=json'))).toMatchObject({ sealed: false, t: 3, n: 5 });
 });

@@ -37,7 +37,10 @@ describe('a site with Vault', { timeout: 2 * FIRST_START_MS }, () => {
   function answersOf(laptop: Laptop): string {
     const folder = writeShares(join(laptop.folder, 'unseal'), old.shares.slice(1, 4));
     const given = { shares: [1, 2, 3].map((number) => join(folder, `${number}.txt`)) };
-    const systems = { safe: { secrets: { vault_unseal_key: given } } };
+    const systems = {
+      safe: { secrets: { vault_unseal_key: given } },
+      'till-server': { secrets: { backup_key: given } },
+    };
     return laptop.write(
       'answers.yaml',
       JSON.stringify({ confirmations: { review: {}, fence: {}, cutover: {} }, systems }),

@@ -68,7 +68,7 @@ export function localPostgres({
 
 function itemOf({ engine, name }: LocalDatabase) {
   const item = databaseItem('db', basename(name), null);
-  return engine === 'redis' ? { ...item, is_whole_server: true as const } : item;
+  return ['redis', 'vault'].includes(engine) ? { ...item, is_whole_server: true as const } : item;
 }
 
 function deploymentOf(database: LocalDatabase): Deployment {

@@ -48,7 +48,8 @@ export interface VaultServer {
   stop(): Promise<void>;
 }
 
-export async function startVault(folder: string, seal = ''): Promise<VaultServer> {
+/** @param isEmpty Leaves the server uninitialised, as after an installation. */
+export async function startVault(folder: string, seal = '', isEmpty = false): Promise<VaultServer> {
   const program = await installVault();
   const port = await freePort();
   const data = join(folder, 'raft');
@@ -106,6 +107,7 @@ export async function startVault(folder: string, seal = ''): Promise<VaultServer
   };
   try {
     await waitFor('sys/seal-status');
+    if (isEmpty) return server;
     const kind = seal === '' ? 'secret' : 'recovery';
     const Started = z.object({
       keys_base64: z.array(z.string()).nullish(),

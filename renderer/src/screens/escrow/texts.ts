@@ -112,7 +112,7 @@ export const CUSTODIANS = {
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
   checkWordsHint: (words: string) => `These words identify the key without revealing it: ${words}`,
-  checkWords: (words: string) => `public fingerprint: ${words}`,
+  checkWords: (words: string) => `public hash: ${words}`,
   columns: (hasBags: boolean) => [
     { numeric: 'Share' },
     'Custodian',

@@ -159,8 +159,8 @@ it('reports shares with an old password everywhere, until the key is rotated', L
   expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
 
   here.write('shop.key', second);
-  const night = NightlyResult.parse((await good('prove --all --json')).json());
-  expect([night.outcome, night.keys?.[0]?.key]).toEqual(['warn', 'k']);
+  const night = NightlyResult.parse((await here.run('prove', '--all', '--json')).json());
+  expect([night.outcome, night.keys?.[0]?.key]).toEqual(['fail', 'k']);
   expect(await keys()).toMatchObject({ answers: ['yes'], atRisk: ['shop'], due: expect.arrayContaining(['L4 6']) });
 
   // Intact shares say nothing about the backups.

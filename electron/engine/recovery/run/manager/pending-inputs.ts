@@ -76,11 +76,11 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
         step.asks?.kind === 'secret' ? step.asks : { secret: 'secret', prompt: step.title, sources: [] };
       const tried = sources.filter((source) => source !== 'prompt');
       const variable = secret.toUpperCase();
+      const what = `requires the secret "${prompt}"${tried.length === 0 ? '' : `, which was not found in: ${tried.join(', ')}`}.`;
+      const isOnlyEscrowed = !sources.includes('prompt') && tried.some((source) => source.startsWith('escrow '));
+      if (isOnlyEscrowed) return need(what, { secrets: { [secret]: { shares: ['FILE', 'FILE'] } } });
       return {
-        ...need(
-          `requires the secret "${prompt}"${tried.length === 0 ? '' : `, which was not found in: ${tried.join(', ')}`}.`,
-          { secrets: { [secret]: { env: variable } } },
-        ),
+        ...need(what, { secrets: { [secret]: { env: variable } } }),
         before: [typeHidden(`the secret "${prompt}"`, variable)],
       };
     }
