@@ -69,7 +69,8 @@ export async function typeEntries(
     return [key];
   }
   questions.say('Type each share on one line, as printed. Finish with an empty line.');
-  if (format === 'ssss') questions.say('For a Blackstart share sheet, type line 1 including its checksum.');
+  if (format === 'ssss')
+    questions.say('For a Blackstart share sheet, start with line 1 including its checksum. Its other lines follow.');
   const entries: TypedEntry[] = [];
   while (entries.length < (total ?? Infinity)) {
     const label = `entry ${entries.length + 1}`;
@@ -126,8 +127,11 @@ async function correctText(io: ProcessContext, format: EscrowFormat, typed: stri
       unit === 'group'
         ? `${text.replace(/\s/gu, '').length} characters in ${parts.length} groups of four`
         : pluralize(parts.length, unit, `${unit}s`);
+    // The answer is hidden, because people type the next share here by mistake.
     const name = (
-      await requireAnswer(questions.line(`  ${size}. Type a ${unit} number to review it, or press Enter to continue: `))
+      await requireAnswer(
+        questions.hidden(`  ${size}. Type a ${unit} number to review it, or press Enter to continue: `),
+      )
     ).trim();
     if (name === '') return text;
     const part = parts.find((one) => one.name === name);

@@ -85,6 +85,9 @@ it("uses the kit's backups offline, and names the store as not tested", async ()
 it('fails once the password has changed, although this laptop has the new one', async () => {
   restic('key', 'passwd', '--new-password-file', laptop.write('new', 'made-up-second'));
   laptop.write('password', 'made-up-second');
+  expect((await laptop.run('prove', '--all')).stdout).toContain('Recovery kit 2 may no longer open the backups');
   expect(await ceremony()).toMatchObject({ status: 1, level: 'L3', verdict: 'refused' });
+  // The kit's own copy still opens.
+  await without('nas', ceremony);
   expect((await laptop.run('prove', '--all')).status).toBe(1);
 });

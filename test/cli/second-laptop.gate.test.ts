@@ -231,8 +231,8 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   const [key] = (await keysOf(second)).keys;
   // Opening the kit tests no backup.
   expect(key).toMatchObject({ versions: [{ sheets: { is_proven: true } }], matrix: [{ state: 'none' }] });
-  // Only the old sheets are left to deal with.
-  expect(key?.alarms.map(({ kind }) => kind)).toEqual(['mixed-generations', 'not-destroyed']);
+  // The old sheets and a ceremony are left to deal with.
+  expect(key?.alarms.map(({ kind }) => kind)).toEqual(['mixed-generations', 'not-destroyed', 'never-proven']);
 
   const proved = await second.run('prove', '--all');
   expect((await statusOf(second)).systems[0]?.prerequisites.backups, proved.stdout).toMatchObject({ state: 'ok' });

@@ -105,6 +105,16 @@ describe('a ceremony', () => {
     expect(proofs[0]?.detail).toBe('the unseal keys opened the snapshot, which has 3 mounts and 2 KV secrets');
   });
 
+  it('accepts new keys after a rekey, also if the snapshots are only numbered', async () => {
+    for (const [index, name] of ['first', 'second'].entries()) {
+      writeFileSync(at(`snapshots/vault-${index + 1}.snap`), bytesOf(name));
+      utimesSync(at(`snapshots/vault-${index + 1}.snap`), new Date(), new Date(Date.now() - (2 - index) * 60_000));
+      await (name === 'first' ? enroll('first') : enroll('second', '--rotate'));
+    }
+    expect(await verify('second')).toMatchObject({ status: 0, level: 'L4' });
+    expect((await here.run('keys', 'status')).stdout).not.toContain('does not decrypt');
+  });
+
   const changeEntries = (bytes: Buffer): Buffer => {
     const plain = gunzipSync(bytes);
     return Buffer.from(plain.toString('latin1').replace('core/seal-config', 'core/seal-cunfig'), 'latin1');

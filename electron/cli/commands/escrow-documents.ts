@@ -84,11 +84,11 @@ function printStatus(terminal: Terminal, shown: Shown): void {
   for (const key of keys) printKey(terminal, key);
   for (const { custodian, until } of away)
     terminal.line(`Away: ${custodian}${until === null ? '' : ` until ${until}`}`);
-  for (const { at, key, out, outcome, by } of combines)
+  for (const { at, key, out, outcome, by, detail } of combines)
     terminal.line(
       terminal.paint(
         outcome === 'refused' ? 'dim' : 'amber',
-        `Emergency reconstruction on ${at.slice(0, 10)} by ${by}: ${key ?? 'unenrolled key'}, output file ${out}, ${outcome === 'unknown' ? 'outcome unknown' : outcome}`,
+        `Emergency reconstruction on ${at.slice(0, 10)} by ${by}: ${key ?? 'unenrolled key'}, output file ${out}, ${outcome === 'unknown' ? 'outcome unknown' : outcome}${detail ? ` (${detail})` : ''}`,
       ),
     );
   if (due.length > 0) terminal.line('Due');

@@ -258,5 +258,7 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
   for (const warning of [...(record.doubts ?? []), ...record.deviations])
     terminal.line(`  ${terminal.paint('amber', '!')} ${warning}`);
   if (record.witnesses.length > 0) terminal.line(`  witnesses: ${record.witnesses.map(({ name }) => name).join(', ')}`);
-  terminal.line(`Recorded as ${record.id}.`);
+  terminal.line(
+    `Recorded as ${record.id}. To sign the record, run: blackstart keys sign ${record.id} --as PERSON --role ROLE`,
+  );
 }

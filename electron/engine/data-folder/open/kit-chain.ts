@@ -137,6 +137,12 @@ async function findUnencrypted(
   return withDetour({ copies, warnings: [] }, detour);
 }
 
+/** The sheets have opened the kit, so they are not at fault. */
+function blameStoredPassword(copy: TriedKey['copies'][number]): TriedKey['copies'][number] {
+  const detail = 'the password in the kit is not its current one. Store that, and pack the kit again';
+  return copy.verdict === 'refused' ? { ...copy, detail } : copy;
+}
+
 export async function tryThroughKit(
   folder: AccessSources,
   place: BackupPlace,
@@ -162,7 +168,7 @@ export async function tryThroughKit(
       password === undefined
         ? await findUnencrypted(folder, reach, positions)
         : await tryAtAnyLocation(folder, reach, { positions, secrets: [password] });
-    return afterSteps(steps, tried);
+    return afterSteps(steps, { ...tried, copies: tried.copies.map(blameStoredPassword) });
   } finally {
     reach.secrets.forgetAll();
   }

@@ -208,6 +208,20 @@ function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, curr
   ];
 }
 
+/** The kit is usually in the safe, so only its record shows that its sheets may lead to an old password. */
+export function findOutdatedSecrets(folder: Folder): { key: string; text: string }[] {
+  const last = readLastPacked(folder.journal);
+  const sources = last && readPackedSources(folder, last);
+  if (last?.key == null || sources == null) return [];
+  const { key, number, seq } = last;
+  return listSecretChanges(folder, sources, seq)
+    .filter(({ kind }) => kind === 'credentials')
+    .map(({ text }) => ({
+      key,
+      text: `Recovery kit ${number} may no longer open the backups: ${text}. Pack it again.`,
+    }));
+}
+
 function hasChanged({ path, modified, sha256 }: SourceFile): boolean {
   if (Math.floor(attempt(() => statSync(path).mtimeMs) ?? 0) === modified) return false;
   return sha256 === null || attempt(() => hash('sha256', readFileSync(path))) !== sha256;

@@ -4,6 +4,7 @@ import { pluralize } from '../../../contract/wording.ts';
 import { withSystemSets } from '../../keys/register/backup-sets.ts';
 import { isAboutDecryption, isReplaced, listKeyProblems } from '../../keys/register/key-problems.ts';
 import { escrowView } from '../../keys/register/view-register.ts';
+import { findOutdatedSecrets } from '../../data-folder/open/kit-status.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 
 /**
@@ -12,14 +13,15 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
  */
 export function withEscrowedKeys(
   result: NightlyResult,
-  { escrow, options }: DataFolder,
+  folder: DataFolder,
   obstacles: readonly { key: string; text: string }[],
 ): NightlyResult {
+  const { escrow, options } = folder;
   const register = withSystemSets(escrow.host.registerState(), () => escrow.host.backups.listSystemBackups());
   const problems = listKeyProblems(escrowView(register, options.clock.now(), []).keys).filter(
     (problem) => problem.severity === 'bad' || problem.kind === 'not-compared' || isAboutDecryption(problem),
   );
-  const keys = [...problems.map(({ key, text }) => ({ key, text })), ...obstacles];
+  const keys = [...problems.map(({ key, text }) => ({ key, text })), ...obstacles, ...findOutdatedSecrets(folder)];
   if (keys.length === 0) return result;
   const count = pluralize(new Set(keys.map(({ key }) => key)).size, 'escrowed key needs', 'escrowed keys need');
   const atLeastWarning = result.outcome === 'pass' ? 'warn' : result.outcome;

@@ -169,6 +169,8 @@ export const SamplesTriedEvent = z.object({
       seal: VaultSeal.optional(),
       /** The key only led to the backup, such as through the recovery kit. It is not the backup's own key. */
       is_indirect: z.literal(true).optional(),
+      /** The backup's own location was not reached, so another copy was tested. */
+      is_detour: z.literal(true).optional(),
     }),
   ),
 });

@@ -67,6 +67,7 @@ function eventsOf(
     ...proof,
     name: proof.name.slice(0, 300),
     ...(proof.via?.some(({ verdict }) => verdict === 'opens') && { is_indirect: true as const }),
+    ...(proof.via?.some(({ verdict }) => verdict === 'cannot-tell') && { is_detour: true as const }),
   }));
   const known = findVersion(host.registerState(), key, version);
   const doubt = known !== null && isUnchecked(known) ? { unchecked: true } : {};

@@ -542,13 +542,15 @@ function takeSamples(
     verification.level = 'L3';
     found.sampledAt = wall;
   }
-  for (const { set, which, name, verdict, strength, sample_sha256, seal, is_indirect, ...copy } of backups) {
+  for (const { set, which, name, verdict, strength, sample_sha256, seal, is_indirect, is_detour, ...copy } of backups) {
     if (seal !== undefined && verdict === 'opens') found.openedSeals.add(seal.id);
     if (seal !== undefined && set !== null && which === 'newest') noteSeal(register, { key, set, seal });
     const ofSet = found.tried.get(set ?? '') ?? new Map<SamplePosition, SampleAttempt>();
     found.tried.set(set ?? '', ofSet);
     const opens = verdict === 'cannot-tell' ? null : verdict === 'opens';
     const attempt = { ...copy, id, at: wall, which, name, opens, strength, sampleSha256: sample_sha256 };
+    // An older copy in the kit says nothing about a backup that has rejected the key.
+    if (is_detour === true && ofSet.get(which)?.opens === false) continue;
     if (replacesAttempt(attempt, ofSet.get(which))) ofSet.set(which, attempt);
     if (set !== null && which === 'newest' && opens !== null && is_indirect !== true)
       found.latestTried.set(set, [...(found.latestTried.get(set) ?? []), { name, opens, at: wall }]);

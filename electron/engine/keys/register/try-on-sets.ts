@@ -118,6 +118,18 @@ async function tryVaultSecret(
   }
 }
 
+/** The snapshots in one place are those of one Vault, even if their names do not form a series. */
+function asOneVault(copies: TriedKey['copies']): TriedKey['copies'] {
+  const snapshots = copies
+    .filter(({ seal, made_at }) => seal !== undefined && made_at !== undefined)
+    .toSorted((a, b) => Date.parse(a.made_at ?? '') - Date.parse(b.made_at ?? ''));
+  const ends = [
+    snapshots.find(({ which }) => which === 'oldest'),
+    snapshots.findLast(({ which }) => which === 'newest'),
+  ];
+  return copies.filter((copy) => !snapshots.includes(copy) || ends.includes(copy));
+}
+
 export async function tryByContent(
   host: EscrowRegisterHost,
   trials: readonly ContentTrial[],
@@ -128,7 +140,7 @@ export async function tryByContent(
   for (const trial of trials) {
     const { set } = trial;
     const tried = await tryRoute(host, trial, key);
-    proofs.push(...tried.copies.map((copy) => ({ ...copy, set: set.id, sample_sha256: null })));
+    proofs.push(...asOneVault(tried.copies).map((copy) => ({ ...copy, set: set.id, sample_sha256: null })));
     warnings.push(...tried.warnings);
     if (set.answer?.kind === 'command' && tried.copies.some(({ verdict }) => verdict === 'cannot-tell'))
       warnings.push(`The command for backup set ${set.id} was not run. It requires a backup and a {{sample}} argument`);

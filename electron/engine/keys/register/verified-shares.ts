@@ -1,4 +1,5 @@
 /** Builds the per-share results and the summary text of a verification. */
+import { listChainSteps } from '../../../contract/escrow-register.ts';
 import type {
   NetworkStatus,
   QuorumResult,
@@ -242,8 +243,11 @@ export function describeVerificationResult(
     return holds
       ? `${shares.length === 1 ? `${capitalize(shares[0]?.slot ?? 'The share')} of ${name} is` : `All ${shares.length} shares of ${name} are`} unchanged.`
       : `${name}:${named}`;
-  if (holds && level === 'L4')
-    return `Key ${name} decrypts ${describeOpened(found.proofs, now)}. Nothing was restored, so this verifies the key but not the data.`;
+  if (holds && level === 'L4') {
+    const skipped = listChainSteps(found.proofs).filter(({ verdict }) => verdict === 'cannot-tell');
+    const detours = [...new Set(skipped.map((step) => ` ${step.name} was not tested: ${step.detail}.`))].join('');
+    return `Key ${name} decrypts ${describeOpened(found.proofs, now)}.${detours} Nothing was restored, so this verifies the key but not the data.`;
+  }
   const whole = found.verdict?.threshold === null;
   if (holds) return whole ? `The key matches ${name} as enrolled.` : `The shares reconstruct key ${name}.`;
   const about =

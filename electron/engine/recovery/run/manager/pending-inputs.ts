@@ -77,7 +77,7 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
       const tried = sources.filter((source) => source !== 'prompt');
       const variable = secret.toUpperCase();
       const what = `requires the secret "${prompt}"${tried.length === 0 ? '' : `, which was not found in: ${tried.join(', ')}`}.`;
-      const isOnlyEscrowed = !sources.includes('prompt') && tried.some((source) => source.startsWith('escrow '));
+      const isOnlyEscrowed = tried.length === sources.length && tried.some((source) => source.startsWith('escrow '));
       if (isOnlyEscrowed) return need(what, { secrets: { [secret]: { shares: ['FILE', 'FILE'] } } });
       return {
         ...need(what, { secrets: { [secret]: { env: variable } } }),
