@@ -1,21 +1,12 @@
-/** Methods for writing runbooks: from the five questions, by importing a page or script, or in the editor. */
+/** Methods for writing runbooks: from the five questions, or in the editor. */
 import { z } from 'zod';
 import { SIZE_LIMITS } from './limits.ts';
 import { LintFinding, Runbook } from './runbook.ts';
-
-/** Describes something that an import could not convert as written. */
-export const ImportNote = z.object({
-  kind: z.enum(['secret', 'by-hand', 'changed', 'left-out']),
-  line: z.int().nullable(), // line number in the original
-  message: z.string(),
-});
-export type ImportNote = z.infer<typeof ImportNote>;
 
 export const OpenedText = z.object({
   text: z.string(),
   /** Null if the text has not been saved to a file yet. */
   file: z.object({ path: z.string(), sha256: z.string() }).nullable(),
-  imported: z.object({ format: z.string(), notes: z.array(ImportNote) }).nullable(),
 });
 export type OpenedText = z.infer<typeof OpenedText>;
 
@@ -48,10 +39,10 @@ export const AUTHORING_METHODS = {
     result: CheckedText.extend({ text }),
   },
   'runbook.identify': { params: z.strictObject({ path }), result: z.object({ needs_import: z.boolean() }) },
-  /** Opens a runbook unchanged, or imports any other format. Does not write any files. */
   'runbook.open': { params: z.strictObject({ path }), result: OpenedText },
   'runbook.check': { params: z.strictObject({ text, path: path.nullable() }), result: CheckedText },
-  'runbook.review': { params: z.strictObject({ text, step: z.string() }), result: z.object({ text }) },
+  /** Accepts all steps of a draft that was imported without a terminal. */
+  'runbook.review': { params: z.strictObject({ text }), result: z.object({ text }) },
   'runbook.templates': {
     params: z.strictObject({}),
     result: z.object({ templates: z.array(z.object({ name: z.string(), title: z.string() })) }),

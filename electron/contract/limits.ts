@@ -44,6 +44,8 @@ export const COUNT_LIMITS = {
   paragraphLines: 2_000,
   /** Maximum length of the text that an import keeps. */
   importedCharacters: 200_000,
+  /** The headings, paragraphs and commands of an import. */
+  importedRows: 2_000,
 } as const;
 
 /** Maximum nesting depths. */

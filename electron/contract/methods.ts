@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
+import { IMPORT_METHODS } from './plan-import.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
@@ -196,6 +197,7 @@ export const METHODS = {
   'people.revoke': { params: z.strictObject({ id: z.string() }), result: none },
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
+  ...IMPORT_METHODS,
   ...DEMO_METHODS,
   ...ESCROW_METHODS,
   ...SHEET_METHODS,

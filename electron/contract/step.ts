@@ -175,6 +175,8 @@ export const OTHER_STEPS = {
     confirm: z.string(),
     evidence: z.enum(['note', 'file', 'photo']).optional(),
     checklist: z.array(z.string()).min(1).max(100).optional(),
+    /** The operator enters a value, which later steps use under this name. */
+    as: Name.optional(),
   }),
   decide: z.strictObject({
     kind: z.literal('decide'),

@@ -61,14 +61,15 @@ it('does not modify an existing system file', async () => {
   expect(loadRunbook(join(cli.folder, 'two.runbook.md')).steps).toMatchObject([{ block: { kind: 'manual' } }]);
 });
 
-it('names the host of each command on a page that uses several', async () => {
+it('leaves the commands after a change of host to a person', async () => {
   const { steps, places, text } = await imported(
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
-  expect(places).toEqual(['person', 'person', 'person']);
-  expect(
-    steps.map(({ prose }) => /Manual step: The page ((?:also runs commands|says) "[^"]+")/u.exec(prose)?.[1]),
-  ).toEqual(['also runs commands "on the old machine"', 'says "on the old machine"', 'says "on your new host"']);
+  expect(places).toEqual(['laptop', 'person', 'person']);
+  expect(steps.slice(1).map(({ prose }) => /Manual step: The page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
+    'Pack it on the old machine',
+    'Then on your new host',
+  ]);
   expect([text.includes('same terminal'), existsSync(join(cli.folder, 'system.yaml'))]).toEqual([false, false]);
 });
 

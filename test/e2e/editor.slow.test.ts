@@ -1,4 +1,4 @@
-/** Creates a runbook from five answers, edits it, and imports one from a page, all in the window. */
+/** Creates a runbook from five answers and edits it, all in the window. */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -85,29 +85,8 @@ it('creates a runbook from five answers, and edits the original with inline erro
   await button('"Call Kim" is only text').waitFor();
 });
 
-it('imports a page, whose steps are accepted one by one', async () => {
-  writeFileSync(
-    await willChoose('shop.md'),
-    '# Restore the shop\n\nLoad the dump:\n\n```sh\ncd /srv\nexport PGPASSWORD=hunter22\npsql shop < shop.sql\n```\n\nCall Kim.\n',
-  );
-  await goAnywhere(page, SEARCH.addRunbook);
-  await page.getByRole('button', { name: RUNBOOKS.create }).waitFor();
-  await pressToShow(page, 'a', page.getByText(ADD.notRunbook));
-  await button(ADD.importFile).click();
-  await page.getByText(EDITOR.toReview(2)).waitFor();
-  await look('import');
-  await tabTo(page, button(EDITOR.accept(1)));
-  await look('review');
-  await page.keyboard.press('Space');
-  await page.getByText(EDITOR.toReview(1)).waitFor();
-  const file = await willChoose('shop.runbook.md');
-  await button(EDITOR.saveAndSign).click();
-  await page.getByLabel(ADD.sign).waitFor();
-  expect(readFileSync(file, 'utf8').match(/unreviewed|hunter22/gu)).toEqual(['unreviewed']);
-});
-
 it('starts from a template, whose file stays visible and removable when it breaks or disappears', async () => {
-  await page.keyboard.press('Escape');
+  await goAnywhere(page, SEARCH.addRunbook);
   const file = join(await willChoose('cache'), 'redis-recovery.runbook.md');
   await button(TEMPLATES.named('redis')).click();
   await page.getByText(ADD.link.label).click();

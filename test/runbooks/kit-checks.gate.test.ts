@@ -149,7 +149,9 @@ describe.each(Object.entries({ akko, kredete, veza }))('the kit of %s', (_, exam
     await writeTls(kit, HOSTNAME);
     await example.fill(kit);
     const intact = await check();
-    expect(new Set(intact.map(prerequisiteOf))).toEqual(new Set(['keys', 'tls', 'images', 'config']));
+    // The keys of Kredete are in escrow instead of the kit.
+    const inKit = ['tls', 'images', 'config', ...(example === kredete ? [] : ['keys'])];
+    expect(new Set(intact.map(prerequisiteOf))).toEqual(new Set(inKit));
     expect(intact.filter(({ outcome }) => outcome !== 'pass')).toEqual([]);
 
     await writeTls(kit, 'other.example.test');

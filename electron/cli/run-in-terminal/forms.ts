@@ -96,6 +96,12 @@ async function confirm(
   const sentence = items.length === 0 ? toSentence(statement) : statement;
   questions.say(`  ${sentence}${checklist.length === 0 ? '' : ' All checklist items are complete.'}`);
   for (const item of items) questions.say(`    - ${item}`);
+  if (evidence === 'value') {
+    const note = (await questions.line(`Value (${OTHERS}): `, signal)).trim();
+    return note === '?'
+      ? 'other-ways'
+      : { command: { do: 'confirm', step: step.id, checklist: [], note, evidence: [] } };
+  }
   const said = (await questions.line(`Type yes to confirm (${OTHERS}): `, signal)).trim();
   if (!/^y(?:es)?$/iu.test(said)) return said === '?' ? 'other-ways' : 'again';
   const proof =

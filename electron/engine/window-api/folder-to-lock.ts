@@ -16,7 +16,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['demo.open', 'demo.break'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
-  ...(['runbook.templates', 'runbook.targets'] as const),
+  ...(['runbook.templates', 'runbook.targets', 'import.propose'] as const),
   ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),
   ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
   ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.search', 'prove.stop'] as const),

@@ -25,7 +25,7 @@ import { accountName } from '../base/platform/account-name.ts';
 import { proposeNightly } from '../features/add-system/nightly-offer.ts';
 
 function isRunbook(path: string): boolean {
-  if (/\.(?:md|markdown|html?|sh|ya?ml)$/iu.test(path)) return true;
+  if (/\.(?:md|markdown|html?|sh|ya?ml|docx?|txt|pdf)$/iu.test(path)) return true;
   return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
 }
 

@@ -29,6 +29,7 @@ export interface ScreenParams {
   services: object;
   incident: { id: string; member?: string }; // `member` is the runbook of the system to show first.
   drills: object;
+  import: { path?: string }; // Without a path, it asks for pasted text.
   findings: object;
   escrow: { id: string | null };
   ceremony: object;

@@ -28,6 +28,10 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/add-system/AddSystemScreen.tsx')).AddSystemScreen),
     entry: 'systems',
   },
+  import: {
+    component: lazyScreen(async () => (await import('../screens/import/ImportScreen.tsx')).ImportScreen),
+    entry: 'systems',
+  },
   prove: {
     component: lazyScreen(async () => (await import('../screens/prove/ProveScreen.tsx')).ProveScreen),
     entry: 'systems',

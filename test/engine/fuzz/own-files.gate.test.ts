@@ -11,9 +11,12 @@ import { readComposeServices } from '../../../electron/engine/sandbox/applicatio
 import { MissingPrerequisiteError } from '../../../electron/engine/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
-import { planImport } from '../../../electron/engine/features/system-plan/plan-import.ts';
-import { writePlan } from '../../../electron/engine/features/system-plan/write-plan.ts';
-import { importRunbook } from '../../../electron/engine/runbooks/authoring/import-runbook.ts';
+import { NO_CHOICES } from '../../../electron/contract/plan-import.ts';
+import {
+  openDocument,
+  reviewedSetting,
+  saveImport,
+} from '../../../electron/engine/features/import-plan/import-plan.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { withExposedParams } from '../../../electron/engine/runbooks/system-file/open-values.ts';
@@ -129,17 +132,13 @@ it('a corrupt page with logins is imported as a valid runbook and system file, o
   return fuzz(
     damaged(Buffer.from(sample), [...'"\'@:$|;-', '{{', '\nexit\n']),
     { rounds: 20, refusals: [EngineError] },
-    (bytes) => {
+    async (bytes) => {
       writeFileSync(file, bytes);
-      const author = { owner: 'platform', now: NOW };
-      const plan = planImport(
-        importRunbook(file, author, true),
-        author,
-        join(bench.folder, 'w.runbook.md'),
-        'system.yaml',
-      );
-      const { runbook, beside } = writePlan(plan);
-      const { findings } = withSystem(runbook, Buffer.from(beside.get('system.yaml') ?? ''));
+      const plan = (await openDocument({ path: file }))(NO_CHOICES, reviewedSetting([], NO_CHOICES));
+      const system = join(bench.folder, 'imported', 'system.yaml');
+      const { undo } = saveImport(plan, join(bench.folder, 'imported', 'w.runbook.md'), system);
+      const { findings } = withSystem(plan.runbooks[0]?.text ?? '', readFileSync(system));
+      undo();
       expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
     },
   );

@@ -15,12 +15,6 @@ export async function composeRunbook(open: () => DataFolder, answers: NewRunbook
   return { plan: planBlank(answers, currentAuthor(), known), known };
 }
 
-export async function importDraft(path: string, withPlaces = false) {
-  // Imported lazily, because its parsers would slow down startup.
-  const { importRunbook } = await import('../../runbooks/authoring/import-runbook.ts');
-  return importRunbook(path, currentAuthor(), withPlaces);
-}
-
 /** Fields that cannot be read from an invalid runbook are null. */
 export function summariseRunbook(entry: LibraryEntry) {
   const { id, runbook, path, sha256, signature } = entry;

@@ -94,22 +94,16 @@ export function findHeadingsWithoutStep(text: string): LintFinding[] {
     );
 }
 
-/** @returns The text with the step's `unreviewed` flag removed, and the source of that step. */
-export function markReviewed(text: string, step: string): { text: string; section: string } {
+/** Returns the text without the `unreviewed` flags of its steps. */
+export function markReviewed(text: string): string {
   const { lines, sections } = parseOutline(text);
-  for (const { fences, line, endLine } of sections)
-    for (const fence of fences) {
-      if (fence.info !== 'yaml step' || /^id: *["']?([\w-]+)/mu.exec(fence.text)?.[1] !== step) continue;
-      const mark = fence.text.split('\n').findIndex((one) => one.startsWith('unreviewed:'));
-      if (mark >= 0)
-        return {
-          text: lines.filter((_, at) => at !== fence.contentLine - 1 + mark).join('\n'),
-          section: lines.slice(line - 1, endLine).join('\n'),
-        };
-    }
-  throw new EngineError('not-found', `The "unreviewed" flag of step ${step} was not found in this file.`, {
-    hint: 'Delete "unreviewed: true" in your editor.',
-  });
+  const steps = sections.flatMap(({ fences }) => fences).filter(({ info }) => info === 'yaml step');
+  const flags = steps.flatMap((fence) =>
+    fence.text
+      .split('\n')
+      .flatMap((line, index) => (line.startsWith('unreviewed:') ? fence.contentLine - 1 + index : [])),
+  );
+  return lines.filter((_, index) => !flags.includes(index)).join('\n');
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Format-independent representation of an imported page, script or job. */
-import type { ImportNote } from '../../../contract/authoring.ts';
+import type { ImportNote } from '../../../contract/plan-import.ts';
 import { EngineError } from '../../../contract/errors.ts';
 
 export interface CommandPiece {
@@ -16,6 +16,8 @@ export interface CommandPiece {
   cwd?: string | undefined;
   /** The reason that this must be a manual step. */
   byHand?: string | undefined;
+  /** The block seems to hold output or settings. */
+  isOutput?: boolean | undefined;
 }
 
 /** `text` is plain text for a heading and Markdown otherwise. */
@@ -24,6 +26,8 @@ export interface TextPiece {
   text: string;
   line: number | null;
   depth?: number;
+  /** It starts an item of a list. */
+  isItem?: boolean;
 }
 
 export type Piece = CommandPiece | TextPiece;

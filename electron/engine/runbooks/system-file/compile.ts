@@ -116,6 +116,10 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
       const isBuiltIn = step.check === STORED_DATA_CHECK && placer.resolver.system?.stored_data !== undefined;
       return { ...(isBuiltIn && { check: probeOfStoredData(placer) }), ...compileResults(step, placer) };
     }
+    case 'manual': {
+      const entered = step.as === undefined ? {} : { capture: { [step.as]: { stdout: true, type: 'string' } } };
+      return { ...entered, ...compileResults(step, placer) };
+    }
     case 'stop':
     case 'start': {
       const { actions, undo } = compileStopOrStart(step, placer);

@@ -1,19 +1,13 @@
 /** Live preview of the runbook being edited. */
-import { useState, type ReactNode } from 'react';
+import { useState } from 'react';
 import type { CheckedText } from '../../../../electron/contract/authoring.ts';
-import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { RunbookDocument } from '../runbooks/RunbookReader.tsx';
 import { EDITOR } from './texts.ts';
 import './editor.css';
 
-export function Preview({
-  checked,
-  belowStep,
-}: {
-  checked: CheckedText | null;
-  belowStep?: (step: Step, number: number) => ReactNode;
-}) {
+export function Preview({ checked }: { checked: CheckedText | null }) {
   const [shown, setShown] = useState<Runbook | null>(null);
   if (checked?.runbook != null && checked.runbook !== shown) setShown(checked.runbook);
   return (
@@ -22,11 +16,7 @@ export function Preview({
       {shown !== null && (
         <>
           <h2 className="editor-title">{shown.front.title}</h2>
-          <RunbookDocument
-            runbook={shown}
-            numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))}
-            belowStep={belowStep}
-          />
+          <RunbookDocument runbook={shown} numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))} />
         </>
       )}
     </section>

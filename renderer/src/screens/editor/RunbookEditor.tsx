@@ -1,19 +1,14 @@
-/**
- * Runbook editor with a live preview. An imported page or script opens as a draft whose steps must be accepted
- * individually.
- */
+/** Runbook editor with a live preview. */
 import { useMemo, useRef, useState } from 'react';
 import type { OpenedText } from '../../../../electron/contract/authoring.ts';
-import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import { useFocusOnMount } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { Pairs } from '../../components/SideSection.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { Preview } from './Preview.tsx';
-import { goToLine, SourceField } from './SourceField.tsx';
+import { SourceField } from './SourceField.tsx';
 import { EDITOR } from './texts.ts';
 import { useRunbookFile } from './use-runbook-file.ts';
 import { useDebouncedQuery } from './use-debounced-query.ts';
@@ -23,23 +18,7 @@ import { useDebouncedQuery } from './use-debounced-query.ts';
  */
 const unsaved = new Map<string, { opened: OpenedText; text: string }>();
 
-/** Returns a command's working directory, environment, stdin and referenced parameters as label and value pairs. */
-function commandContextRows({ block }: Step, runbook: Runbook | null): [string, string][] {
-  if (block.kind !== 'run') return [];
-  const rows = Object.entries(block.env ?? {}).map(([name, value]): [string, string] => [
-    `$${name}`,
-    typeof value === 'string' ? value : EDITOR.secret(value.secret),
-  ]);
-  if (block.cwd !== undefined) rows.unshift([EDITOR.folder, block.cwd]);
-  if (block.stdin !== undefined) rows.push([EDITOR.input, Object.values(block.stdin).join(' ')]);
-  const written = JSON.stringify(block);
-  for (const [name, param] of Object.entries(runbook?.front.params ?? {}))
-    if (written.includes(`{{${name}}}`)) rows.push([`{{${name}}}`, String(param.default ?? EDITOR.asked)]);
-  return rows;
-}
-
 interface EditorProps {
-  /** The path of a runbook, or of a page or script to import. */
   source: string;
   /** @param toAdd The file or folder to add and sign next, if any. */
   onClose(toAdd: string[]): void;
@@ -73,33 +52,15 @@ function Editor({ source, read, onDiscard, onClose }: EditorProps & { read: Open
     const isAdded = folder !== undefined || added.some(({ from }) => from === saved);
     onClose(isListed && !isAdded ? [] : [folder?.from ?? saved]);
   });
-  const accept = useAction(async (step: string) => change((await client.call('runbook.review', { text, step })).text));
+  const accept = useAction(async () => change((await client.call('runbook.review', { text })).text));
   useShortcuts([{ key: 's', ctrl: true, label: EDITOR.save, run: () => saving.run('here') }]);
   const toReview = runbook?.steps.filter(({ block }) => block.unreviewed === true).length ?? 0;
-  const review = (step: Step, number: number) =>
-    step.block.unreviewed === true && (
-      <div className="editor-review stack">
-        <Pairs rows={commandContextRows(step, runbook)} />
-        <div className="row">
-          <Button disabled={!checked.isCurrent || runbook === null} onPress={() => accept.run(step.id)}>
-            {EDITOR.accept(number)}
-          </Button>
-          <Button look="quiet" onPress={() => goToLine(area.current, step.line)}>
-            {EDITOR.change(number)}
-          </Button>
-        </div>
-      </div>
-    );
   return (
     <div className="editor" ref={frame} tabIndex={-1}>
       <div className="row wrap runbook-head">
         <div className="grow">
-          <h2>{opened.imported === null ? EDITOR.title : EDITOR.imported(opened.imported.format)}</h2>
-          <p className="s13 t2">
-            {path === null && opened.imported !== null
-              ? EDITOR.notSavedImport(source)
-              : EDITOR.state(path ?? source, file?.text === text)}
-          </p>
+          <h2>{EDITOR.title}</h2>
+          <p className="s13 t2">{EDITOR.state(path ?? source, file?.text === text)}</p>
         </div>
         <Button look="quiet" onPress={() => onClose([])}>
           {EDITOR.close}
@@ -123,7 +84,9 @@ function Editor({ source, read, onDiscard, onClose }: EditorProps & { read: Open
       {toReview > 0 && (
         <Notice tone="amber">
           {EDITOR.toReview(toReview)}{' '}
-          {opened.imported?.notes.some(({ kind }) => kind === 'secret') === true && EDITOR.secrets}
+          <Button disabled={!checked.isCurrent} onPress={accept.run}>
+            {EDITOR.accept}
+          </Button>
         </Notice>
       )}
       <div className="editor-panes">
@@ -133,7 +96,7 @@ function Editor({ source, read, onDiscard, onClose }: EditorProps & { read: Open
           onChange={change}
           findings={checked.result?.findings.filter(({ rule }) => rule !== 'unreviewed') ?? null}
         />
-        <Preview checked={checked.result} belowStep={review} />
+        <Preview checked={checked.result} />
       </div>
     </div>
   );

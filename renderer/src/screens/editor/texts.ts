@@ -10,7 +10,6 @@ export const NEW = {
 
 export const EDITOR = {
   title: 'Edit runbook',
-  imported: (format: string) => `Import ${format}`,
   opening: 'Opening…',
   close: 'Close editor',
   text: 'Runbook source',
@@ -20,7 +19,6 @@ export const EDITOR = {
   problem: (isError: boolean, line: number) => `${isError ? 'Error' : 'Warning'} on line ${line}:`,
   outdated: 'The runbook has errors. Fix them to update the preview.',
   state: (path: string, isSaved: boolean) => `${isSaved ? 'Saved' : 'Unsaved'}: ${path}`,
-  notSavedImport: (path: string) => `Imported from ${path}. It will be saved as a new file.`,
   save: 'Save',
   discard: 'Discard changes',
   saveAs: 'Save as…',
@@ -28,12 +26,6 @@ export const EDITOR = {
   correct: 'Fix the errors first',
   chooseFile: (id: string | null) => ({ title: 'Save runbook', name: `${id ?? 'new'}.runbook.md`, kinds: [] }),
   toReview: (steps: number) =>
-    `${pluralize(steps, 'step', 'steps')} to review. The runbook cannot run until you accept every step.`,
-  secrets: 'Passwords or keys were removed. See the import notes for their locations.',
-  accept: (number: number) => `Accept step ${number}`,
-  change: (number: number) => `Edit step ${number}`,
-  folder: 'Folder',
-  input: 'Input',
-  secret: (name: string) => `secret ${name}`,
-  asked: 'prompted at start',
+    `${pluralize(steps, 'step', 'steps')} to review. The runbook cannot run until you accept them.`,
+  accept: 'Accept all steps',
 };

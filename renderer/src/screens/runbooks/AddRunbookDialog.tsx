@@ -2,8 +2,9 @@
  * Adds or updates a runbook file or folder. It shows lint results and included files, and offers copying or linking,
  * and signing.
  */
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { AddedRunbooks, AddPlan } from '../../../../electron/contract/added-runbooks.ts';
+import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -165,18 +166,14 @@ function AddDialog({ path, onEdit, onAdded, onClose }: AddProps) {
   );
 }
 
+/** A file that is not a runbook opens the import instead. */
 export function AddRunbookDialog(props: AddProps) {
-  const { path, onEdit, onClose } = props;
+  const { path } = props;
+  const { go } = useNavigation();
   const { result, error } = useQuery('runbook.identify', { path });
-  if (result === null && error === null) return null;
-  if (result?.needs_import !== true) return <AddDialog {...props} />;
-  const actions = <PrimaryButton id="import" label={ADD.importFile} onPress={onEdit} />;
-  return (
-    <DialogBox title={ADD.words.add.title} escape={CONTROLS.escapeCancels} actions={actions} onClose={onClose}>
-      <div className="stack loose">
-        <p className="mono s12 t2 anywhere">{path}</p>
-        <p>{ADD.notRunbook}</p>
-      </div>
-    </DialogBox>
-  );
+  const needsImport = result?.needs_import === true;
+  useEffect(() => {
+    if (needsImport) go({ screen: 'import', path });
+  }, [needsImport, go, path]);
+  return needsImport || (result === null && error === null) ? null : <AddDialog {...props} />;
 }

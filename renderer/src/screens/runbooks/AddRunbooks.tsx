@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import type { OpenFileRequest } from '../../../../electron/contract/bridge.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
+import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -18,6 +19,7 @@ import '../system/system.css';
 
 function Sources({ onAdd, onCreate }: { onAdd(paths: string[]): void; onCreate(): void }) {
   const { client, dialogs } = useEngine();
+  const { go } = useNavigation();
   const templates = useQuery('runbook.templates', {});
   const choose = useAction(async (request: OpenFileRequest) => {
     const path = await dialogs.chooseOpen(request);
@@ -30,6 +32,7 @@ function Sources({ onAdd, onCreate }: { onAdd(paths: string[]): void; onCreate()
   const actions = [
     { key: 'a', label: RUNBOOKS.addFile, run: () => choose.run(RUNBOOKS.chooseFile) },
     { key: 'f', label: RUNBOOKS.addFolder, run: () => choose.run(RUNBOOKS.chooseFolder) },
+    { key: 'p', label: RUNBOOKS.paste, run: () => go({ screen: 'import' }) },
     { key: 'n', label: RUNBOOKS.create, run: onCreate },
   ];
   useShortcuts(actions);

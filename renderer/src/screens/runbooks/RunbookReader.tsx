@@ -1,6 +1,6 @@
 /** Shows a runbook's steps, prerequisites and lint results. */
-import { Fragment, useState, type ReactNode } from 'react';
-import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
+import { Fragment, useState } from 'react';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -60,15 +60,7 @@ function Parts({ runbook: { parts = [], part_of }, onSelect }: { runbook: Runboo
   );
 }
 
-export function RunbookDocument({
-  runbook,
-  numbers,
-  belowStep,
-}: {
-  runbook: Runbook;
-  belowStep?: ((step: Step, number: number) => ReactNode) | undefined;
-  numbers: ReadonlyMap<string, number>;
-}) {
+export function RunbookDocument({ runbook, numbers }: { runbook: Runbook; numbers: ReadonlyMap<string, number> }) {
   const lines = linesOfRunbook(runbook);
   return (
     <div className="doc">
@@ -93,7 +85,6 @@ export function RunbookDocument({
               return step === undefined ? null : (
                 <Fragment key={id}>
                   <StepArticle step={step} number={numbers.get(id) ?? 0} runbook={runbook} />
-                  {belowStep?.(step, numbers.get(id) ?? 0)}
                 </Fragment>
               );
             })}

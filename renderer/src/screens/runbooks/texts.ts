@@ -22,8 +22,9 @@ export const RUNBOOKS = {
   create: 'New runbook…',
   edit: 'Edit',
   addFile: 'Add file…',
+  paste: 'Paste a plan…',
   addFolder: 'Add folder…',
-  chooseFile: { title: 'Select a runbook, or a page, script or job to import', kinds: [] },
+  chooseFile: { title: 'Select a runbook, or a plan, script or job to import', kinds: [] },
   chooseFolder: { title: 'Select a runbook folder', kinds: [], folder: true },
 };
 
@@ -83,9 +84,6 @@ export const ADD = {
     sign: { title: 'Review and sign runbook', signed: 'Sign runbook', unsigned: 'Save without signing' },
   },
   checking: 'Checking…',
-  notRunbook:
-    'This file is not a runbook. You can import a page, notebook, shell script or Rundeck job as a draft. Importing does not run or modify the file.',
-  importFile: 'Import as draft',
   editHere: 'Open in editor',
   checkAgain: 'Check again',
   correct: (errors: number) =>

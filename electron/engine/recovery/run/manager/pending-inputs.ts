@@ -162,6 +162,7 @@ function typeHidden(what: string, variable: string): { words: string; command: s
 
 function confirmation({ asks }: StepView): NonNullable<Answers['confirmations']>[string] {
   if (asks?.kind !== 'manual') return {};
+  if (asks.evidence === 'value') return { note: 'THE VALUE' };
   return {
     ...(asks.checklist.length === 0 ? {} : { checklist: true }),
     ...(asks.evidence === 'note' ? { note: 'WHAT YOU SAW' } : asks.evidence === null ? {} : { evidence: 'FILE' }),

@@ -2,6 +2,8 @@
  * Pure rules that turn a user command into events or a rejection message. The actor is already authenticated, and
  * secrets have been moved to the secret store, so they never reach this module.
  */
+import { runbookOf } from '../state/plan.ts';
+import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { type RunState, type StepState, approvalRequirement, approvers, siblingPath } from '../state/state.ts';
 import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
@@ -112,7 +114,7 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
     case 'start':
       return start(step, command.typed_id);
     case 'confirm':
-      return confirm(step, command, by);
+      return refuseEnteredValue(runState, step, command.note ?? '') ?? confirm(step, command, by);
     case 'attest':
       return step.waitingFor !== 'attestation'
         ? notAsked(step, 'a statement')
@@ -188,6 +190,18 @@ function acceptHostKey(step: StepState, fingerprint: string, { id, name }: Actor
       'Verify which key is correct before you accept it.',
     );
   return accept({ type: 'host.accepted', data: { ...hostKey, by: name, unattended: id === 'unattended' } });
+}
+
+function refuseEnteredValue(runState: RunState, { plan }: StepState, note: string): CommandDecision | undefined {
+  const { mode } = runState.created;
+  if (plan.block.kind !== 'manual' || plan.block.as === undefined || mode === 'tabletop') return undefined;
+  if (!/^[^\s-][^\p{Cc}]{0,999}$/u.test(note.trim()))
+    return reject(`Step ${plan.path} requires a value on one line, which does not start with "-".`);
+  const { params = {} } = runbookOf(runState.plan, plan.scope).front;
+  const production = mode === 'rehearsal' ? findProductionValueIn(note, params) : undefined;
+  return production === undefined
+    ? undefined
+    : reject(`The value contains the production value of ${production}.`, 'Enter a value from the sandbox.');
 }
 
 function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confirm' }>, by: string): CommandDecision {

@@ -81,6 +81,8 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.confirmed':
       if (step.waitingFor === 'confirmation' && step.plan.block.kind !== 'manual')
         step.byHand = `Done manually because ${downServicesOf(run, step)}`;
+      if (step.plan.block.kind === 'manual' && step.plan.block.as !== undefined)
+        step.captures = { ...step.captures, [step.plan.block.as]: event.data.note?.trim() ?? '' };
       return completeManualPart(run, step, at);
     case 'step.decided':
       step.option = event.data.option;

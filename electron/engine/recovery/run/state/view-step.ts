@@ -448,7 +448,7 @@ function asksOf(
         kind: 'manual',
         confirm: fill(block.confirm) + asListItems(listProbeResults(run, step)),
         checklist: (block.checklist ?? []).map(fill),
-        evidence: block.evidence ?? null,
+        evidence: block.as === undefined ? (block.evidence ?? null) : 'value',
       };
     case 'secret':
       return secretAsk(run, step, block.secret, fill);

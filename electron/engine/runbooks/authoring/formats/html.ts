@@ -3,7 +3,7 @@ import type { Element, ElementContent, Nodes } from 'hast';
 import { fromHtml } from 'hast-util-from-html';
 import { toMdast } from 'hast-util-to-mdast';
 import { h } from 'hastscript';
-import type { ImportNote } from '../../../../contract/authoring.ts';
+import type { ImportNote } from '../../../../contract/plan-import.ts';
 import { DEPTH_LIMITS } from '../../../../contract/limits.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { type Source, tooDeepToImport } from '../source.ts';

@@ -60,8 +60,8 @@ class PageReader {
       const text = toString(node)
         .replace(/\s*\{#[\w-]+\}$/u, '')
         .trim();
-      if (node.depth === 1 && source.title === null) source.title = text;
-      else if (text !== '') source.pieces.push({ kind: 'heading', text, depth: node.depth, line: lineOf(node) });
+      if (node.depth === 1) source.title ??= text;
+      if (text !== '') source.pieces.push({ kind: 'heading', text, depth: node.depth, line: lineOf(node) });
     } else if (node.type === 'code') this.#readCode(node);
     else if (node.type === 'list') this.#readList(node);
     else if (node.type === 'html')
@@ -98,10 +98,13 @@ class PageReader {
       children.every((one) => one.type === 'link' && one.url.startsWith('#')),
     );
     const areSteps = list.ordered === true || list.children.some(({ checked }) => typeof checked === 'boolean');
-    if (hasCode || (!isContents && (areSteps || paragraphs.some((one) => isInstruction(toString(one))))))
-      for (const item of list.children)
-        for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
-    else this.#readText(list, false);
+    if (isContents && !hasCode) return this.#readText(list, false);
+    for (const item of list.children) {
+      const first = this.source.pieces.length;
+      for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
+      const piece = this.source.pieces[first];
+      if (piece !== undefined && piece.kind !== 'commands') piece.isItem = true;
+    }
   }
 
   #readCode(node: Code): void {
@@ -111,10 +114,6 @@ class PageReader {
     const before = this.source.pieces.at(-1)?.text ?? '';
     const isOutput = !looksLikeCommands(text) && /\b(?:output|should see|looks? like|prints)\b[^.]*$/iu.test(before);
     if (text.trim() === '') return;
-    if (isOutput || !(isShell || OTHER_LANGUAGES.has(named) || UNNAMED_LANGUAGE.test(named))) {
-      this.#quote(node, 'An output or configuration block');
-      return;
-    }
     const { start, end } = node.position ?? {};
     const line =
       start === undefined || end === undefined
@@ -122,8 +121,8 @@ class PageReader {
         : start.line + (end.line - start.line >= text.split('\n').length ? 1 : 0);
     const piece: CommandPiece = { kind: 'commands', text, line, language: 'sh', runsIn: 'terminal' };
     if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
-    else if (text.startsWith('#!')) piece.byHand = 'This is a complete script, which may need to be saved as a file.';
-    if (!isShell) {
+    if (isOutput || !(isShell || OTHER_LANGUAGES.has(named) || UNNAMED_LANGUAGE.test(named))) piece.isOutput = true;
+    else if (!isShell) {
       piece.language = named || 'text';
       piece.byHand = OTHER_LANGUAGES.has(named)
         ? `This is ${named}, not a shell command.`

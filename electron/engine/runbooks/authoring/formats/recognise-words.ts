@@ -16,7 +16,8 @@ const PROGRAMS =
   source sqlite3 ssh su sudo systemctl tail tar terraform touch umount unzip vault velero vi vim wget wp yum zcat zfs`);
 
 const VERBS =
-  wordSet(`add apply ask attach boot browse call change check choose click close compare configure confirm connect contact copy create
+  wordSet(`activate assess cancel clone declare inject isolate load merge patch raise re-issue request resume review trigger
+  add apply ask attach boot browse call change check choose click close compare configure confirm connect contact copy create
   delete deploy disable download drop edit email enable ensure enter escalate execute extract fetch find follow get go identify import inform
   install locate log login look make monitor mount move navigate notify open paste phone pick point post press promote provision put reboot
   remove rename repeat replace reset restart restore revoke rotate run save scale select send set shut sign ssh start stop switch take tell
@@ -24,6 +25,12 @@ const VERBS =
 
 /** Matches shell prompts such as `$ `, `kim@db1:~$ ` and `[root@db1 ~]# `. */
 export const PROMPT = /^\s*(?:[$%❯]|(?<host>\[?[\w.-]+@[\w.-]+(?:[: ][^\s$#]*)?\]? ?|[a-z][\w.-]*)[$#]) +/u;
+
+/** These names are also English words, so they do not show where a command starts inside a sentence. */
+const COMMON_WORDS = wordSet(
+  'bundle cat echo exit export find kill make mount ping reboot service source tail touch vault',
+);
+export const isProgramName = (word: string): boolean => PROGRAMS.has(word) && !COMMON_WORDS.has(word);
 
 export function startsWithProgram(line: string): boolean {
   const [word = ''] = line.trim().split(/\s/u);
@@ -44,8 +51,9 @@ export function looksLikeCommands(text: string): boolean {
 export function isInstruction(text: string): boolean {
   const lead =
     /^(?:(?:if|when|once|after|before|on|in)\b[^,]*, |(?:now|then|next|first|finally|afterwards|also|please|step \d+|you (?:must|should|need to))[,:.]? )*/u;
+  if (/^(?:objective|procedure|impact|scenario|goal|purpose|example|note) ?:/iu.test(text)) return false;
   return text
     .toLowerCase()
-    .split(/[.!:]\s+/u)
+    .split(/[.!:—]\s+|\byou (?:must|need to|have to) /u)
     .some((sentence) => VERBS.has(sentence.trim().replace(lead, '').split(/\s/u)[0] ?? ''));
 }

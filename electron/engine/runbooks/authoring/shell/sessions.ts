@@ -4,11 +4,8 @@ import { shortHostName, type SshTarget } from './ssh-login.ts';
 
 interface Session {
   reason: string;
-  /**
-   * How the session ends. `command`: on `exit`. `guess`: the host is uncertain until the next login. `page`: at the end
-   * of the page.
-   */
-  by: 'command' | 'guess' | 'page';
+  /** How the session ends: on `exit`, or at the end of the page. */
+  by: 'command' | 'page';
 }
 
 export class Sessions {
@@ -16,7 +13,7 @@ export class Sessions {
   readonly places = new Map<string, SshTarget>();
   /** Stack of open sessions that require manual steps, innermost last. */
   #open: Session[] = [];
-  #login: { name: string; place: SshTarget; before: Session[] } | null = null;
+  #login: { name: string; place: SshTarget } | null = null;
 
   get innermost(): Session | undefined {
     return this.#open.at(-1);
@@ -32,7 +29,7 @@ export class Sessions {
 
   /** Only logins from this laptop are supported, because the route from another host is unknown. */
   get canLogIn(): boolean {
-    return this.#login === null && this.#open.every(({ by }) => by === 'guess');
+    return this.#login === null && this.#open.length === 0;
   }
 
   logIn(place: SshTarget): void {
@@ -41,12 +38,10 @@ export class Sessions {
     let name = base;
     for (let count = 2; !isFree(name); count += 1) name = `${base}-${count}`;
     this.places.set(name, place);
-    this.#login = { name, place, before: this.#open };
-    this.#open = [];
+    this.#login = { name, place };
   }
 
   logOut(): void {
-    if (this.#open.length === 0) this.#open = this.#login?.before ?? [];
     this.#login = null;
   }
 
@@ -68,15 +63,18 @@ export class Sessions {
   /** Makes all remaining commands on the page manual. The first reason is kept. */
   leaveToPerson(reason: string): void {
     const [first] = this.#open;
-    if (first?.by === 'guess') first.by = 'page';
-    else if (first?.by !== 'page') this.#open.unshift({ reason, by: 'page' });
+    if (first?.by !== 'page') this.#open.unshift({ reason, by: 'page' });
   }
 
   /** Discards the open sessions, because the page has switched to another host. */
-  moveTo(reason: string, isGuess: boolean): void {
-    const staysGuess = isGuess && this.canLogIn;
-    this.#open = [{ reason, by: staysGuess ? 'guess' : 'page' }];
+  moveTo(reason: string): void {
+    this.#open = [{ reason, by: 'page' }];
     this.#login = null;
+  }
+
+  /** The user has said that the next command needs none of the manual sessions. */
+  closeAll(): void {
+    this.#open = [];
   }
 
   /** Prefixes the reason for a manual step with the current SSH host, if any. */

@@ -32,7 +32,7 @@ type Node = Statement['command'];
 type Outcome =
   | { kind: 'program'; fields: ProgramFields; context: string[]; change?: string }
   | { kind: 'by-hand'; reason: string; context: string[] }
-  | { kind: 'comment' | 'setting' | 'transcript' };
+  | { kind: 'comment' | 'setting' };
 export type Translated = Outcome & { text: string; line: number | null };
 
 /** Indicates that a statement and all later ones must run in the same shell. */
@@ -98,9 +98,7 @@ export class ShellTranslator {
   translate(piece: CommandPiece, later: string): Translated[] {
     this.#enter(piece);
     const isScript = piece.runsIn === 'script';
-    const typed = isScript
-      ? { text: piece.text, hasOutput: false, doubt: null, host: undefined }
-      : removePrompts(piece.text);
+    const typed = isScript ? { text: piece.text, doubt: null, host: undefined } : removePrompts(piece.text);
     const text = isScript ? typed.text : markPlaceholders(typed.text);
     const script = parse(text);
     const doubt = piece.byHand ?? typed.doubt ?? findDoubt(text, script);
@@ -108,8 +106,7 @@ export class ShellTranslator {
       const flags = / -[eux]+$/u.exec(script.shebang ?? '');
       if (flags !== null) this.#options.push(`set${flags[0]}`);
       const nodes = script.commands.flatMap((one) => splitStatement(one, isScript));
-      const results = this.#translateNodes(nodes, { ...piece, text }, isScript ? '' : later);
-      return typed.hasOutput ? [...results, { kind: 'transcript', text: piece.text, line: piece.line }] : results;
+      return this.#translateNodes(nodes, { ...piece, text }, isScript ? '' : later);
     }
     const result = {
       ...this.#byHand(this.sessions.innermost?.reason ?? doubt, text),
@@ -122,12 +119,10 @@ export class ShellTranslator {
     else if (mayLogOut)
       this.sessions.moveTo(
         'The SSH session may have ended here. Check the page for the correct host, and run this command there.',
-        false,
       );
     else if (typed.host !== undefined)
       this.sessions.moveTo(
         `The last prompt shown was ${typed.host.trim()}. Check the page for the correct host, and run this command there.`,
-        false,
       );
     else if (carriesOver(piece, script, quits))
       this.sessions.leaveToPerson('This command depends on earlier manual commands. Use the same terminal.');
@@ -239,7 +234,6 @@ export class ShellTranslator {
     if (host !== undefined && /^(?:scp|rsync|sftp|ssh) /u.test(text) && text.includes(host))
       sessions.moveTo(
         `This command refers to ${host}, so it may be meant for a different host. Check the page for the correct host, and run it there.`,
-        false,
       );
     if (opens) sessions.open(`Run this command in the session opened by "${shorten(unmarkPlaceholders(text), 80)}".`);
     const session = sessions.innermost;
@@ -506,7 +500,8 @@ function isPlainAssignment(node: SyntaxNode): node is Assignment {
     node.index === undefined &&
     node.append !== true &&
     node.name !== 'PATH' &&
-    !canInjectCode(node.name)
+    // Many pages name their environment ENV. The linter rejects a step that would pass it on.
+    (node.name === 'ENV' || !canInjectCode(node.name))
   );
 }
 

@@ -1,4 +1,4 @@
-/** Extracts the commands from a code block by removing prompts and output and marking placeholders. */
+/** Extracts the commands from a code block by removing prompts and marking placeholders. */
 import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
 import { listCronLines } from '../../../base/shell/cron-line.ts';
 
@@ -9,8 +9,8 @@ export const BLANK = /‹([^›]+)›/gu;
 const isSchedule = (times: string): boolean => !times.startsWith('@') || /^@(?:reboot|midnight|[a-z]+ly)$/u.test(times);
 
 export function markPlaceholders(text: string): string {
-  return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) =>
-    text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`,
+  return text.replace(/(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>/gu, (all, name: string) =>
+    text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›`,
   );
 }
 
@@ -24,7 +24,6 @@ export function unmarkPlaceholders(text: string): string {
  */
 export function removePrompts(block: string): {
   text: string;
-  hasOutput: boolean;
   doubt: string | null;
   host?: string | undefined;
 } {
@@ -42,7 +41,6 @@ export function removePrompts(block: string): {
     const isCrontab = listCronLines(block).some(({ times }) => isSchedule(times)) && !block.includes('<<');
     return {
       text: block,
-      hasOutput: false,
       doubt: isCrontab ? 'This block contains a crontab entry, which must not be run directly.' : doubt,
     };
   }
@@ -52,15 +50,14 @@ export function removePrompts(block: string): {
     continues = /(?:\\|\||&&)$/u.test(command);
     return command;
   });
-  const output = lines.filter((line, index) => typed[index] === '' && line.trim() !== '');
   const text = typed.join('\n');
   const host = prompts.find((groups) => groups['host'] !== undefined)?.['host'];
-  const isMixed = text.includes('<<') || output.some((line) => startsWithProgram(line.replace(/^# /u, '')));
+  const isMixed = lines.some((line, index) => typed[index] === '' && !/^\s*(?:#|$)/u.test(line));
   const doubt =
     host !== undefined
       ? `The prompt shows that this command was run on ${host.trim()}.`
       : isMixed
         ? 'Cannot distinguish commands from output in this block.'
         : null;
-  return { text, hasOutput: output.length > 0, doubt, host };
+  return { text, doubt, host };
 }

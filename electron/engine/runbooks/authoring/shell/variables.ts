@@ -35,6 +35,8 @@ export class Variables {
   readonly asked = new Map<string, Variable>();
   /** Placeholders such as `<host>`, keyed by their parameter. */
   readonly blanks = new Map<string, string>();
+  /** How the document writes each value that it never sets, such as `$HOST`, keyed by parameter. */
+  readonly unset = new Map<string, string>();
   /** The statement that is being translated. The prompt of a placeholder quotes it. */
   statement = '';
   /** Templates, keyed by NAME=value. */
@@ -85,6 +87,7 @@ export class Variables {
     const label = number === 1 ? blank : `${blank} (${number})`;
     const template = this.addParam(assigned ?? blank, `${label} in "${shorten(this.statement, 160)}"`);
     this.blanks.set(template.slice(2, -2), blank);
+    this.unset.set(template.slice(2, -2), blank);
     return template;
   }
 
@@ -93,6 +96,7 @@ export class Variables {
     for (const name of this.blanks.keys()) {
       if (used.includes(name)) continue;
       this.blanks.delete(name);
+      this.unset.delete(name);
       Reflect.deleteProperty(this.params, name);
     }
   }
@@ -118,6 +122,7 @@ export class Variables {
       maySplit: fallback === '',
     };
     this.asked.set(name, variable);
+    if (typeof value === 'string' && fallback === undefined) this.unset.set(value.slice(2, -2), `$${name}`);
     return variable;
   }
 

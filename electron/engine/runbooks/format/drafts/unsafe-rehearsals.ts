@@ -46,7 +46,11 @@ export function refuseUnsafeRehearsal(runbook: Runbook): void {
 
 function findRisk({ step, fields }: ImportedStep, params: Params): string | undefined {
   const rehearsed = step.rehearsed ?? step.block;
-  if (isLeftOut(rehearsed)) return undefined;
+  return isLeftOut(rehearsed) ? undefined : findCommandRisk(fields, params, rehearsed.at?.confined === true);
+}
+
+/** Returns why a rehearsal must not run this command. */
+export function findCommandRisk(fields: Fields, params: Params, isConfined = false): string | undefined {
   const mode = fields.modes?.rehearsal;
   const isReplaced = typeof mode === 'object';
   const stages = stagesOf(isReplaced ? mode : fields);
@@ -57,7 +61,7 @@ function findRisk({ step, fields }: ImportedStep, params: Params): string | unde
   // The user has written a replacement for the rehearsal, so only the values that it inherits are checked.
   const production = findProductionValue(isReplaced ? [] : texts, names, params);
   if (production !== undefined) return `it uses the production value of ${production}`;
-  if (isReplaced || rehearsed.at?.confined === true) return undefined;
+  if (isReplaced || isConfined) return undefined;
   const [program] = stages.flatMap((argv) => listUnpointed(argv, fields, params));
   return program === undefined ? undefined : `nothing points ${program} at a sandbox`;
 }
@@ -85,6 +89,12 @@ function findProductionValue(texts: readonly string[], names: readonly string[],
     if (!redirectsRehearsal(param) || !/\p{L}|\d\D*\d\D*\d/u.test(value)) return false;
     return used.some(({ rehearsal }) => rehearsal === value) || literals.some((text) => text.includes(asWords(value)));
   })?.[0];
+}
+
+/** Returns the parameter whose production value is in a text that an operator has entered. */
+export function findProductionValueIn(text: string, params: Params): string | undefined {
+  const sandboxes = Object.values(params).flatMap((param) => (redirectsRehearsal(param) && param.rehearsal) || []);
+  return findProductionValue([sandboxes.reduce((rest, one) => rest.replaceAll(one, ' '), text)], [], params);
 }
 
 /** Returns the programs and output files of a command line that are the same in a rehearsal as in a live run. */

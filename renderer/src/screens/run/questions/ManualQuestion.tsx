@@ -80,8 +80,8 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
       )}
       {step === 'review' && run.view !== null && <OfferFields run={run} offers={listReviewOffers(run.view)} />}
       <TextField
-        label={QUESTION.note(asks.evidence === 'note')}
-        required={asks.evidence === 'note' && asks.checklist.length === 0}
+        label={asks.evidence === 'value' ? QUESTION.value : QUESTION.note(asks.evidence === 'note')}
+        required={(asks.evidence === 'note' || asks.evidence === 'value') && asks.checklist.length === 0}
         value={note}
         onChange={setNote}
       />

@@ -19,6 +19,7 @@ export const QUESTION = {
   decide: (label: string) => `Decide: ${label}`,
   chooseOption: 'Select an option.',
   chooseEvidence: { title: 'Select evidence for this step', kinds: [] },
+  value: 'Value',
   note: (isRequired: boolean) => (isRequired ? 'Note (required)' : 'Note (optional)'),
   addEvidence: (isPhoto: boolean) => `Add ${isPhoto ? 'photo' : 'file'}…`,
   notify: (title: string) => `Notify: ${title}`,
