@@ -71,16 +71,14 @@ it('imports a plan, and rehearses only what is pointed at the sandbox', { timeou
   await click(IMPORT.saveAndRehearse);
 
   await click('Start rehearsal');
-  await page.getByText('needs input').first().waitFor();
-  await page.locator('[data-primary]').click();
   await confirmStep('cloud-stand-in-account');
   const value = page.getByLabel(QUESTION.value, { exact: true });
   await value.fill('ledger-production');
-  await value.press('Enter');
-  await page.getByText('The value contains the production value').waitFor();
+  await page.locator('[data-primary]').click();
+  await page.getByText('The value contains the production value').waitFor({ timeout: 5_000 });
   await look('value');
   await value.fill('ledger-2026-08-01');
-  await value.press('Enter');
+  await page.locator('[data-primary]').click();
   await confirmStep('cloud-stand-in-account-2');
   const calls = (): string => readFileSync(join(here.folder, 'calls'), 'utf8');
   await expect

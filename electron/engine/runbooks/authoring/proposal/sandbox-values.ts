@@ -48,6 +48,7 @@ export class SandboxValues {
         .filter(({ production, sandbox }) => ![production, ''].includes(sandbox.trim()))
         .map(({ production, sandbox }) => [production, escapeTemplate(sandbox.trim())]),
     );
+    if (this.#sandboxes.size === 0) return;
     for (const [name, param] of Object.entries(variables.params)) {
       const rehearsal =
         param.default === undefined

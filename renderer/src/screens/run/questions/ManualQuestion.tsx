@@ -25,6 +25,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   const missing = firstMissing(
     [open === 0, QUESTION.needTicks(open, ticked.length)],
     [asks.evidence !== 'note' || note, QUESTION.enterNote],
+    [asks.evidence !== 'value' || note, QUESTION.enterValue],
     [!wantsFile || files.length > 0, QUESTION.needEvidence(asks.evidence ?? '')],
   );
   const add = async (): Promise<void> => {
@@ -58,7 +59,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   return (
     <section className="ask" ref={place}>
       {isCutover && run.view !== null && <CutoverDetails runs={[run.view]} />}
-      <h2 className="s16">{QUESTION.confirmThat(statement)}</h2>
+      <h2 className="s16">{asks.evidence === 'value' ? statement : QUESTION.confirmThat(statement)}</h2>
       {items.length > 0 && (
         <ul className="bullets stack">
           {items.map((item, index) => (
