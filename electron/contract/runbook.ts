@@ -282,6 +282,7 @@ const InheritedSystem = z.object({
     snapshot: true,
     imports: true,
     master_key: true,
+    stored_data: true,
     not_needed: true,
     depends_on: true,
     link_speed: true,

@@ -29,11 +29,29 @@ export const HashChain = z.strictObject({
   first: z.string().max(200),
   /** The hashed columns, in order. NULL counts as an empty text. */
   fields: z.array(Column).min(1).max(50),
-  separator: z.string().max(10),
+  /** A text, or the code of an ASCII character, because a system file cannot contain control characters. */
+  separator: z.union([z.string().max(10), z.int().min(0).max(127)]),
   /** A column whose text sorts by time. Its highest value is `latest` in the result. */
   time: Column.optional(),
 });
 export type HashChain = z.infer<typeof HashChain>;
 
-export const StoredData = z.strictObject({ encrypted: EncryptedData.optional(), hash_chain: HashChain.optional() });
+/** A query that must count at least `min`, which may be a parameter. */
+export const Minimum = z.strictObject({
+  title: z.string().min(1).max(200),
+  query: z.string().min(1),
+  min: z.union([z.int().min(0), z.string().regex(/^(?:\d+|\{\{\w+\}\})$/u, 'expected a number or a parameter')]),
+});
+export type Minimum = z.infer<typeof Minimum>;
+
+export const StoredData = z.strictObject({
+  minimums: z.array(Minimum).max(20).optional(),
+  encrypted: EncryptedData.optional(),
+  hash_chain: HashChain.optional(),
+});
+
+/** Returns what every value of this format starts with. */
+export const prefixOf = (answer: KnownAnswer | undefined): string | undefined =>
+  answer !== undefined && 'prefix' in answer && answer.prefix !== '' ? answer.prefix : undefined;
+
 export type StoredData = z.infer<typeof StoredData>;

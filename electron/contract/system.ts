@@ -35,7 +35,13 @@ export const TARGET_KINDS = {
     new: z.boolean().optional(),
     ...on,
   }),
-  pod: z.strictObject({ pod: Text, container: Text.optional(), on: Id }),
+  pod: z.strictObject({
+    pod: Text,
+    container: Text.optional(),
+    /** A step creates the pod during the run, so readiness does not look for it. */
+    new: z.boolean().optional(),
+    on: Id,
+  }),
   compose: z.strictObject({
     compose: Text,
     project: Text.optional(),
@@ -207,7 +213,7 @@ export const MasterKey = z.union([
   z.strictObject({
     /** The name of a secret in the snapshot. */
     secret: Text,
-    /** Selects encrypted values from the restored data, and `answer` says how to decrypt them. */
+    /** Selects encrypted values from the restored data, and `answer` says how to decrypt them. Its prefix can replace it. */
     query: z.string().optional(),
     answer: KnownAnswer.optional(),
   }),

@@ -8,13 +8,12 @@ restore:
   step: sqlite-copy
   target: copy
 master_key: kravn_secret
-local_steps: [sqlite-keep-earlier, sqlite-copy, sqlite-export, verify-data, prove-key, drop-sqlite-copy]
+local_steps: [sqlite-keep-earlier, sqlite-copy, verify-data, drop-sqlite-copy]
 decisions:
   key_mode: secret
 params:
   backup: '{{sample_backup}}'
-  written_by: 0.1.91
-  deploy_version: 0.1.91
+  chart_version: 0.1.91
   users_min: 25
   audit_min: 200
   name: kravn

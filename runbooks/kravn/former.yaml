@@ -19,7 +19,14 @@ runbooks:
   kravn-restore:
     renamed:
       log-in-sqlserver: log-in
+      pg-export: pg-verify
+      mysql-export: mysql-verify
     removed:
+      - pg-create
+      - mysql-create
+      - sqlite-export
+      - prove-key
+      - key-opens-canary
       - have-key
       - take-pg-password
       - pg-dump-whole

@@ -25,25 +25,25 @@ env_pass: [KUBECONFIG]
 values:
   backup:
     type: file
-    confirm: true
-    prompt: Backup file (leave empty for a managed database)
+    default: ''
+    prompt: Backup file (empty for the latest one)
   written_by:
     type: string
-    required: true
-    prompt: Kravn version that wrote the backup
+    default: 0.0.0
+    prompt: Kravn version that wrote the backup, if known
   deploy_version:
     type: string
-    required: true
-    prompt: Version to deploy (same or newer)
+    default: ''
+    prompt: Version to deploy (same or newer), or empty for the chart's
   users_min:
     type: int
     min: 1
-    required: true
+    default: 1
     prompt: Minimum expected number of users
   audit_min:
     type: int
     min: 1
-    required: true
+    default: 1
     prompt: Last known audit entry count before the backup
   helper_image:
     type: string
@@ -102,6 +102,37 @@ secrets:
   present_key:
     sources: [prompt] # Read from the cluster during the run
 
+# Every restore test applies these rules, and so does the recovery before Kravn starts.
+stored_data:
+  minimums:
+    - title: Administrators
+      query: SELECT count(*) FROM users WHERE role = 'admin'
+      min: 1
+    - title: Users
+      query: SELECT count(*) FROM users
+      min: '{{users_min}}'
+    - title: Audit entries
+      query: SELECT count(*) FROM audit_log
+      min: '{{audit_min}}'
+  encrypted:
+    secret: kravn_secret
+    answer:
+      kind: aead
+      alg: aes-256-gcm
+      prefix: 'enc:v1:'
+      encoding: base64url
+      key:
+        kdf: sha256
+  hash_chain:
+    table: audit_log
+    id: id
+    hash: hash
+    previous: prev_hash
+    first: genesis
+    fields: [prev_hash, id, ts, category, action, actor_id, actor_email, actor_role, resource_type, resource_id, outcome, ip, details]
+    separator: 31 # The ASCII unit separator
+    time: ts
+
 backups:
   postgres:
     at: '{{kit}}/backup/postgres'
@@ -111,80 +142,14 @@ backups:
     schedule: 0 2 * * *
     keeps:
       for: 30d
-    rows:
-      users: 1
-      audit_log: 1
-    assert:
-      - title: Audit hash chain is intact
-        query: >-
-          SELECT count(*) FROM audit_log
-          WHERE (prev_hash <> 'genesis' AND NOT EXISTS (SELECT FROM audit_log b WHERE b.hash = audit_log.prev_hash))
-          OR hash <> encode(sha256(convert_to(array_to_string(ARRAY[prev_hash, id, ts, category, action, actor_id, actor_email,
-          actor_role, resource_type, resource_id, outcome, ip, details], chr(31), ''), 'UTF8')), 'hex')
-        number:
-          equals: 0
-    app_key:
-      secret: kravn_secret
-      query: >-
-        SELECT m[1] FROM (SELECT p::text FROM plugins p UNION SELECT s::text FROM servers s) t (t),
-        regexp_matches(t, 'enc:v1:[\w-]+') m LIMIT 20
-      answer:
-        kind: aead
-        alg: aes-256-gcm
-        prefix: 'enc:v1:'
-        encoding: base64url
-        key:
-          kdf: sha256
   mysql:
     at: '{{kit}}/backup/mysql'
     engine: mysqldump
     max_age: 26h
-    rows:
-      users: 1
-    assert:
-      - title: Audit hash chain is intact
-        query: >-
-          SELECT count(*) FROM audit_log
-          WHERE prev_hash NOT IN (SELECT hash FROM audit_log UNION SELECT 'genesis')
-          OR hash <> sha2(concat_ws(char(31 USING utf8mb4), prev_hash, id, ts, ifnull(category, ''), ifnull(action, ''),
-          ifnull(actor_id, ''), ifnull(actor_email, ''), ifnull(actor_role, ''), ifnull(resource_type, ''),
-          ifnull(resource_id, ''), ifnull(outcome, ''), ifnull(ip, ''), ifnull(details, '')), 256)
-        number:
-          equals: 0
-    app_key:
-      secret: kravn_secret
-      query: >-
-        SELECT regexp_substr(t, 'enc:v1:[A-Za-z0-9_-]+')
-        FROM (SELECT config t FROM plugins UNION SELECT plugin_config FROM servers UNION SELECT auth_value FROM servers) s
-        WHERE t LIKE '%enc:v1:%' LIMIT 20
-      answer:
-        kind: aead
-        alg: aes-256-gcm
-        prefix: 'enc:v1:'
-        encoding: base64url
-        key:
-          kdf: sha256
   sqlite:
     at: '{{kit}}/backup/sqlite'
     engine: sqlite
     max_age: 26h
-    assert:
-      - title: No audit entry is missing
-        query: SELECT count(*) FROM audit_log WHERE prev_hash NOT IN (SELECT hash FROM audit_log UNION SELECT 'genesis')
-        number:
-          equals: 0
-    app_key:
-      secret: kravn_secret
-      query: >-
-        SELECT atom FROM (SELECT config t FROM plugins UNION SELECT plugin_config FROM servers UNION SELECT auth_value FROM servers),
-        json_tree(iif(json_valid(t), t, json_quote(t))) WHERE atom LIKE 'enc:v1:%' LIMIT 20
-      answer:
-        kind: aead
-        alg: aes-256-gcm
-        prefix: 'enc:v1:'
-        encoding: base64url
-        key:
-          kdf: sha256
 
 places:
   cluster:
@@ -207,6 +172,7 @@ places:
     sqlite: '{{sqlite_copy}}'
   helper:
     pod: 'deployment/{{release}}-helper'
+    new: true
     on: cluster
   volume:
     sqlite: /data/kravn.sqlite

@@ -14,9 +14,6 @@ places:
     engine: mysql
     tables: [users, audit_log, plugins, servers]
     optional: true
-backups:
-  postgres: postgres
-  mysql: mysql
 master_key: KRAVN_SECRET
 health_check:
   path: /api/bootstrap
@@ -27,30 +24,19 @@ rebuild:
     pg-restore:
       by: restore-postgres
       title: Restore the backup (PostgreSQL)
-    pg-create:
-      by: restore-postgres
     mysql-restore:
       by: restore-mysql
       title: Restore the backup (MySQL)
-    mysql-create:
-      by: restore-mysql
-    verify-data:
+    pg-verify:
       before: verify-data
-      tests: [postgres, mysql]
       title: Verify the administrator account and the audit hash chain
-      prose: >-
-        The database must contain an administrator, and every hash of the audit log must match. If the audit log was
-        tampered with, preserve this database as evidence and try an older backup.
-      with:
-        kind: sql
-        query: SELECT count(*) FROM users WHERE role = 'admin'
-        expect:
-          min: 1
-        budget: 5m
+    mysql-verify:
+      before: verify-data
+      title: Verify the administrator account and the audit hash chain
     stop-writers:
       by: fence
       prose: Pause Argo CD or Flux in the old cluster, and scale Kravn to 0 or block user traffic to it.
-    prove-key:
+    verify-data:
       by: verify-data
       title: Check for credentials that the key cannot decrypt
     write-secret:

@@ -127,7 +127,7 @@ it('recovers both on an empty cluster, with no simulated step', SLOW, async () =
 
   const ofKravn = ['stop-writers', 'kms-access', 'cutover', 'log-in', 'credential-connects', 'own-audit-check'];
   expect(await recover('kravn', ofKravn)).toEqual(
-    expect.arrayContaining(['pg-restore', 'verify-data', 'prove-key', 'deploy', 'answers', 'own-audit-check']),
+    expect.arrayContaining(['pg-restore', 'pg-verify', 'verify-data', 'deploy', 'answers', 'own-audit-check']),
   );
   const kravn = rebuiltSite('kravn');
   expect(await kravn.sql('SELECT count(*) FROM audit_log')).toBe(String(AUDIT_ENTRIES));

@@ -1,16 +1,17 @@
 // @needs sqlite3
 /**
- * Tests what the scripts of Kravn's runbook must reject, using real sqlite3. The rehearsals cover what they accept.
+ * Tests what Kravn's rules and scripts must reject, using real sqlite3. The rehearsals cover what they accept.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ownPrograms, type StepBlock } from '../../electron/contract/step.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { fillTemplate } from '../../electron/engine/runbooks/format/template.ts';
-import { AUDIT_ENTRIES, kravnSql, USERS } from '../lab/kravn/kravn-data.ts';
+import { AUDIT_ENTRIES, kravnSql } from '../lab/kravn/kravn-data.ts';
+import { commandFolder } from '../support/command-folder.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 
 const FOLDER = join(SHIPPED, 'kravn');
@@ -26,30 +27,61 @@ function run(argv: readonly string[] | undefined, values: Record<string, string>
   return spawnSync(program, words, { cwd, input, encoding: 'utf8' });
 }
 
-describe('the test of the restored data', () => {
-  const data = kravnSql('sqlite', 'of no value', new Date('2026-05-01T12:00:00Z'));
-  const exportSql = readFileSync(join(FOLDER, 'scripts', 'export.sql'), 'utf8');
-  const least = { users_min: String(USERS), audit_min: String(AUDIT_ENTRIES - 1) };
-  const BROKEN = 'FAULT: the chain is broken';
+describe('the rules for stored data', () => {
+  const KEY = 'a key of no value at all';
+  const data = kravnSql('sqlite', KEY, new Date());
+  const NO_CREDENTIALS = "UPDATE servers SET auth_value = '', plugin_config = '';";
+  const PROVIDER = 'CREATE TABLE llm_providers AS SELECT auth_value AS api_key FROM servers;';
+
+  /** @param write Creates the database at this path. */
+  async function testBackup(write: (path: string) => void, key = KEY) {
+    const cli = commandFolder();
+    onTestFinished(cli.remove);
+    const kit = dirname(cli.write('kravn-secret', key));
+    mkdirSync(join(kit, 'backup', 'sqlite'), { recursive: true });
+    write(join(kit, 'backup', 'sqlite', 'kravn.sqlite'));
+    const params = [`--param=kit=${kit}`, `--param=audit_min=${AUDIT_ENTRIES - 1}`];
+    const { stdout } = await cli.run('ready', 'kravn-sqlite', '--only=backup-sqlite', ...params);
+    return /^ +(?<mark>\S+) .*sqlite.*\n +(?<summary>.*)/mu.exec(stdout)?.[0] ?? stdout;
+  }
+  const sqlite = (input: string) => (path: string) => void execFileSync('sqlite3', ['-bail', path], { input });
 
   it.each([
-    ['sound data', '', []],
-    ['a changed entry', "UPDATE audit_log SET ip = '10.0.0.2' WHERE seq = 70;", [BROKEN]],
+    ['sound data', '', 'key decrypts'],
+    ['a credential in another table', `${PROVIDER}${NO_CREDENTIALS}`, 'key decrypts'],
+    ['no credential', NO_CREDENTIALS, 'No stored value starts with enc:v1:'],
+    ['a changed entry', "UPDATE audit_log SET actor_id = 'u9' WHERE seq = 2999;", 'entry a2999 was altered'],
+    ['a missing entry', 'DELETE FROM audit_log WHERE seq = 70;', 'entry a72 follows an entry that is missing'],
     [
-      'a changed entry in a partial batch',
-      "DELETE FROM audit_log WHERE seq = 3000; UPDATE audit_log SET ip = '' WHERE seq = 2999;",
-      [BROKEN],
+      'a missing end',
+      `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`,
+      'counts 2998, but the minimum is 2999',
     ],
-    ['a missing entry', 'DELETE FROM audit_log WHERE seq = 70;', [BROKEN]],
-    ['a missing end', `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`, ['FAULT: too few audit']],
-    ['no administrator', "UPDATE users SET role = 'viewer';", ['FAULT: too few admins']],
-    ['no credentials', "UPDATE servers SET auth_value = '', plugin_config = '';", ['FAULT: too few credentials']],
-  ])('evaluates %s', (_, damage, faults) => {
-    const input = `${data}${damage}\n${exportSql}`;
-    const rows = execFileSync('sqlite3', ['-bail', '-ascii', ':memory:'], { input, encoding: 'utf8' });
-    const { stdout } = run(ownPrograms(blockOf('verify-data'))[0], least, rows);
-    expect(stdout).toContain('newest: 2026-05-01T');
-    expect(stdout.match(/^FAULT.*/gmu) ?? []).toEqual(faults);
+    ['no administrator', "UPDATE users SET role = 'viewer';", '“Administrators” counts 0'],
+  ])('judge %s', async (_, damage, expected) => {
+    expect(await testBackup(sqlite(`${data}${damage}`))).toContain(expected);
+  });
+
+  it('reject a wrong key', async () => {
+    expect(await testBackup(sqlite(data), 'another key of no value')).toContain('does not decrypt');
+  });
+
+  it('apply to an export of SQL Server, which SQLite writes here as a stand-in for sqlcmd', async () => {
+    const empty = ", ''".repeat(13);
+    const columns = 'ts, category, action, actor_id, actor_email, actor_role, resource_type, resource_id, outcome, ip';
+    const queries = [
+      `SELECT 'user', role${empty} FROM users;`,
+      `SELECT 'stored', plugin_config${empty} FROM servers;`,
+      `SELECT 'audit', hash, prev_hash, id, ${columns}, details FROM audit_log;`,
+    ];
+    const rows = execFileSync('sqlite3', ['-ascii', ':memory:'], {
+      input: data + queries.join('\n'),
+      encoding: 'utf8',
+    });
+    writeFileSync(join(cwd, 'export'), rows.replaceAll('\x1e', '\x1e\r\n'));
+    const input = readFileSync(join(FOLDER, 'scripts', 'load-sqlserver-export.sql'));
+    const load = (path: string) => void execFileSync('sqlite3', ['-bail', path], { cwd, input, stdio: 'pipe' });
+    expect(await testBackup(load)).toContain('key decrypts');
   });
 });
 
@@ -78,39 +110,6 @@ describe('the test of DATABASE_URL', () => {
     ['no address', false],
   ])('%s leads to the restored database: %s', (url, isRight) => {
     expect(run(compare, values, url).status === 0).toBe(isRight);
-  });
-});
-
-describe('a mysqldump file', () => {
-  const ROWS = "INSERT INTO users VALUES ('USE `old`;', '\u00ff');\n";
-  const END = '-- Dump completed on 2026-05-01\n';
-  const backup = join(cwd, 'dump.sql');
-
-  it('loses only the statements that would reach the old database or skip replication', () => {
-    const unwanted = [
-      'SET @@SESSION.SQL_LOG_BIN= 0;',
-      "SET @@GLOBAL.GTID_PURGED='a:1-5';",
-      '/*!40000 DROP DATABASE IF EXISTS `old`*/;',
-      'CREATE DATABASE /*!32312 IF NOT EXISTS*/ `old`;',
-      'USE `old`;',
-      "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'a:1-5,\nb:1-9';",
-      'ALTER DATABASE `old` CHARACTER SET latin1 ;',
-    ];
-    writeFileSync(backup, unwanted.map((line) => `${line}\n${ROWS}`).join(''), 'latin1');
-    const [filter] = ownPrograms(blockOf('mysql-restore'));
-    expect(run(filter, { backup }).stdout).toBe(Buffer.from(ROWS.repeat(unwanted.length), 'latin1').toString());
-  });
-
-  it.each([
-    ['without USE', `${ROWS}${END}`, /^$/u],
-    ['of one database', `USE \`a\`;\n${ROWS}USE \`a\`;\n${END}`, /^$/u],
-    ['of two databases', `USE \`a\`;\n${ROWS}USE \`b\`;\n${END}`, /several databases/u],
-    ['without its end', ROWS, /truncated/u],
-  ])('%s is checked', (_, dump, message) => {
-    writeFileSync(backup, dump, 'latin1');
-    const { status, stderr } = run(['bash', '{{runbook_dir}}/scripts/check-mysql-dump.sh', backup], {});
-    expect(stderr).toMatch(message);
-    expect(status === 0).toBe(stderr === '');
   });
 });
 

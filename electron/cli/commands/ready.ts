@@ -242,9 +242,9 @@ function describeFullRestoreTime({ evidence }: CheckResult): string | null {
 function printCheck(terminal: Terminal, check: CheckResult): void {
   const [mark, tone] = MARK[check.outcome];
   const isUnchecked = check.outcome === 'unknown' && check.evidence['reason'] === 'not-filled';
-  terminal.line(
-    `  ${terminal.paint(tone, mark)} ${check.title}${check.severity === 'warning' ? ' (warning only)' : ''}`,
-  );
+  // A backup that fails its test can decide the verdict, whatever its severity.
+  const isMinor = check.severity === 'warning' && check.kind !== 'backup';
+  terminal.line(`  ${terminal.paint(tone, mark)} ${check.title}${isMinor ? ' (warning only)' : ''}`);
   terminal.line(
     `      ${isUnchecked ? 'Not checked. ' : ''}${check.summary}${check.duration_ms === null || isUnchecked ? '' : ` (${formatElapsed(check.duration_ms)})`}${check.expired ? ' — expired' : ''}`,
   );

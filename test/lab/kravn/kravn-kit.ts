@@ -1,12 +1,11 @@
 /**
- * Builds Kravn's kit: a backup for each database engine made with its native tool, the key and a canary, and the chart
+ * Builds Kravn's kit: a backup for each database engine made with its native tool, the key, and the chart
  * with its values.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { sealValue } from '../../../electron/engine/features/demo/seal-value.ts';
 import { labEnv } from '../daemon.ts';
 import { giveToLab } from '../lab-account.ts';
 import { mariadb, mariadbDump, mariadbPassword, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
@@ -36,7 +35,6 @@ export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, n
   const backup = backUp(place, engine, backups, kravnSql(engine, secret, newest));
   const texts = {
     'kravn-secret': secret,
-    'canary.txt': sealValue('canary of Kravn', Buffer.from(secret)),
     'pg-password': randomBytes(9).toString('base64url'),
     'mysql-password': engine === 'mysql' ? mariadbPassword(place) : randomBytes(9).toString('base64url'),
     'database-url': `mysql://${MARIADB_USER}:${randomBytes(9).toString('hex')}@127.0.0.1:${MARIADB_PORT}/kravn_rehearsal`,
@@ -46,7 +44,7 @@ export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, n
   writeSums(join(kit, 'SHA256SUMS'), [join(kit, 'values.yaml')]);
   const photo = join(kit, 'logged-in.png');
   writePhoto(photo);
-  const chart = packChart(kit);
+  const chart = packChart(join(kit, 'chart'));
   giveToLab(folder);
   return { kit, backup, secret, photo, chart };
 }
@@ -107,5 +105,7 @@ function packChart(folder: string): string {
     env: labEnv(),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  return join(folder, `kravn-${VERSION}.tgz`);
+  const chart = join(folder, 'kravn.tgz');
+  renameSync(join(folder, `kravn-${VERSION}.tgz`), chart);
+  return chart;
 }

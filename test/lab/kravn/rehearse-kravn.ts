@@ -72,14 +72,17 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       serve(place, KRAVN_PORT, [READY]);
       aimKubectlAt(`http://127.0.0.1:${KRAVN_PORT}`, join(place.folder, 'home'));
       return {
+        // The kit alone must do. One engine also gets the optional parameters.
         params: {
           kit: made.kit,
-          backup: made.backup,
-          chart: made.chart,
-          written_by: VERSION,
-          deploy_version: VERSION,
-          users_min: String(USERS),
-          audit_min: String(AUDIT_ENTRIES),
+          ...(engine === 'mysql' && {
+            backup: made.backup,
+            chart: made.chart,
+            written_by: VERSION,
+            deploy_version: VERSION,
+            users_min: String(USERS),
+            audit_min: String(AUDIT_ENTRIES),
+          }),
         },
         system: { name: 'kravn', fields: { values: LAB_VALUES } },
         answers: writeAnswers(place, engine, made.photo),

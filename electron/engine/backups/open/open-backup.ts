@@ -2,7 +2,7 @@
  * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
  * evaluates.
  */
-import { applyRules } from '../stored-data/apply-rules.ts';
+import { type AppliedRules, applyRules } from '../stored-data/apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
@@ -174,8 +174,9 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
   const { stored_data: rules, key: ownKey } = spec;
   const { dialect } = content;
-  const applied = rules && dialect ? await applyRules(rules, { dialect, query }, context) : {};
-  if (applied.chain !== undefined) answers.push(applied.chain);
+  const applied: AppliedRules =
+    rules && dialect ? await applyRules(rules, { dialect, query }, context) : { answers: [] };
+  answers.push(...applied.answers);
   const cut = await taker.takeDatabase(content, { query, databases }, tables);
   const isJudged: PathFilter = (path) => path === '.' || opening.isInScope(`${opening.above}${path}`);
   const parts = files === undefined ? [] : await openInner(opening, files, isJudged);

@@ -1,5 +1,11 @@
 /** Applies a system's `stored_data` to a database: a backup in its restore test, or the target of a recovery. */
-import type { EncryptedData, HashChain, StoredData } from '../../../contract/stored-data.ts';
+import {
+  type EncryptedData,
+  type HashChain,
+  type Minimum,
+  prefixOf,
+  type StoredData,
+} from '../../../contract/stored-data.ts';
 import { countOf } from '../../../contract/wording.ts';
 import type { RestoredQuery } from '../contents/count-tables.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
@@ -13,7 +19,9 @@ import { findByPrefix } from './find-by-prefix.ts';
 import { verifyChain } from './verify-chain.ts';
 
 export interface AppliedRules {
-  chain?: QueryAnswer & { latest?: string | undefined };
+  answers: QueryAnswer[];
+  /** The time of the latest entry of the hash chain. */
+  latest?: string | undefined;
   key?: KeyTrial;
   /** Why the key was not tested. */
   warning?: string;
@@ -25,25 +33,50 @@ interface Database {
 }
 
 export async function applyRules(rules: StoredData, database: Database, context: BackupContext): Promise<AppliedRules> {
-  const { encrypted, hash_chain: chain } = rules;
+  const { minimums = [], encrypted, hash_chain: chain } = rules;
+  const answers: QueryAnswer[] = [];
+  for (const minimum of minimums) answers.push(await judgeMinimum(minimum, database));
+  const ofChain = chain && (await judgeChain(chain, database));
+  const ofKey = encrypted && (await judgeKey(encrypted, chain?.table, database, context));
   return {
-    ...(chain && { chain: await judgeChain(chain, database) }),
-    ...(encrypted && (await judgeKey(encrypted, chain?.table, database, context))),
+    answers: [...answers, ...(ofChain === undefined ? [] : [ofChain.answer])],
+    latest: ofChain?.latest,
+    ...ofKey,
   };
 }
 
-async function judgeChain(chain: HashChain, { dialect, query }: Database): Promise<NonNullable<AppliedRules['chain']>> {
+function unanswered(title: string, thrown: unknown): QueryAnswer {
+  if (!(thrown instanceof QueryFailed)) throw thrown;
+  const error = queryFaultWithoutValues(thrown);
+  const detail = `“${title}” could not be checked: ${error}`;
+  return { title, ok: false, found: `an error: ${error}`, failure: { fault: faultOfAnswer(thrown), detail } };
+}
+
+async function judgeMinimum({ title, query: sql, min }: Minimum, { query }: Database): Promise<QueryAnswer> {
+  try {
+    const count = Number(await query(sql));
+    const found = String(count);
+    if (count >= Number(min)) return { title, ok: true, found };
+    const detail = `“${title}” counts ${found}, but the minimum is ${min}`;
+    return { title, ok: false, found, failure: { fault: 'wrong-content', detail } };
+  } catch (thrown) {
+    return unanswered(title, thrown);
+  }
+}
+
+async function judgeChain(
+  chain: HashChain,
+  { dialect, query }: Database,
+): Promise<{ answer: QueryAnswer; latest?: string | undefined }> {
   const title = `Hash chain of ${chain.table}`;
   try {
     const { rows, latest, fault } = await verifyChain(chain, dialect, query);
-    if (fault === null) return { title, ok: true, found: `${countOf(rows, 'entry', 'entries')}, intact`, latest };
+    const found = fault ?? `${countOf(rows, 'entry', 'entries')}, intact`;
+    if (fault === null) return { answer: { title, ok: true, found }, latest };
     const detail = `the hash chain of ${chain.table} is broken: ${fault}`;
-    return { title, ok: false, found: fault, failure: { fault: 'wrong-content', detail } };
+    return { answer: { title, ok: false, found, failure: { fault: 'wrong-content', detail } } };
   } catch (thrown) {
-    if (!(thrown instanceof QueryFailed)) throw thrown;
-    const error = queryFaultWithoutValues(thrown);
-    const detail = `the hash chain of ${chain.table} could not be read: ${error}`;
-    return { title, ok: false, found: `an error: ${error}`, failure: { fault: faultOfAnswer(thrown), detail } };
+    return { answer: unanswered(title, thrown) };
   }
 }
 
@@ -53,7 +86,7 @@ async function judgeKey(
   { dialect, query }: Database,
   context: BackupContext,
 ): Promise<Pick<AppliedRules, 'key' | 'warning'>> {
-  const prefix = ('prefix' in encrypted.answer && encrypted.answer.prefix) || '';
+  const prefix = prefixOf(encrypted.answer) ?? '';
   const untested = `so the key ${encrypted.secret} was not tested`;
   try {
     const values = await findByPrefix(prefix, history, dialect, query);

@@ -19,7 +19,10 @@ export async function findByPrefix(
   dialect: SqlDialect,
   query: RestoredQuery,
 ): Promise<string[]> {
-  const whole = new RegExp(String.raw`(?<=^|")${prefix.replaceAll(/[$.]/gu, '\\$&')}[\w+/=-]{16,}(?=$|["\\])`, 'gu');
+  const whole = new RegExp(
+    String.raw`(?<=^|")${prefix.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, '\\$&')}[\w+/=-]{16,}(?=$|["\\])`,
+    'gu',
+  );
   const pattern = dialect.text(`%${prefix}%`);
   const found = new Set<string>();
   for (const [table, columns] of await listColumns(dialect, query)) {

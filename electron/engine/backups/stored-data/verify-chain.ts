@@ -21,6 +21,7 @@ type Row = (column: string) => string;
 
 /** @throws QueryFailed */
 export async function verifyChain(chain: HashChain, dialect: SqlDialect, query: RestoredQuery): Promise<ChainResult> {
+  const separator = typeof chain.separator === 'number' ? String.fromCodePoint(chain.separator) : chain.separator;
   const hashes = new Set([chain.first]);
   // Each replica of an application may continue the chain, so a row can have several successors.
   const successors = new Map<string, string>();
@@ -29,7 +30,7 @@ export async function verifyChain(chain: HashChain, dialect: SqlDialect, query: 
   let rows = 0;
   for await (const row of readRows(chain, dialect, query)) {
     rows += 1;
-    const expected = hash('sha256', chain.fields.map(row).join(chain.separator));
+    const expected = hash('sha256', chain.fields.map(row).join(separator));
     if (row(chain.hash) !== expected) altered.push(row(chain.id));
     hashes.add(row(chain.hash));
     successors.set(row(chain.previous), row(chain.id));

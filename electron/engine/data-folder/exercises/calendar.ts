@@ -1,4 +1,5 @@
 /** Builds the exercise schedule and past results from runbooks and runs. No side effects. */
+import { capitalize } from '../../../contract/wording.ts';
 import type { ExerciseCalendar, DrillResult, TriggeredExercise, ScheduledExercise } from '../../../contract/drill.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
@@ -10,7 +11,9 @@ import { isPassed } from '../../../contract/tabletop/result.ts';
 import {
   hasFailedComparison,
   hasFailedResult,
+  describeCoverage,
   describeLinkCondition,
+  isComplete,
   expectedSeconds,
   recoveryTimeOf,
   hasUnrestored,
@@ -93,7 +96,12 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     rpo_s: isEmulated ? null : run.rpo.achieved_s,
     rpo_target_s: run.rpo.target_s,
   };
+  const isPartial = time !== null && !isEmulated && !isComplete(time);
+  const verdict = against(figures);
+  // A part of the recovery can miss the RTO, but never meet it.
+  const status = verdict === 'met' && isPartial && time.rto_s !== null ? 'unmeasured' : verdict;
   const notes = [
+    ...(isPartial ? [capitalize(describeCoverage(time))] : []),
     ...(hasUnrestored(run.coverage) ? ['Data was not restored'] : []),
     ...(hasFailedComparison(run.coverage) ? ['The rebuild differed from production'] : []),
     ...(expected === run.rto.achieved_s ? [] : [`Recovery time${describeLinkCondition(time)}`]),
@@ -106,7 +114,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     mode: run.mode,
     at,
     ...figures,
-    status: run.left_behind === undefined && !hasFailedResult(run.coverage) ? against(figures) : 'missed',
+    status: run.left_behind === undefined && !hasFailedResult(run.coverage) ? status : 'missed',
     said: null,
     note: notes.length === 0 ? null : notes.join('. '),
   };

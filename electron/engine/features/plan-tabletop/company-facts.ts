@@ -1,4 +1,5 @@
 /** Collects facts about the organisation for use in scenario templates. Built-in examples are excluded. */
+import { isComplete } from '../../../contract/recovery-time.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { z } from 'zod';
 import { isKnownGap } from '../../../contract/after-action.ts';
@@ -153,7 +154,8 @@ function describeSystem(
   options: DataFolderOptions,
 ): Record<string, string | undefined> {
   const duration = (seconds: number | null): string => (seconds === null ? '' : formatDuration(seconds));
-  const how = last?.mode === 'live' ? 'in a real incident' : 'in a rehearsal';
+  const rehearsal = last?.coverage === undefined || isComplete(last.coverage) ? 'a' : 'an incomplete';
+  const how = last?.mode === 'live' ? 'in a real incident' : `in ${rehearsal} rehearsal`;
   const places = backups.flatMap((backup) => sourcesOf(backup.check).flatMap(({ at }) => describePlace(at) ?? []));
   const regions = runbooks.flatMap((runbook) =>
     Object.values(runbook.system?.definition.places ?? {}).flatMap((place) => {

@@ -50,7 +50,7 @@ function readScript(text: string): Source {
   };
 }
 
-const MARKDOWN = /^ *(?:```|~~~)|^#{2,6} \S|\]\([^)\s]+\)|\*\*\S|^\|? *:?-{3,}:? *\||^---\n\w+:/mu;
+const MARKDOWN = /^ *(?:```|~~~|[-*] `[^`\n]+`)|^#{2,6} \S|\]\([^)\s]+\)|\*\*\S|^\|? *:?-{3,}:? *\||^---\n\w+:/mu;
 
 /** The content decides. The name only settles what the content leaves open. */
 function readFormat(text: string, name: string): Source {

@@ -2,7 +2,14 @@
 import type { ImportNote } from '../../../contract/plan-import.ts';
 import { EngineError } from '../../../contract/errors.ts';
 
-export interface CommandPiece {
+interface InList {
+  /** It starts an item of a list. */
+  isItem?: boolean;
+  /** The first text of the outermost item that it is nested in. */
+  under?: string;
+}
+
+export interface CommandPiece extends InList {
   kind: 'commands';
   text: string;
   line: number | null;
@@ -21,13 +28,11 @@ export interface CommandPiece {
 }
 
 /** `text` is plain text for a heading and Markdown otherwise. */
-export interface TextPiece {
+export interface TextPiece extends InList {
   kind: 'heading' | 'prose' | 'instruction';
   text: string;
   line: number | null;
   depth?: number;
-  /** It starts an item of a list. */
-  isItem?: boolean;
 }
 
 export type Piece = CommandPiece | TextPiece;

@@ -62,9 +62,10 @@ export function resolveParams(
 ): ResolvedParams {
   const params = runbook.front.params ?? {};
   const renamed = withRenamedValues(runbook, named);
-  const given = { ...followHost(runbook, defaultsOf(runbook.front), renamed), ...renamed };
-  for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   const base = context.base ?? dirname(runbook.path);
+  const defaults = defaultsOf(runbook.front);
+  const given = { ...followFolders(params, renamed, base), ...followHost(runbook, defaults, renamed), ...renamed };
+  for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   // A tabletop exercise runs no commands, so it only requires parameters that affect control flow.
   const asked = (name: string, param: Param): Param =>
     mode === 'tabletop' && !affectsControlFlow(runbook.steps ?? [], name) ? { ...param, required: false } : param;
@@ -89,6 +90,22 @@ export function resolveParams(
     questions: resolved.map(({ question }) => question),
     confirm: resolved.flatMap(({ question, confirm }) => (confirm && question.value !== null ? [question.name] : [])),
   };
+}
+
+/** A default below the default of a folder moves with that folder, if it exists there. */
+function followFolders(
+  params: Readonly<Record<string, Param>>,
+  given: Readonly<Record<string, string>>,
+  base: string,
+): Record<string, string> {
+  const moved = Object.entries(given).flatMap(([folder, path]) => {
+    const prefix = `${params[folder]?.default ?? ''}/`;
+    const below = Object.entries(params).filter(([, param]) => String(param.default).startsWith(prefix));
+    return /^\/\w/u.test(prefix)
+      ? below.map(([name, param]) => ({ name, path: resolve(base, path, String(param.default).slice(prefix.length)) }))
+      : [];
+  });
+  return Object.fromEntries(moved.filter(({ path }) => existsSync(path)).map(({ name, path }) => [name, path]));
 }
 
 /** Any parameter passed to a called runbook may affect control flow there. */

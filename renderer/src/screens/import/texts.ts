@@ -31,7 +31,7 @@ export const IMPORT = {
   inRehearsal: { before: 'In a rehearsal,', after: 'becomes' },
   otherValue: 'Point another value at a sandbox…',
   otherValueOf: (row: number) => `Other value of row ${row}`,
-  kept: (lines: number) => (lines === 1 ? 'The line is kept' : `All ${lines} lines are kept`),
+  kept: (lines: number) => (lines === 1 ? 'The line is kept' : `All ${lines} lines of text are kept`),
   keptHow: ', as steps or as text beside them.',
   nothingRan: (rehearsed: number) =>
     `Nothing has run. A rehearsal runs only the commands that you point at a sandbox: ${rehearsed} so far.`,

@@ -61,8 +61,10 @@ export function RecoveryForm(props: RecoveryFormProps) {
 
 function describePlan(plan: PreparedPlan) {
   const { mode, systems, timeline, point, restore, values, outage, since } = plan;
-  if (timeline === null || restore === null || point === null)
-    return { title: HEADLINE.withoutPoint(mode, systems), detail: MODES[mode].detail, loss: null };
+  if (timeline === null || restore === null || point === null) {
+    const detail = `${HEADLINE.runbook(plan.outlook.systems)}${MODES[mode].detail}`;
+    return { title: HEADLINE.withoutPoint(mode, systems), detail, loss: null };
+  }
   const own = runsOf(plan).filter(({ run, runbook }) => overridesPoint(run, values.judgedOf(runbook)));
   const isTimed = filled(outage) !== undefined || mode !== 'live';
   const runs = new Map(own.map(({ system, run }) => [system, run]));

@@ -99,6 +99,9 @@ function compareWithRpo({ meetsRpo, rpo_s, isLowerBound }: DataLoss): string {
 export const HEADLINE = {
   withoutPoint: (mode: IncidentMode, systems: Systems) =>
     `${mode === 'live' ? 'Recover' : 'Rehearse'} ${subject(systems)}`,
+  /** A system can have several runbooks. */
+  runbook: ([only, another]: readonly { title: string }[]) =>
+    only === undefined || another !== undefined ? '' : `Runbook: ${only.title}. `,
   withPoint: (mode: IncidentMode, systems: Systems, at: string, except: Systems) =>
     `${mode === 'live' ? 'Restore' : 'Rehearse restoring'} ${subject(systems)} to ${formatPoint(at)}${except.length === 0 ? '' : `, except ${nameSystems(except)}`}`,
   claims: {

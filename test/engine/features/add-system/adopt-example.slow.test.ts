@@ -50,12 +50,14 @@ it("runs Kravn's audit chain and key test before it starts, and in every restore
   expect(rebuild.system?.definition).toMatchObject({
     targets: { rpo: '24h' },
     master_key: { secret: 'gateway-key/KRAVN_SECRET', answer: { prefix: 'enc:v1:' } },
-    backups: { gateway: { assert: [{ title: 'Audit hash chain is intact' }] } },
+    stored_data: { hash_chain: { table: 'audit_log' }, minimums: [{ title: 'Administrators' }] },
     works: { http: 'https://gateway.bank.test/api/bootstrap' },
   });
-  expect(stepOf(rebuild, 'verify-data').written?.verify).toMatchObject([{ title: 'Audit hash chain is intact' }]);
-  expect(waitsFor(rebuild, 'verify-data')).toContain('pg-restore');
-  expect(waitsFor(rebuild, 'deploy')).toEqual(expect.arrayContaining(['verify-data', 'prove-key', 'kms-access']));
+  expect(stepOf(rebuild, 'pg-verify').block).toMatchObject({
+    check: { rules: { hash_chain: { table: 'audit_log' } } },
+  });
+  expect(waitsFor(rebuild, 'pg-verify')).toContain('pg-restore');
+  expect(waitsFor(rebuild, 'deploy')).toEqual(expect.arrayContaining(['pg-verify', 'verify-data', 'kms-access']));
   expect(stepOf(rebuild, 'deploy').prose).toContain('helm upgrade --install');
 
   // The nightly rehearsal leaves out any other step, and would then be incomplete.
@@ -70,8 +72,7 @@ it("takes Kravn's MySQL steps for a MySQL database", async () => {
   const url = liveSecret('gateway-database', { DATABASE_URL: 'mysql://app:made-up-password@mysql.bank.test/app' });
   const settings = { exclude: { 'database:statefulset/postgres/gateway': 'Unused' } };
   const { rebuild } = proposeAdoption('kravn', await scan('kravn', url), { settings }).plan();
-  expect(stepOf(rebuild, 'verify-data').block.at?.name).toBe(stepOf(rebuild, 'mysql-restore').block.at?.name);
-  expect(rebuild.text).toContain('sha2(concat_ws');
+  expect(stepOf(rebuild, 'mysql-verify').block.at?.name).toBe(stepOf(rebuild, 'mysql-restore').block.at?.name);
   expect(rebuild.former?.removed).toContain('pg-restore');
 });
 

@@ -71,7 +71,7 @@ it.each([
   ['veza', 'read-dump', 'take-named'],
   ['ampora', 'load-tls', 'wait-for-acme'],
   ['akko', 'note-number', 'drop-damaged'],
-  ['kravn', 'prove-key', 'kms-access'],
+  ['kravn', 'verify-data', 'kms-access'],
 ] as const)('%s: has the branch with %s, and not the one with %s', (example, taken, other) => {
   const ids = derive(example, true).runbook.steps.map(({ id }) => id);
   expect(ids).toContain(taken);

@@ -82,7 +82,7 @@ it('merges equal assignments, and keeps placeholders apart', async () => {
     { run: ['millctl', '{{site}}', 'restore', '{{db}}'], point_of_no_return: true },
     { run: ['millctl', '{{site}}', 'retire', '{{db_2}}'] },
     { run: ['millctl', '{{site_2}}', 'clone', '{{name}}', '{{name_2}}'] },
-    { kind: 'manual' },
+    { run: ['bash', '-c', 'millctl "${VALUE_NAME_4}" > /log'], env: { VALUE_NAME_4: '{{name_4}}' } },
   ]);
   expect(Object.keys(runbook?.front.params ?? {})).toEqual(['site', 'site_2']);
 });
@@ -110,7 +110,7 @@ it.each([
     'root@db1:~# ls',
     'cd “my files”',
     'export PATH=/opt:$PATH',
-    'cd ~/<app>',
+    'cd ~/<token>',
   ].map((code) => sh(code)),
   'SSH into the database server.',
   'Log in to db1.',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
-import { ROLES_OF } from '../../../../electron/contract/plan-import.ts';
+import { type ImportChoices, ROLES_OF } from '../../../../electron/contract/plan-import.ts';
 import { listUnsafeRehearsals } from '../../../../electron/engine/runbooks/format/drafts/unsafe-rehearsals.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { importPlan, sh } from '../../../support/import-plan.ts';
@@ -221,4 +221,54 @@ it('loses no line, whatever the document and the choices', { timeout: 120_000 },
     }),
     { numRuns: 200 },
   );
+});
+
+describe('a plan as teams write it', () => {
+  const section = (title: string): string => `## ${title}\n${sh('millctl run')}`;
+  const titlesOf = async (text: string, roles = {}) =>
+    (await importPlan({ text: `# Mill\n${text}` }, { roles })).runbooks.map(({ title }) => title);
+
+  it('has a runbook for each alternative, and none for its other sections', async () => {
+    const alternatives = ['Restore the mill from a dump', 'Restore the mill from a disk', 'Export a ledger'];
+    expect(await titlesOf(alternatives.map(section).join(''))).toEqual(alternatives);
+    expect(await titlesOf(['Restore the database', 'Restore the files'].map(section).join(''))).toEqual(['Mill']);
+    const grouped = `## Scenarios\n#${section('Fire')}#${section('Flood')}${section('Taking a backup')}`;
+    expect(await titlesOf(grouped)).toEqual(['Fire', 'Flood']);
+  });
+
+  it('makes scenarios of the other sections once the user has chosen one', async () => {
+    expect(await titlesOf(['Tape', 'Disk'].map(section).join(''), { 1: 'scenario' })).toEqual(['Tape', 'Disk']);
+  });
+
+  it('has commands as items of a list, which a condition above them makes manual', async () => {
+    const text = '# Mill\n\nTake the latest dump.\n\n- `millctl stop`\n- Only for an upgrade:\n  - `millctl migrate`\n';
+    const { rows, runbook } = await importPlan({ text });
+    expect(rows.map(({ role }) => role)).toEqual(['stage', 'manual', 'command', 'text', 'manual']);
+    expect(runbook?.steps.map(({ title }) => title)).toEqual([
+      'Take the latest dump',
+      'millctl stop',
+      'millctl migrate',
+    ]);
+    expect(runbook?.steps.at(-1)?.prose).toContain('Only for an upgrade');
+  });
+
+  it('has placeholders without brackets, and output with tabs', async () => {
+    const code = 'millctl list\nname\tsize\nsnap_1\t2G\nmillctl restore --from NAME_OF_SNAPSHOT snap_00...';
+    const { rows, blocks } = await importPlan({ text: `# Mill\n${sh(code)}` });
+    expect(rows.map(({ role }) => role)).toEqual(['stage', 'command', 'output', 'command']);
+    expect(blocks.at(-1)).toMatchObject({
+      run: ['millctl', 'restore', '--from', '{{name_of_snapshot}}', '{{snap_00}}'],
+    });
+    expect(blocks.filter(({ restores_service: isProof }) => isProof)).toEqual([]);
+  });
+
+  it('rehearses a change only if each of its paths and targets has been decided', async () => {
+    const text = `# Mill\n${sh('millctl --profile mill fetch /srv/mill/data')}`;
+    const rehearsed = async (...values: ImportChoices['values']) =>
+      (await importPlan({ text }, { values })).runbooks[0]?.rehearsed;
+    const folder = { production: '/srv/mill/data', sandbox: '/srv/practice' };
+    expect(await rehearsed(folder)).toBe(0);
+    expect(await rehearsed({ production: 'mill', sandbox: 'practice' })).toBe(1);
+    expect(await rehearsed(folder, { production: 'mill', sandbox: 'mill' })).toBe(1);
+  });
 });

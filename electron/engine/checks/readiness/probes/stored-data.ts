@@ -10,13 +10,15 @@ import { queryTarget } from '../query-target.ts';
 export const probeStoredData: ProbeRunner<'stored-data'> = async ({ rules, engine, run }, context) => {
   const { dialect } = databaseContentOf(engine);
   if (dialect === undefined) return unknown('refused', 'Only an SQL database can be checked.');
-  const { chain, key, warning } = await applyRules(rules, { dialect, query: queryTarget(run, context) }, context);
-  if (chain?.failure !== undefined) return backupFailed(chain.failure.fault, toSentence(chain.failure.detail), {});
-  const evidence = { ...key?.facts, latest: chain?.latest ?? null };
+  const database = { dialect, query: queryTarget(run, context) };
+  const { answers, latest, key, warning } = await applyRules(rules, database, context);
+  const failure = answers.find(({ ok }) => !ok)?.failure;
+  if (failure !== undefined) return backupFailed(failure.fault, toSentence(failure.detail), {});
+  const evidence = { ...key?.facts, latest: latest ?? null };
   if (key?.result.ok === false) return backupFailed(key.result.fault, toSentence(key.result.detail), evidence);
   if (key?.result.ok === null) return unknown('no-proof', toSentence(key.result.detail), evidence);
   const found = [
-    chain && `${chain.title}: ${chain.found}.`,
+    ...answers.map((answer) => `${answer.title}: ${answer.found}.`),
     key && `The key ${rules.encrypted?.secret} decrypts the stored values.`,
     warning,
   ];

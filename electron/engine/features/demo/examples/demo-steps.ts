@@ -94,6 +94,7 @@ class StepPlanner {
       system: source.front.system,
       title: source.front.title,
       backups: { sample: backup },
+      stored_data: source.system?.definition.stored_data,
       places: { [demo.restore.target]: format === 'sqlite' ? { sqlite: database } : { postgres: database } },
     };
     this.resolver = new ResolvedTargets(system, 'rehearsal');

@@ -33,21 +33,14 @@ function addTargets(plan: SystemPlan, { example, databases }: Fit, { deployment,
   return targets;
 }
 
-/** The nightly restore test then runs the example's own queries and key test. */
-function addBackupTests(names: ExampleNames): void {
-  const { plan, fit } = names;
-  for (const [name, target] of Object.entries(fit.example.file.backups)) {
-    if (!fit.databases.has(target)) continue;
-    const { assert = [], app_key: test } = fit.example.system.definition.backups?.[name] ?? {};
-    const key = plan.settings.master_key;
-    if (test !== undefined && key !== undefined && 'secret' in key)
-      plan.settings.master_key = { secret: key.secret, query: test.query, answer: test.answer };
-    const restore = names.restoreOf(target);
-    // The queries of a backup cannot address a dump that is nested in it.
-    const entry = restore?.only === undefined ? plan.entries.backups[restore?.backup ?? ''] : undefined;
-    const literal = assert.filter((one) => variablesOf(one).length === 0);
-    if (entry !== undefined && literal.length > 0) entry.assert = [...(entry.assert ?? []), ...literal];
-  }
+/** The key is a secret of the snapshot, so `master_key` tests it. The example's parameters are not adopted. */
+function addStoredData(plan: SystemPlan, { example }: Fit): void {
+  const { encrypted, minimums, hash_chain: chain } = example.system.definition.stored_data ?? {};
+  const key = plan.settings.master_key;
+  if (encrypted !== undefined && key !== undefined && 'secret' in key)
+    plan.settings.master_key = { secret: key.secret, answer: encrypted.answer };
+  const fixed = minimums?.filter((one) => variablesOf(one).length === 0);
+  if ((fixed ?? chain) !== undefined) plan.settings.stored_data = { minimums: fixed, hash_chain: chain };
 }
 
 /** The verdict counts the required checks of every runbook, but a rebuild works without the programs of this one. */
@@ -70,7 +63,7 @@ export function adoptExample(plan: SystemPlan, fit: Fit, generated: GeneratedSys
   const names = new ExampleNames(fit, plan, generated.rebuild, addTargets(plan, fit, generated));
   const { classes, mtd } = main.front.targets ?? {};
   plan.settings.targets = { ...plan.settings.targets, mtd, classes };
-  addBackupTests(names);
+  addStoredData(plan, fit);
   plan.runbook = writeAdopted(names, main, mergeRebuild(names, generated.rebuild.stages), file.rebuild.checks);
   const others = example.others.flatMap((source) => {
     const rule = file.runbooks[source.front.id];

@@ -99,22 +99,11 @@ function carryOut(names: ExampleNames, { title, ...own }: PlannedStep, first: En
   return { ...WrittenStep.parse(fields), title: rule.title ?? source.title, prose };
 }
 
-/** Returns null if none of the backups was found. */
-function testsOf({ fit: { example, databases } }: ExampleNames, backups: readonly string[]) {
-  const name = backups.find((one) => databases.has(example.file.backups[one] ?? ''));
-  if (name === undefined) return null;
-  const { assert } = example.system.definition.backups?.[name] ?? {};
-  const verify = assert?.map(({ title, query, number, stdout }) => ({ title, sql: query, expect: number ?? stdout }));
-  return { on: example.file.backups[name], verify };
-}
-
 /** A rehearsal runs unattended, and only counts if it leaves out no step on its path. */
 function keepStep(names: ExampleNames, { source, rule }: Entry): PlannedStep | null {
   const { main, file } = names.fit.example;
-  const tests = rule.tests === undefined ? {} : testsOf(names, rule.tests);
-  if (tests === null) return null;
   const changed = withChange({ ...writtenOf(source), ...OF_EXAMPLE_ORDER }, rule);
-  const fields = withInlineCheck({ ...changed, ...tests }, main, file.rebuild.checks);
+  const fields = withInlineCheck(changed, main, file.rebuild.checks);
   const isLive = rule.live === true || NEEDS_PERSON.has(fields['kind']) || 'approve' in fields;
   return adoptStep(names, source, { when: isLive ? 'is_live' : undefined, ...fields }, rule);
 }

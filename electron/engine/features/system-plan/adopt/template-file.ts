@@ -75,8 +75,6 @@ const RebuildStep = StepChange.extend({
   by: Ids.optional(),
   after: Ids.optional(),
   before: Ids.optional(),
-  /** Runs on the database of the first of these backups that was found, and also evaluates that backup's `assert`. */
-  tests: Ids.optional(),
   /** Leaves an automated step out of rehearsals, as every step that needs a person is. */
   live: z.boolean().optional(),
 });
@@ -104,8 +102,6 @@ export const TemplateFile = z.strictObject({
     .default({}),
   /** A target that is not listed is copied if a step uses it. Every database must be listed. */
   places: z.record(Id, z.union([z.literal('cluster'), Database, z.strictObject({ server_of: Id })])),
-  /** The database target that each backup holds. */
-  backups: z.record(Id, Id).default({}),
   /** Matches the name of a secret, or of a variable that it fills. */
   master_key: Pattern.optional(),
   health_check: HealthCheck.optional(),

@@ -42,6 +42,9 @@ function readCell(meta: string, front: string): Partial<CommandPiece> {
   };
 }
 
+/** Code that stands alone needs no known program: a lowercase word with an argument is enough. */
+const readsAsCommand = (code: string): boolean => looksLikeCommands(code) || /^[a-z][\w.-]* [a-z][^=]*$/u.test(code);
+
 class PageReader {
   readonly source: Source;
   #front = '';
@@ -78,7 +81,7 @@ class PageReader {
     const plain = toString(node);
     const line = lineOf(node);
     const isCode = node.type === 'paragraph' && node.children.length === 1 && node.children[0]?.type === 'inlineCode';
-    if (isCode && looksLikeCommands(plain)) {
+    if (isCode && readsAsCommand(plain)) {
       this.source.pieces.push({ kind: 'commands', text: plain, line, language: 'sh', runsIn: 'terminal' });
       return;
     }
@@ -102,8 +105,9 @@ class PageReader {
     for (const item of list.children) {
       const first = this.source.pieces.length;
       for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
-      const piece = this.source.pieces[first];
-      if (piece !== undefined && piece.kind !== 'commands') piece.isItem = true;
+      const [piece, ...nested] = this.source.pieces.slice(first);
+      if (piece !== undefined) piece.isItem = true;
+      if (piece !== undefined) for (const one of nested) one.under = piece.text;
     }
   }
 

@@ -19,7 +19,7 @@ const VERBS =
   wordSet(`activate assess cancel clone declare inject isolate load merge patch raise re-issue request resume review trigger
   add apply ask attach boot browse call change check choose click close compare configure confirm connect contact copy create
   delete deploy disable download drop edit email enable ensure enter escalate execute extract fetch find follow get go identify import inform
-  install locate log login look make monitor mount move navigate notify open paste phone pick point post press promote provision put reboot
+  install locate log login look make monitor mount move navigate notify open paste phone pick point post press promote provision put read reboot
   remove rename repeat replace reset restart restore revoke rotate run save scale select send set shut sign ssh start stop switch take tell
   test turn type unmount unpack update upload use validate verify visit wait watch write`);
 

@@ -9,9 +9,9 @@ import type { DecidedRow } from './rows.ts';
 
 const OF_ROLE: Readonly<Partial<Record<DecidedRow['role'], string>>> = {
   scenario: 'A runbook of its own',
-  reference: 'Its section has no steps',
+  reference: 'Nothing in its section becomes a step',
   prerequisites: 'Each item is a prerequisite',
-  output: 'Shown with the step above, and never run',
+  output: 'Shown as text, and never run',
   elsewhere: 'The commands after it are manual steps',
 };
 

@@ -1,4 +1,5 @@
 /** Writes what makes imported steps an ordinary runbook: its prerequisites, its schedule and a tabletop exercise. */
+import { mayChangeAnything } from '../../format/drafts/imported-steps.ts';
 import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import { escapeTemplate, formatBlock, shorten } from '../runbook-text.ts';
 import { type DraftStep, titleOf } from './draft-steps.ts';
@@ -52,7 +53,9 @@ export function planDrills(
 /** Each inject takes away something that the plan relies on. */
 export function formatInjects(steps: readonly DraftStep[], prerequisites: readonly DecidedRow[]): string[] {
   const own = steps.filter(({ asks, approver }) => asks === undefined && approver === undefined);
-  const main = own.find(({ title }) => /restor|recover/iu.test(title)) ?? own[Math.floor(own.length / 2)];
+  const restores = own.find(({ title, command }) => /restor|recover/iu.test(command ?? title));
+  const changes = own.find(({ fields }) => fields !== null && mayChangeAnything(fields));
+  const main = restores ?? changes ?? own[Math.floor(own.length / 2)];
   const approver = steps.find((step) => step.approver !== undefined)?.approver;
   const [needed] = prerequisites;
   const injects = [

@@ -3,7 +3,14 @@ import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import type { ImportChoices, ImportNote } from '../../../../contract/plan-import.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { ReadDocument } from '../read-source.ts';
-import { type Author, escapeMarkdown, formatBlock, formatFrontMatter, shorten } from '../runbook-text.ts';
+import {
+  type Author,
+  escapeMarkdown,
+  escapeTemplate,
+  formatBlock,
+  formatFrontMatter,
+  shorten,
+} from '../runbook-text.ts';
 import { formatChecks, formatInjects, planDrills } from './draft-exercises.ts';
 import { type DraftStep, StepDrafter } from './draft-steps.ts';
 import type { Objectives } from './facts.ts';
@@ -52,6 +59,14 @@ export interface DraftedRunbook {
 
 const unlessEmpty = <T extends object>(map: T): T | undefined => (Object.keys(map).length === 0 ? undefined : map);
 
+/** A tabletop exercise starts with this text. */
+function tellStory({ title, rows }: Scenario): string {
+  const heading = rows.find(({ role }) => role === 'scenario');
+  const first = rows.find(({ id }) => id === (heading?.id ?? 0) + 1);
+  const description = first?.role === 'text' && first.plain.endsWith('.') ? shorten(first.plain, 300) : '';
+  return escapeTemplate(`The service is down, and the team turns to its plan: “${title}”. ${description}`.trim());
+}
+
 function formatFront(
   scenario: Scenario,
   { steps, shell }: StepDrafter,
@@ -63,7 +78,7 @@ function formatFront(
     id: scenario.id,
     title: scenario.title,
     system,
-    scenario: `Imported from ${document.name}.`,
+    scenario: tellStory(scenario),
     pace: 'steps' as const,
     targets: unlessEmpty(scenario.ownObjectives),
     roles: unlessEmpty(Object.fromEntries(approvers.map((approver) => [roleIdOf(approver), { approves: true }]))),
@@ -99,7 +114,6 @@ export function draftRunbook(scenario: Scenario, setting: DraftSetting): Drafted
   const toBlock = (step: DraftStep): object => ({
     unreviewed: isReviewed ? undefined : true,
     ...blockOf(step),
-    restores_service: step === steps.at(-1) || undefined,
   });
   const listed = summarise(notes).map((note) => `- ${escapeMarkdown(shorten(note, 2000))}`);
   const head = [front, INTRODUCTION, ...(listed.length === 0 ? [] : ['## Import notes', listed.join('\n')])];

@@ -6,7 +6,7 @@ import type { ProgramFields } from '../shell/direct-command.ts';
 import { ShellTranslator, type Translated } from '../shell/translator.ts';
 import type { CommandPiece, SourceInput } from '../source.ts';
 import { findApprover, findPlannedSeconds } from './facts.ts';
-import type { DecidedRow } from './rows.ts';
+import { canIntroduce, type DecidedRow } from './rows.ts';
 
 export interface DraftStep {
   rows: DecidedRow[];
@@ -79,7 +79,8 @@ export class StepDrafter {
 
   #add(row: DecidedRow, rest: readonly DecidedRow[]): void {
     const { kind, role, plain } = row;
-    const leadsOn = rest[0]?.kind === 'code' && rest[0].role !== 'output';
+    const leadsOn = rest[0]?.kind === 'code' && rest[0].role !== 'output' && canIntroduce(row, rest[0]);
+    const opensList = kind === 'text' && plain.endsWith(':') && rest[0]?.piece.under !== undefined;
     if (role === 'command' || (kind === 'code' && role === 'manual')) return this.#addCommands(row, rest);
     if (role === 'elsewhere') this.shell.sessions.moveTo(`The page says "${titleOf(plain)}". Run this command there.`);
     if (kind === 'heading') this.#addPhase(plain);
@@ -88,7 +89,8 @@ export class StepDrafter {
     const isOnlyLead = /^\S{0,12}:$/u.test(plain);
     if (isStep || (leadsOn && role !== 'output')) this.#title = titleOf(isOnlyLead ? this.#phase.title : plain);
     if (isStep) this.#addStep(row, role === 'approval' ? { approver: findApprover(plain) ?? 'Incident lead' } : {});
-    else if (!leadsOn || role === 'output') this.#flush();
+    else if (!leadsOn && !opensList) this.#flush();
+    else if (role === 'output') this.#flush();
   }
 
   #addPhase(title: string): void {
@@ -137,7 +139,8 @@ export class StepDrafter {
       last.context = [...new Set([...last.context, ...one.context])].slice(0, 100);
       return;
     }
-    this.#title ??= shorten(text.replace(/^#!.*|\\\n/gu, ' '), 60);
+    const comment = /^# *(\p{L}.*)/u.exec(text)?.[1];
+    this.#title ??= comment === undefined ? shorten(text.replace(/^#!.*|\\\n/gu, ' '), 60) : titleOf(comment);
     const step = this.#addStep(row, { command: text, context: one.context });
     if (one.kind === 'by-hand') return this.leaveToPerson(step, one.reason, line);
     step.fields = one.fields;

@@ -2,15 +2,15 @@
 import { type ImportChoices, ROLES_OF, type RowRole } from '../../../../contract/plan-import.ts';
 import { isInstruction, startsWithProgram } from '../formats/recognise-words.ts';
 import { findApprover } from './facts.ts';
-import { guessScenarios } from './guess-scenarios.ts';
-import { type DecidedRow, type Row, STEP_ROLES } from './rows.ts';
+import { guessScenarios, type SectionRoles } from './guess-scenarios.ts';
+import { canIntroduce, type DecidedRow, type Row, STEP_ROLES } from './rows.ts';
 
 type Guess = Pick<DecidedRow, 'role'> & Partial<Pick<DecidedRow, 'question'>>;
 
 const PREREQUISITES =
   /pre-?requisite|what you(?:.ll| will)? need|you will need|requirements|checklist before|pre-recovery/iu;
 const REFERENCE =
-  /^[\d. ]*(?:(?:table of )?contents|roadmap|references?|see also|related|further reading|glossary|revision|change ?log|overview|introduction|(?:executive )?summary|scope|background|purpose|impact|what to protect|backups|(?:\w+ ){0,2}(?:drills|schedule|drill checklist))\b/iu;
+  /^[\d. ]*(?:(?:table of )?contents|roadmap|references?|see also|related|further reading|glossary|revision|change ?log|overview|introduction|(?:executive )?summary|scope|background|purpose|impact|what to protect|next steps|backups|(?:\w+ ){0,2}(?:drills|schedule|drill checklist|results|contacts|metrics))\b/iu;
 const NEEDS = /^you(?:.ll| will)? need (?!to\b)/iu;
 const CONDITION =
   /^[\d. ]*(?:if|unless|only|optional(?:ly)?|option \w|alternative(?:ly)?|otherwise|or|in case|roll ?back|troubleshooting|do not|don.t|never)\b/iu;
@@ -77,7 +77,8 @@ function guessText(row: Row, rows: readonly Row[], section: RowRole | undefined)
     next?.piece.kind === 'commands' &&
     next.block !== row.block &&
     next.piece.runsIn !== 'script' &&
-    next.piece.isOutput !== true;
+    next.piece.isOutput !== true &&
+    canIntroduce(row, next);
   const opensList = plain.endsWith(':') && next !== undefined && next.piece.kind === 'instruction';
   return { role: piece.kind === 'instruction' && !introduces && !opensList ? 'manual' : 'text' };
 }
@@ -90,12 +91,12 @@ function guessCode(row: Row, rows: readonly Row[], stages: readonly Row[]): Gues
   if (piece.byHand !== undefined)
     return { role: 'manual', ...(piece.language === 'text' && { question: 'Is this a command?' }) };
   const lead = rows[rows.findIndex((one) => one.block === block) - 1];
-  const introduction = lead?.kind === 'text' ? lead.plain : '';
+  const introduction = lead?.kind === 'text' && canIntroduce(lead, row) ? lead.plain : '';
   if (block.text.startsWith('#!') && SAVES_FILE.test(introduction)) return { role: 'manual' };
   if (piece.runsIn === 'terminal' && PRINTS_SECRET.test(piece.text)) return { role: 'manual' };
   const isConditional =
     piece.runsIn !== 'script' &&
-    [introduction, ...stages.map(({ plain }) => plain)].some((text) => CONDITION.test(text));
+    [introduction, piece.under ?? '', ...stages.map(({ plain }) => plain)].some((text) => CONDITION.test(text));
   return isConditional ? { role: 'manual', question: 'Does this command always apply?' } : { role: 'command' };
 }
 
@@ -105,14 +106,14 @@ function decide(row: Row, guess: Guess, chosen: ImportChoices['roles']): Decided
   return isChosen ? { ...row, role, isChosen, question: null } : { ...row, question: null, ...guess, isChosen };
 }
 
-function guessEach(rows: readonly Row[], chosen: ImportChoices['roles'], scenarios: ReadonlySet<number>): DecidedRow[] {
+function guessEach(rows: readonly Row[], chosen: ImportChoices['roles'], sections: SectionRoles): DecidedRow[] {
   const decided: DecidedRow[] = [];
   for (const row of rows) {
     const above = row.parents.flatMap(({ id }) => decided[id] ?? []);
     const inner = above.slice(above.findLastIndex(({ role }) => role === 'scenario') + 1);
     const section = inner.findLast(({ role }) => role !== 'stage')?.role;
     let guess: Guess;
-    if (row.kind === 'heading') guess = scenarios.has(row.id) ? { role: 'scenario' } : guessHeading(row, rows);
+    if (row.kind === 'heading') guess = sections.get(row.id) ?? guessHeading(row, rows);
     else if (section === 'reference') guess = { role: row.kind === 'code' ? 'output' : 'text' };
     else guess = row.kind === 'code' ? guessCode(row, rows, inner) : guessText(row, rows, section);
     if (row.kind === 'heading' && guess.role === 'stage' && changesHost(row, rows)) guess = { role: 'elsewhere' };
@@ -140,8 +141,8 @@ function withOverlookedSteps(rows: readonly DecidedRow[]): DecidedRow[] {
 }
 
 export function decideRoles(rows: readonly Row[], chosen: ImportChoices['roles']): DecidedRow[] {
-  const steps = guessEach(rows, chosen, new Set()).filter(({ role }) => STEP_ROLES.has(role));
-  const decided = guessEach(rows, chosen, guessScenarios(rows, steps));
+  const steps = guessEach(rows, chosen, new Map()).filter(({ role }) => STEP_ROLES.has(role));
+  const decided = guessEach(rows, chosen, guessScenarios(rows, steps, chosen));
   const hasScenarios = decided.some(({ role }) => role === 'scenario');
   // Outside the scenarios, a doubtful step would end up in all of them.
   const isInScenario = ({ parents }: Row): boolean => parents.some(({ id }) => decided[id]?.role === 'scenario');

@@ -25,11 +25,13 @@ export interface DecidedRow extends Row {
 
 export const STEP_ROLES: ReadonlySet<RowRole> = new Set(['manual', 'elsewhere', 'approval', 'command']);
 
+const WRAPPED_LINK = /\n(?=[^[\]\n]{0,200}\]\()/gu;
+
 const depthOf = ({ piece }: Row): number => (piece.kind === 'commands' ? 0 : (piece.depth ?? 1));
 
 function plainOf({ kind, text }: Piece): string {
   if (kind === 'commands' || kind === 'heading') return text;
-  const lines = text.startsWith('```') ? [text] : text.split(/\\?\n/u);
+  const lines = text.startsWith('```') ? [text] : text.replace(WRAPPED_LINK, ' ').split(/\\?\n/u);
   return lines.map((line) => toString(fromMarkdown(line))).join('\n');
 }
 
@@ -48,5 +50,8 @@ export function listRows(pieces: readonly Piece[]): Row[] {
     }
   return rows;
 }
+
+/** A command that is an item of its own does not belong to the paragraph before it, unless that ends with a colon. */
+export const canIntroduce = (text: Row, code: Row): boolean => code.piece.isItem !== true || text.plain.endsWith(':');
 
 export const isBelow = ({ parents }: Row, heading: Row): boolean => parents.some(({ id }) => id === heading.id);

@@ -1,6 +1,7 @@
 /** Points the commands of a draft at a sandbox, by giving production's values other ones in a rehearsal. */
+import { expandAfter } from '../shell/typed-commands.ts';
 import type { ImportChoices } from '../../../../contract/plan-import.ts';
-import { stagesOf } from '../../format/drafts/imported-steps.ts';
+import { mayChangeAnything, stagesOf } from '../../format/drafts/imported-steps.ts';
 import { valuesFilledInto } from '../../format/template.ts';
 import { escapeTemplate } from '../runbook-text.ts';
 import type { ProgramFields } from '../shell/direct-command.ts';
@@ -11,7 +12,9 @@ type Values = ImportChoices['values'];
 
 const PRODUCTION_WORD = /(?<![\p{L}\d])(?:production|prod|prd|live)(?![\p{L}\d])/giu;
 const TARGET_OPTION =
-  /(?:^|\s)(?:--(?:profile|context|namespace|host|resource-group|subscription|project|account|bucket|stanza|endpoint-url|[\w-]*(?:cluster|instance)-identifier)|-[nhg])[ =]["']?(\w[\w.:/-]*)(?=["'\s]|$)/gu;
+  /(?:^|\s)(?:--(?:profile|context|namespace|host|resource-group|subscription|project|account|bucket|stanza|dbname|database|endpoint-url|[\w-]*(?:cluster|instance)-identifier)|-[nhg])[ =]["']?(\w[\w.:/-]*)(?=["'\s]|$)/gu;
+/** Leaves out programs, devices and temporary files. */
+const DATA_PATH = /(?<=^|[\s="'])\/(?!(?:dev|tmp|usr)\/|(?:[\w.-]+\/)*s?bin\/)[\w.-]+(?:\/[\w.-]+)+/gu;
 const TEMPLATE = String.raw`\{\{\{\{|\{\{\w+\}\}`;
 
 const wholeWord = (value: string): string =>
@@ -27,12 +30,6 @@ function replaceValues(
   const patterns = values.toSorted((a, b) => b.length - a.length).map(wholeWord);
   const pattern = new RegExp([TEMPLATE, ...patterns].join('|'), 'gu');
   return text.replace(pattern, (found: string, at: number) => (values.includes(found) ? replace(found, at) : found));
-}
-
-/** Returns the quote that is open at the end of a piece of shell code. */
-function openQuote(code: string): string {
-  const rest = code.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"/gsu, '');
-  return /["']/u.exec(rest)?.[0] ?? '';
 }
 
 export class SandboxValues {
@@ -72,13 +69,20 @@ export class SandboxValues {
     );
   }
 
+  /** A target that has a word such as "production" in it is represented by that word. */
+  #listTargets(fields: ProgramFields): string[] {
+    const text = this.#textOf(fields);
+    const options = [...text.matchAll(TARGET_OPTION)].map(([, value = '']) => value);
+    const paths = mayChangeAnything(fields) ? (text.match(DATA_PATH) ?? []) : [];
+    return [...options, ...paths].filter((value) => value.search(PRODUCTION_WORD) < 0);
+  }
+
   /** Returns the values that probably select the command's target, and its other arguments. */
   listValues(fields: ProgramFields): { values: string[]; words: string[] } {
     const text = this.#textOf(fields);
-    const targets = [...text.matchAll(TARGET_OPTION)].map(([, value = '']) => value);
     const values = new Set([
       ...(text.match(PRODUCTION_WORD) ?? []),
-      ...targets.filter((value) => value.search(PRODUCTION_WORD) < 0),
+      ...this.#listTargets(fields),
       ...valuesFilledInto(fields).flatMap((name) => this.#variables.unset.get(name) ?? []),
       ...this.#values.map(({ production }) => production).filter((value) => has(text, value)),
     ]);
@@ -93,8 +97,12 @@ export class SandboxValues {
   /** Replaces the values in the command by parameters. Returns why a rehearsal cannot run it, if that is plain already. */
   point({ fields }: DraftStep): string | undefined {
     if (fields === null) return undefined;
+    // A value that the user has repeated as its own sandbox value is the same in both.
+    const isKept = (value: string): boolean =>
+      this.#values.some(({ production, sandbox }) => production === value && sandbox.trim() === value);
+    const targets = mayChangeAnything(fields) ? this.#listTargets(fields) : [];
     const marked = [
-      ...this.#values.map(({ production }) => production),
+      ...[...this.#values.map(({ production }) => production), ...targets].filter((value) => !isKept(value)),
       ...(this.#textOf(fields).match(PRODUCTION_WORD) ?? []),
     ];
     const rest = replaceValues(this.#textOf(fields), [...this.#sandboxes.keys()], () => ' ');
@@ -122,8 +130,7 @@ export class SandboxValues {
         const template = this.#templateOf(value);
         const name = `VALUE_${template.slice(2, -2).toUpperCase()}`;
         env[name] = template;
-        const quote = openQuote(script.slice(0, at));
-        return quote === '"' ? `\${${name}}` : `${quote}"\${${name}}"${quote}`;
+        return expandAfter(script.slice(0, at), name);
       });
     const inArguments = (argv: readonly string[]): string[] =>
       argv.map((word, index) => (index === 0 ? word : index === 2 && isScript(argv) ? inScript(word) : fill(word)));
@@ -137,7 +144,7 @@ export class SandboxValues {
   #templateOf(value: string): string {
     const { params } = this.#variables;
     const known = Object.keys(params).find((name) => params[name]?.default === value);
-    const name = known ?? this.#variables.addParam(value, `Production value of ${value}`, value).slice(2, -2);
+    const name = known ?? this.#variables.addParam(value, `In place of ${value}`, value).slice(2, -2);
     Object.assign(params[name] ?? {}, { rehearsal: this.#sandboxes.get(value) });
     return `{{${name}}}`;
   }

@@ -9,7 +9,8 @@ const LONGEST_COMMAND_LINES = 200;
 const BANNER = /^\s*echo +["']?[=#*-]{2,}\s*(.+?)\s*[=#*-]{2,}["']?$/u;
 const NUMBERED_COMMENT = /^\s*# *(?:step )?\d+[.):]/iu;
 /** A table, a status line, JSON or a sentence. The name of a program or variable starts none of them. */
-const OUTPUT = /^\s*(?:[\d{}[\]|+=*>."'…✓✔-](?![/.\w-]*\/)|\p{Lu}\w*(?:[ :,.!]|$)|\S+:(?: |$))|^\s*\S+ {2,}[^\s#\\|-]/u;
+const OUTPUT =
+  /^\s*(?:[\d{}[\]|+=*>."'…✓✔-](?![/.\w-]*\/)|\p{Lu}\w*(?:[ :,.!]|$)|\S+:(?: |$))|^\s*\S+(?: {2,}|\t+)[^\s#\\|-]/u;
 
 const isComment = (line: string): boolean => /^\s*#/u.test(line);
 const programOf = (line: string): string => line.trim().split(' ')[0] ?? '';

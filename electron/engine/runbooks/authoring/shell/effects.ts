@@ -50,10 +50,9 @@ function opensSession(command: Command): boolean {
     return true;
   if (program === 'sqlite3') return args.length < 2;
   if (program === 'redis-cli') return args.every((arg, at) => arg.startsWith('-') || args[at - 1]?.startsWith('-'));
-  return (
-    /^(?:ssh|mosh|sftp|su|sudo|doas|runuser|chroot|nsenter|newgrp|tmux|screen)$/u.test(program) ||
-    /^(?:(?:compute )?ssh|ssm start-session|rsh|console)(?: |$)/u.test(args.join(' '))
-  );
+  if (/^(?:ssh|mosh|sftp|su|sudo|doas|runuser|chroot|nsenter|newgrp|tmux|screen)$/u.test(program)) return true;
+  const endsWithCommand = args.at(-1)?.includes(' ') === true;
+  return !endsWithCommand && /^(?:(?:compute )?ssh|ssm start-session|rsh|console)(?: |$)/u.test(args.join(' '));
 }
 
 /** Ignores pipelines, where a program reads from the previous one and exits at end of input. */
@@ -69,7 +68,10 @@ function scriptGivenBy(words: readonly string[]): string | null {
   return scripts.find((script) => script !== null) ?? null;
 }
 
-function hasRelativePath(words: readonly string[]): boolean {
+const WORKLOAD = /^(?:deploy(?:ment)?|statefulset|sts|daemonset|ds|pod|svc|service|job|cronjob|secret|configmap)s?\//u;
+
+function hasRelativePath(all: readonly string[]): boolean {
+  const words = all.includes('kubectl') ? all.filter((word) => !WORKLOAD.test(word)) : all;
   return (
     programsStartedBy(words).some(
       ({ program, args }) =>

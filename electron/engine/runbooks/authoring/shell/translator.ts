@@ -20,7 +20,7 @@ import { assignedValue, toDirectCommand, type ProgramFields } from './direct-com
 import { DECLARATIONS, effectsOf, hasSession, argvOf, type Effects } from './effects.ts';
 import { Sessions } from './sessions.ts';
 import { readSshLogin } from './ssh-login.ts';
-import { markPlaceholders, removePrompts, unmarkPlaceholders } from './typed-commands.ts';
+import { BLANK, expandAfter, markPlaceholders, removePrompts, unmarkPlaceholders } from './typed-commands.ts';
 import { SHELL_VARIABLES, TOOL_VARIABLE, Variables, type Value } from './variables.ts';
 
 type Node = Statement['command'];
@@ -235,7 +235,8 @@ export class ShellTranslator {
       sessions.moveTo(
         `This command refers to ${host}, so it may be meant for a different host. Check the page for the correct host, and run it there.`,
       );
-    if (opens) sessions.open(`Run this command in the session opened by "${shorten(unmarkPlaceholders(text), 80)}".`);
+    if (opens)
+      sessions.open(`It needs a terminal, because "${shorten(unmarkPlaceholders(text), 80)}" opens a session.`);
     const session = sessions.innermost;
     if (session === undefined) return null;
     if (/^(?:exit|logout|\.?quit|\\q)$/u.test(text)) sessions.closeInnermost();
@@ -385,8 +386,15 @@ export class ShellTranslator {
 
   /** Values are passed to the shell as variables and arguments, never interpolated into the script. */
   #throughShell(text: string, effects: Effects, change?: string): Outcome {
-    if (text.includes('‹')) return this.#byHand('Replace the placeholders between < and >.', text);
     const env: Record<string, Value> = {};
+    const code = text.replace(BLANK, (blank: string, words: string, at: number) => {
+      const value = text.includes('<<') ? undefined : this.variables.addBlank(words);
+      if (typeof value !== 'string') return blank;
+      const name = `VALUE_${value.slice(2, -2).toUpperCase()}`;
+      env[name] = value;
+      return expandAfter(text.slice(0, at), name);
+    });
+    if (code.includes('‹')) return this.#byHand('Replace the placeholders between < and >.', text);
     const unexported: string[] = [];
     let argumentCount = 0;
     for (const [name, isOptional] of effects.reads) {
@@ -408,7 +416,7 @@ export class ShellTranslator {
     if (!values.every((value) => typeof value === 'string'))
       return this.#byHand('This command takes a password as an argument.', text);
     const functions = [...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? one.text : []));
-    const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, text.trim()].join(
+    const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, code.trim()].join(
       '\n',
     );
     const run = ['bash', '-c', escapeTemplate(script), ...(values.length === 0 ? [] : ['bash', ...values])];

@@ -8,10 +8,31 @@ export const BLANK = /‹([^›]+)›/gu;
 /** In a batch file or a Makefile, a command can start with @ too. */
 const isSchedule = (times: string): boolean => !times.startsWith('@') || /^@(?:reboot|midnight|[a-z]+ly)$/u.test(times);
 
+/** An argument such as NAME_OF_SNAPSHOT, or one that is cut short with dots. */
+const UNBRACKETED = /(?<=[^\s#] +|-[\w-]+=)(?:(?:NAME_OF|YOUR|REPLACE|INSERT)_[A-Z\d_]+|\w[\w-]{3,40}\.{3})(?=\s|$)/gu;
+
 export function markPlaceholders(text: string): string {
-  return text.replace(/(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>/gu, (all, name: string) =>
-    text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›`,
-  );
+  const lines = text.split('\n').map((line) => (/^\s*(?:#|echo )/u.test(line) ? line : markUnbracketed(line)));
+  return lines
+    .join('\n')
+    .replace(/(?<!<)<([A-Za-z](?:[\w .,:'’/()-]{0,100}[\w)])?)>/gu, (all, name: string) =>
+      text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replace(/['’()]/gu, '').replaceAll(' ', '·')}›`,
+    );
+}
+
+const markUnbracketed = (line: string): string =>
+  line.replace(UNBRACKETED, (word: string, at: number) => (openQuote(line.slice(0, at)) === '' ? `‹${word}›` : word));
+
+/** Returns the quote that is open at the end of a piece of shell code. */
+function openQuote(code: string): string {
+  const rest = code.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"/gsu, '');
+  return /["']/u.exec(rest)?.[0] ?? '';
+}
+
+/** Returns the code that inserts a variable as plain text, if it is appended to `before`. */
+export function expandAfter(before: string, name: string): string {
+  const quote = openQuote(before);
+  return quote === '"' ? `\${${name}}` : `${quote}"\${${name}}"${quote}`;
 }
 
 export function unmarkPlaceholders(text: string): string {

@@ -79,7 +79,8 @@ export class Variables {
   }
 
   /** The same placeholder can stand for the database to restore and the one to delete, so each gets a parameter. */
-  #addBlank(words: string): Value {
+  addBlank(marked: string): Value {
+    const words = marked.replaceAll('·', ' ');
     const blank = `<${words}>`;
     if (isSecretName(`<${words}`)) return this.read(blank).value;
     const assigned = /^(?:export +)?(\w+)=["']?<[^<>]+>["']?$/u.exec(this.statement)?.[1];
@@ -164,7 +165,7 @@ export class Variables {
   #literal(text: string): string | null {
     const parts = escapeTemplate(text)
       .split(BLANK)
-      .map((part, index) => (index % 2 === 0 ? part : this.#addBlank(part.replaceAll('·', ' '))));
+      .map((part, index) => (index % 2 === 0 ? part : this.addBlank(part)));
     return parts.every((part) => typeof part === 'string') ? parts.join('') : null;
   }
 }

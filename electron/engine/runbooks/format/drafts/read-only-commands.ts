@@ -11,7 +11,7 @@ export interface SimpleCommand {
 /** No option makes one of these write a file, start a program or connect to a server. */
 const LOCAL_PROGRAMS: ReadonlySet<string> = new Set(
   `: [ basename bzcat cat cd cmp cut df diff dirname du echo exit export false free grep head id jq ls lsblk md5sum
-  printenv printf ps pwd readlink realpath seq set sha1sum sha256sum sha512sum sleep stat tail test tr true uname
+  printenv printf ps pwd readlink realpath say seq set sha1sum sha256sum sha512sum sleep stat tail test tr true uname
   uptime wc which whoami xzcat zcat`.split(/\s+/u),
 );
 
@@ -32,7 +32,9 @@ const QUERIES: ReadonlyMap<string, RegExp> = new Map([
   ['helm', /^(?:list|ls|status|history|get|version)(?: |$)/u],
   ['host', /^/u],
   ['kubectl', /^(?:get|describe|logs|top|wait|version|rollout (?:status|history)|config current-context)(?: |$)/u],
+  ['nc', /^-v?zv? /u],
   ['nslookup', /^/u],
+  ['psql', /^--version$/u],
   ['pg_isready', /^/u],
   ['ping', /^/u],
   ['podman', CONTAINER_QUERY],

@@ -1,5 +1,6 @@
 /** The encrypted values in a shared database are judged with the keys of the system that uses it. */
 
+import { selectsOwnValues } from '../master-key/find-values.ts';
 import type { Need } from '../../../../contract/links.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
@@ -21,9 +22,6 @@ interface Host {
 }
 
 const nameOf = ({ name, into }: RestoredSample): string => name ?? into.name;
-
-const hasQuery = (key: MasterKey | undefined): boolean =>
-  key !== undefined && 'secret' in key && key.query !== undefined;
 
 /** Returns the databases of each client. One whose settings name none may use any that no other client names. */
 function assignDatabases(store: SnapshotCatalog, provider: Snapshot): { system: string; databases: string[] }[] {
@@ -73,7 +71,7 @@ export async function sampleSharedDatabases(
     if (wanted.length === 0) continue;
     const data = await context.asSystem?.(system, (probe, theirs, definition) => {
       // The samples of the other system's own check are reused, unless a query selects the values.
-      const isSeparate = hasQuery(masterKey) || hasQuery(definition.master_key);
+      const isSeparate = selectsOwnValues(masterKey) || selectsOwnValues(definition.master_key);
       const restores = probe.restores?.map((restore) =>
         isSeparate ? { ...restore, check: `${restore.check}/${client}` } : restore,
       );

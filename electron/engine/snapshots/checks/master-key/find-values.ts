@@ -1,4 +1,6 @@
 /** Finds values in a restored database that may be encrypted with the master key. */
+import { prefixOf } from '../../../../contract/stored-data.ts';
+import { findByPrefix } from '../../../backups/stored-data/find-by-prefix.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
 import { POSTGRES, type SqlDialect } from '../../../backups/contents/sql-dialects.ts';
@@ -68,20 +70,29 @@ export async function findEncryptedValues(
   masterKey: MasterKey | undefined | null,
 ): Promise<EncryptedValues> {
   if (masterKey === null) return { columns: [] };
-  if (masterKey === undefined || 'secret' in masterKey) return sampleEncryptedValues(dialect, query, masterKey?.query);
+  if (masterKey === undefined || 'secret' in masterKey) return sampleEncryptedValues(dialect, query, masterKey);
   // Only values that are found contradict the statement that there is no master key.
   const { error: _, ...found } = await sampleEncryptedValues(dialect, query);
   return found;
 }
 
-/** @param sql Selects the values. Without it, the columns are searched. */
+/** Returns true if the system file says which values are the key's, by a query or by their prefix. */
+export const selectsOwnValues = (key: MasterKey | undefined): boolean =>
+  key !== undefined && 'secret' in key && (key.query ?? prefixOf(key.answer)) !== undefined;
+
+/** Unless the key selects its own values, the columns are searched. */
 export async function sampleEncryptedValues(
   dialect: SqlDialect,
   query: RestoredQuery,
-  sql?: string,
+  key?: Pick<Extract<MasterKey, { secret: string }>, 'query' | 'answer'>,
 ): Promise<EncryptedValues> {
+  const sql = key?.query;
+  const prefix = prefixOf(key?.answer);
   try {
-    return sql === undefined ? await searchColumns(dialect, query) : { columns: await askForValues(query, sql) };
+    if (sql !== undefined) return { columns: await askForValues(query, sql) };
+    if (prefix === undefined) return await searchColumns(dialect, query);
+    const values = await findByPrefix(prefix, undefined, dialect, query);
+    return { columns: groupByScheme(`values with ${prefix}`, values.slice(0, MAX_QUERIED)) };
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     const what = sql === undefined ? 'the search for encrypted values' : QUERY_COLUMN;

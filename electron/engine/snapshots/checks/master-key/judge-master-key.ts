@@ -1,4 +1,5 @@
 /** Tries the master key on real values. Only their number is reported, and nothing that is decrypted is kept. */
+import { selectsOwnValues } from './find-values.ts';
 import { judgeDeclaredKey } from './declared-key.ts';
 import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
@@ -181,7 +182,8 @@ async function testKey(
   trial: Trial,
   { notes, context }: Host,
 ): Promise<Statement | null> {
-  const { secret: name, answer, query } = masterKey;
+  const { secret: name, answer } = masterKey;
+  const hasValues = selectsOwnValues(masterKey);
   const value = Object.hasOwn(trial.secrets, name) ? trial.secrets[name] : undefined;
   if (value === undefined)
     return failed(`The master key ${name} is not in the snapshot. Select another in the system’s settings.`);
@@ -190,13 +192,13 @@ async function testKey(
     const tally = tryBuiltIn({ name, value, secrets: trial.secrets }, columns, notes);
     return tally.samples === 0 ? null : judgeTally(tally, name, trial);
   }
-  if (columns.length === 0 && (answer.kind !== 'command' || query !== undefined)) return null;
-  if (answer.kind !== 'command' && query === undefined)
+  if (columns.length === 0 && (answer.kind !== 'command' || hasValues)) return null;
+  if (answer.kind !== 'command' && !hasValues)
     return notChecked(
       'refused',
-      `The master key ${name} was not tested: master_key.answer needs a query. Add one in the system file.`,
+      `The master key ${name} was not tested: master_key.answer needs a query or a prefix. Add one in the system file.`,
     );
-  const values = query === undefined ? [] : columns.flatMap((one) => one.values);
+  const values = hasValues ? columns.flatMap((one) => one.values) : [];
   const proof = await tryAnswer(answer, Buffer.from(value), values, context);
   if (proof.verdict === 'cannot-tell' && proof.opened === 0)
     return notChecked('no-proof', `The master key ${name} could not be tested: ${proof.detail}.`);
