@@ -22,6 +22,7 @@ const GROUPS: Readonly<Record<CheckKind, KitGroup>> = {
   's3-object': 'Restores',
   'known-answer': 'Restores',
   'stored-data': 'Restores',
+  rds: 'Restores',
   escrow: 'Restores',
   credential: 'Credentials',
   tls: 'TLS certificates',

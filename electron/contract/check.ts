@@ -1,4 +1,5 @@
 /** Readiness checks as written in a runbook's `yaml check` blocks. */
+import { RdsSource } from './rds.ts';
 import { z } from 'zod';
 import { Argv, Assertion, QueryAssertion } from './assertion.ts';
 import { KnownAnswer } from './known-answer.ts';
@@ -192,6 +193,8 @@ const snapshotKind = defineKind('snapshot', {
   excluded: z.array(z.string()).optional(),
   /** The database servers that a person restores from their provider's snapshots. */
   provider_snapshots: z.array(z.string()).optional(),
+  /** Those of them that are on RDS. */
+  rds: z.record(z.string(), RdsSource).optional(),
   /** The outside buckets to compare with their copies, which may lag by `rpo`. */
   copies: z.record(z.string(), BucketCopy).optional(),
   rpo: Duration.optional(),
@@ -202,6 +205,7 @@ const snapshotKind = defineKind('snapshot', {
   /** In a rebuild, the restored databases are examined instead of the latest backups. `run` reads SQL from stdin. */
   restored: z
     .strictObject({
+      /** Empty for the latest. */
       snapshot: z.string(),
       secret: Name,
       /** Set if it is a secret of the system file, which the run must obtain. */
@@ -210,6 +214,29 @@ const snapshotKind = defineKind('snapshot', {
     })
     .optional(),
 });
+
+const rdsKind = defineKind('rds', {
+  ...RdsSource.shape,
+  rpo: Duration.optional(),
+  /** Only `ready --prove` sets it, to restore a copy. */
+  level: z.literal('restored').optional(),
+  /** How to examine that copy. `run` reads SQL from stdin. */
+  test: z
+    .strictObject({
+      run: Argv,
+      rules: StoredData.optional(),
+      keys: z
+        .strictObject({
+          system: Id,
+          into: RestoredTarget,
+          secret: Name,
+          master_key: z.strictObject({ secret: Name }).optional(),
+        })
+        .optional(),
+    })
+    .optional(),
+});
+export const RdsCheck = rdsKind.check;
 
 /** All check kinds with their fields. The first is split off because zod requires a non-empty tuple. */
 const [firstKind, ...otherKinds] = [
@@ -241,6 +268,7 @@ const [firstKind, ...otherKinds] = [
   defineKind('known-answer', { secret: Name, answer: KnownAnswer }),
   /** `run` reads SQL from stdin. */
   defineKind('stored-data', { rules: StoredData, engine: DatabaseId, run: Argv }),
+  rdsKind,
   defineKind('escrow', {
     key: z.string(),
     level: z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']).optional(),

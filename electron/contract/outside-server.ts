@@ -1,4 +1,5 @@
 /** What a person decides about a database server outside a cluster: its login, and its provider's snapshot. */
+import { parseRdsAddress, RDS_EXAMPLE, RDS_SCHEME } from './rds.ts';
 import { z } from 'zod';
 
 export const SNAPSHOT_PREFIX = 'snapshot:';
@@ -32,6 +33,8 @@ export function loginProblem(login: string): string | null {
 }
 
 export function snapshotNameProblem(name: string): string | null {
+  if (name.startsWith(RDS_SCHEME))
+    return parseRdsAddress(name) === null ? `Enter an RDS address such as ${RDS_EXAMPLE}.` : null;
   return /^[\w*][\w*.:/ -]{0,255}$/u.test(name) ? null : 'Enter the name of the snapshot, such as rds:shop-*.';
 }
 
@@ -51,5 +54,7 @@ export function describeLogin(server: OutsideServer, settings: OutsideSettings):
   return `A rebuild ${way}${settings.database_logins?.[server.host] === undefined ? ', which is a guess' : ''}.`;
 }
 
-export const PROVIDER_SNAPSHOT_NOTE =
-  'Not verified. You restore it in a manual step, and the rebuild then checks its data.';
+export const describeProviderSnapshot = (name: string): string =>
+  name.startsWith(RDS_SCHEME)
+    ? 'Read each night with your aws command, but not verified until you request a test restore.'
+    : 'Not verified. You restore it in a manual step, and the rebuild then checks its data.';

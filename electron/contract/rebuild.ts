@@ -9,6 +9,7 @@ import { RefusedLogin } from './host-address.ts';
 export const RebuildVerb = z.enum([
   'check-target',
   'check-old-site',
+  'restore-rds',
   'load-database-images',
   'load-images',
   'install',

@@ -1,4 +1,5 @@
 /** Compiled steps, as a run executes them. The additional forms that authors can write are in `written-step.ts`. */
+import { RdsRestore } from './rds.ts';
 import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
@@ -129,6 +130,8 @@ export const StepAction = z.strictObject({
   stage: StageRequest.optional(),
   /** A step with such an action also restarts from its first action. */
   task: SnapshotTask.optional(),
+  /** Used instead of a command. */
+  rds: RdsRestore.optional(),
   /** Instructions for performing the action manually. */
   by_hand: z.string().optional(),
   /** The action is skipped unless a capture from an earlier action has this value. */

@@ -1,4 +1,5 @@
 /** The system file (`system.yaml`), which contains the settings that all runbooks of a system share. */
+import { AwsRegion } from './rds.ts';
 import { StoredData } from './stored-data.ts';
 import { z } from 'zod';
 import { Application, HealthCheck } from './application.ts';
@@ -72,16 +73,7 @@ export const TARGET_KINDS = {
     new: z.boolean().optional(),
     ...on,
   }),
-  aws: z.strictObject({
-    /** The AWS region. */
-    aws: Text,
-    account: Text.optional(),
-    profile: Text.optional(),
-    credentials: Text.optional(),
-    endpoint: Text.optional(),
-    /** Per-service endpoints, keyed by a name such as `rds`. They take precedence over `endpoint`. */
-    endpoints: z.record(Id, Text).optional(),
-  }),
+  aws: AwsRegion,
 } as const;
 export type TargetKindName = keyof typeof TARGET_KINDS;
 export type TargetOf<K extends TargetKindName> = z.infer<(typeof TARGET_KINDS)[K]>;
@@ -184,7 +176,7 @@ export const SnapshotSettings = z.union([
     databases: z.record(Text, z.enum(['data', 'empty'])).optional(),
     /** The namespace only has claims, Secrets or config. Otherwise a refresh fails if it finds no workload. */
     without_workloads: z.boolean().optional(),
-    /** The snapshot from which a person restores a managed database server, by the host name of that server. */
+    /** The RDS address of a managed database server, or the snapshot from which a person restores it, by its host name. */
     provider_snapshots: z.record(Text, Text).optional(),
     ...snapshotOptions,
   }),

@@ -1,7 +1,8 @@
 /** Steps and checks in their source form. The parser compiles them into the commands that a run executes. */
+import { RdsRestore } from './rds.ts';
 import { z } from 'zod';
 import { Argv, Assertion, NumberAssertion, RunAssertion, TextTest, WaitUntil } from './assertion.ts';
-import { CheckBlock, CommandCheck } from './check.ts';
+import { CheckBlock, CommandCheck, RdsCheck } from './check.ts';
 import { RebuildVerb } from './rebuild.ts';
 import { Id } from './scalars.ts';
 import { COMMON_STEP_FIELDS, ModeWord, OTHER_STEPS, RunStep, WaitStep } from './step.ts';
@@ -106,6 +107,11 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     /** For `health-check`, a further page that must return status 200. It is requested instead of `works`. */
     url: z.string().max(1024).optional(),
   }),
+  CommonStep.extend({
+    kind: z.literal('restore-rds'),
+    on: Id,
+    database: RdsRestore.omit({ regions: true, unless_moved: true }),
+  }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({
     kind: z.literal('start'),
@@ -117,8 +123,22 @@ export const WrittenStep = z.discriminatedUnion('kind', [
 export type WrittenStep = z.infer<typeof WrittenStep>;
 export type WrittenStepOf<K extends WrittenStep['kind']> = Extract<WrittenStep, { kind: K }>;
 
+const WrittenRdsCheck = RdsCheck.omit({ regions: true, level: true, test: true }).extend({
+  on: Id,
+  /** The targets of the other regions that must have a copy. */
+  copies: z.array(Id).max(4).optional(),
+  /** The PostgreSQL target whose login a test restore uses. */
+  login: Id.optional(),
+});
+export type WrittenRdsCheck = z.infer<typeof WrittenRdsCheck>;
+
+type CheckOption = (typeof CheckBlock.options)[number];
+const isWrittenAsIs = (option: CheckOption): option is Exclude<CheckOption, typeof CommandCheck | typeof RdsCheck> =>
+  option !== CommandCheck && option !== RdsCheck;
+
 export const WrittenCheck = z.discriminatedUnion('kind', [
   CommandCheck.extend(on),
-  ...CheckBlock.options.filter((option) => option !== CommandCheck),
+  WrittenRdsCheck,
+  ...CheckBlock.options.filter(isWrittenAsIs),
 ]);
 export type WrittenCheck = z.infer<typeof WrittenCheck>;

@@ -13,7 +13,7 @@ rebuild:
       with:
         confirm: The infrastructure of the DR region is applied, and the primary region is stopped or fenced.
     restore-cluster:
-      by: provider-snapshot
+      by: [restore-rds, provider-snapshot]
     restore-full-backup:
       by: restore-dr-db
       title: Restore the database from its backup

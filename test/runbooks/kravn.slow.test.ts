@@ -52,12 +52,8 @@ describe('the rules for stored data', () => {
     ['no credential', NO_CREDENTIALS, 'No stored value starts with enc:v1:'],
     ['a changed entry', "UPDATE audit_log SET actor_id = 'u9' WHERE seq = 2999;", 'entry a2999 was altered'],
     ['a missing entry', 'DELETE FROM audit_log WHERE seq = 70;', 'entry a72 follows an entry that is missing'],
-    [
-      'a missing end',
-      `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`,
-      'counts 2998, but the minimum is 2999',
-    ],
-    ['no administrator', "UPDATE users SET role = 'viewer';", '“Administrators” counts 0'],
+    ['a missing end', `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`, '2998, but the minimum is 2999'],
+    ['no administrator', "UPDATE users SET role = 'viewer';", '"Administrators" failed: found 0'],
   ])('judge %s', async (_, damage, expected) => {
     expect(await testBackup(sqlite(`${data}${damage}`))).toContain(expected);
   });

@@ -1,9 +1,11 @@
 /** The options of `system add` for a database server outside the cluster. */
+import { RDS_SCHEME } from '../../contract/rds.ts';
 import { type AddSettings, type ProposedData, withProviderSnapshot } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { type OutsideServer, SNAPSHOT_PREFIX, snapshotNameProblem } from '../../contract/outside-server.ts';
 
-export const namesSnapshot = (backup: string): boolean => backup.startsWith(SNAPSHOT_PREFIX);
+export const namesSnapshot = (backup: string): boolean =>
+  backup.startsWith(SNAPSHOT_PREFIX) || backup.startsWith(RDS_SCHEME);
 
 function requireServer(item: ProposedData | undefined): OutsideServer {
   if (item?.server !== undefined) return item.server;
@@ -15,7 +17,7 @@ function requireServer(item: ProposedData | undefined): OutsideServer {
 /** @throws EngineError `usage` */
 export function withNamedSnapshot(settings: AddSettings, item: ProposedData | undefined, backup: string): AddSettings {
   const { host } = requireServer(item);
-  const name = backup.slice(SNAPSHOT_PREFIX.length);
+  const name = backup.replace(SNAPSHOT_PREFIX, '');
   const hint =
     item?.restored_from === null ? snapshotNameProblem(name) : 'First remove its restore step from the runbooks.';
   if (hint !== null) throw new EngineError('usage', `The snapshot cannot be the backup of ${item?.id}.`, { hint });

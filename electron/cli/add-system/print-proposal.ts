@@ -19,7 +19,7 @@ import {
 } from '../../contract/add-system.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Terminal } from '../terminal.ts';
-import { describeLogin, PROVIDER_SNAPSHOT_NOTE } from '../../contract/outside-server.ts';
+import { describeLogin, describeProviderSnapshot } from '../../contract/outside-server.ts';
 import { describeCheck, isSameCheck } from '../../contract/check-settings.ts';
 import { describeFreeSpace } from '../../contract/disk-space.ts';
 import { describeTemplate } from './ask-template.ts';
@@ -68,7 +68,10 @@ function describeData(
     ];
   const snapshot = providerSnapshotOf(item, settings);
   if (snapshot !== undefined)
-    return [`${terminal.paint('amber', '?')} ${label}: snapshot ${snapshot}`, `    ${PROVIDER_SNAPSHOT_NOTE}`];
+    return [
+      `${terminal.paint('amber', '?')} ${label}: snapshot ${snapshot}`,
+      `    ${describeProviderSnapshot(snapshot)}`,
+    ];
   if (reason !== undefined) return [`- ${label}: excluded (${reason})`];
   const doubtful = item.choices.slice(0, 3).map(({ title, evidence }) => `    Not selected: ${title} ${evidence}.`);
   const hint = item.choices.length > 0 ? [`    To select one, use --backup-for ${item.id}=PATH.`] : [];

@@ -57,7 +57,7 @@ export function readyCommand(): CliCommand {
     .repeatableOption('--only <check>', 'run only this check')
     .repeatableOption(
       '--prove <check>',
-      'run only this backup check, as thoroughly as possible: restore the backup locally and query its contents',
+      'run only this backup check, as thoroughly as possible: restore the backup locally, or on RDS, and query its contents',
     )
     .option('--answers <file>', 'read attestations, overrides and secrets from a YAML file instead of prompting')
     .repeatableOption('--accept-host-key <fingerprint>', 'accept a new or changed SSH host key')
@@ -142,15 +142,17 @@ function attestationsOf(plan: CheckPlan, { attestations = {} }: Answers) {
   return Object.entries(withCurrentCheckIds(plan.runbook, needed));
 }
 
+const canRestore = ({ kind }: { kind: string }): boolean => kind === 'backup' || kind === 'rds';
+
 function requireBackups(plan: CheckPlan, only: readonly string[], prove: readonly string[]): void {
   if (only.length > 0 && prove.length > 0)
     throw new EngineError('usage', '--only and --prove cannot be used together.', {
       hint: 'Run the checks first, then test the backup in a separate command.',
     });
-  const other = prove.find((name) => checksNamed(plan, name).some(({ block }) => block.kind !== 'backup'));
+  const other = prove.find((name) => checksNamed(plan, name).some(({ block }) => !canRestore(block)));
   if (other !== undefined)
     throw new EngineError('usage', `--prove ${other}: not a backup check.`, {
-      hint: `Backup checks in this runbook: ${plan.checks.flatMap(({ id, block }) => (block.kind === 'backup' ? [id] : [])).join(', ') || 'none'}.`,
+      hint: `Backup checks in this runbook: ${plan.checks.flatMap(({ id, block }) => (canRestore(block) ? [id] : [])).join(', ') || 'none'}.`,
     });
 }
 

@@ -52,6 +52,8 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       pg_restore: 'real',
       mysql: 'real',
       mariadb: 'real',
+      mysqldump: 'real',
+      'mariadb-dump': 'real',
       sqlite3: 'real',
       bash: 'real',
       sh: 'real',

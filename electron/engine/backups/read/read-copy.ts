@@ -107,7 +107,8 @@ async function readNested(task: ReadTask, stored: StoredBytes): Promise<null> {
 }
 
 /** Rejects a request that cannot be verified, because it would pass trivially. */
-function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpec): CheckVerdict | null {
+function findRefusal(spec: BackupSpec): CheckVerdict | null {
+  const { at, level, assert, key, engine, wal, restore } = spec;
   if ((restore?.target ?? '') !== '' && !hasWalArchive(engine, wal))
     return unknown(
       'refused',
@@ -115,7 +116,7 @@ function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpe
     );
   if (level === 'asserted' && assert === undefined)
     return unknown('refused', 'The check requests the verification level "asserted" but has no queries. Add `assert`.');
-  if (level === 'key-proven' && key === undefined)
+  if (level === 'key-proven' && (key ?? spec.stored_data?.encrypted) === undefined)
     return unknown('refused', 'The check requests the verification level "key-proven" but has no key. Add `key`.');
   return findAddressRefusal(at, engine);
 }

@@ -55,9 +55,9 @@ function unanswered(title: string, thrown: unknown): QueryAnswer {
 async function judgeMinimum({ title, query: sql, min }: Minimum, { query }: Database): Promise<QueryAnswer> {
   try {
     const count = Number(await query(sql));
-    const found = String(count);
-    if (count >= Number(min)) return { title, ok: true, found };
-    const detail = `“${title}” counts ${found}, but the minimum is ${min}`;
+    if (count >= Number(min)) return { title, ok: true, found: String(count) };
+    const found = `${count}, but the minimum is ${min}`;
+    const detail = `“${title}” counts ${found}`;
     return { title, ok: false, found, failure: { fault: 'wrong-content', detail } };
   } catch (thrown) {
     return unanswered(title, thrown);

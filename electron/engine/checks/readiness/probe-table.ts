@@ -1,4 +1,5 @@
 /** Maps each check kind to its probe. A missing kind is a compile error. */
+import { probeRds } from './probes/rds.ts';
 import type { CheckKind } from '../../../contract/check.ts';
 import { probeAttest } from './probes/attest.ts';
 import { probeBackup } from './probes/backup.ts';
@@ -29,6 +30,7 @@ export const PROBES: { [K in CheckKind]: ProbeRunner<K> } = {
   's3-object': probeS3Object,
   'known-answer': probeKnownAnswer,
   'stored-data': probeStoredData,
+  rds: probeRds,
   escrow: probeEscrow,
   tls: probeTls,
   image: probeImage,

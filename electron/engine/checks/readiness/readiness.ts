@@ -437,8 +437,10 @@ export function withToolbox(env: Readonly<Record<string, string>>, dataDir: stri
 
 /** Raises a backup check to a full restore with all of its assertions. */
 function withHighestLevel(block: CheckBlock): CheckBlock {
+  if (block.kind === 'rds') return { ...block, level: 'restored' };
   if (block.kind !== 'backup') return block;
-  const level = block.key !== undefined ? 'key-proven' : (block.assert ?? []).length > 0 ? 'asserted' : 'restored';
+  const hasKey = (block.key ?? block.stored_data?.encrypted) !== undefined;
+  const level = hasKey ? 'key-proven' : (block.assert ?? []).length > 0 ? 'asserted' : 'restored';
   return { ...block, level };
 }
 

@@ -113,7 +113,8 @@ export class ActionPrinter {
 
   #work(work: Omit<StepAction, 'title' | 'only_if' | 'on_failure'>): string[] {
     // by_hand only describes a stage or a task, which a substitute performs.
-    const { stage, task, by_hand: _byHand, ...others } = work;
+    const { stage, task, rds, by_hand: _byHand, ...others } = work;
+    if (rds !== undefined) throw unprintable('a restore on RDS');
     const { verify = [], capture = {}, wait_until: wait, hides_rows: hidesRows, ...program } = others;
     const { run, pipe, stdin, env, cwd, ok_exit_codes: statuses, ...rest } = program;
     requireAllPrinted(rest);

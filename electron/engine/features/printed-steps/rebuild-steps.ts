@@ -1,4 +1,6 @@
 /** Chooses the printed steps for each standard step of a rebuild. */
+import { describeRdsRestore } from '../../../contract/rds.ts';
+import { listRdsSources } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
@@ -63,6 +65,9 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'verify-data':
       // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.
       return [];
+    case 'restore-rds':
+      list.say(...[...listRdsSources(procedure.system?.snapshot).values()].map(describeRdsRestore));
+      return list.mark({ isManual: true }).steps;
     case 'unseal':
       list.say(
         'On the new server, let one custodian after another run "vault operator unseal", until Vault is unsealed.',

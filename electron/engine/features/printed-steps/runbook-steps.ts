@@ -3,7 +3,7 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { describeExpectation } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Step } from '../../../contract/runbook.ts';
-import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { TargetError } from '../../runbooks/system-file/targets/target-behaviour.ts';
@@ -148,6 +148,8 @@ function addWork(procedure: Procedure, list: StepList, { block, written }: Step,
   if (step.kind === 'restore' && isVeleroPath(only)) addVeleroRestore(procedure, list, step.on, only);
   else if (step.kind === 'restore' && request !== undefined) addRestore(procedure, list, step, { request, isCopy });
   else if (step.kind === 'stop' || step.kind === 'start') programs.addStopOrStart(step);
+  else if (step.kind === 'restore-rds')
+    list.say(...actionsOf(block).map(({ by_hand: text = '' }) => procedure.values.show(text)));
   else if (step.kind === 'check') addCheck(procedure, list, programs, step);
   else list.say(...describeManual(procedure, step));
   programs.addCommands();

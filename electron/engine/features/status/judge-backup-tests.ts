@@ -1,4 +1,6 @@
 /** Evaluates the restore tests of a system's backups, and computes the expected data loss. No side effects. */
+import { RdsEvidence } from '../../../contract/rds.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
 import { describeAlarm, describeLastClean, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import type { ProductionComparison } from '../../../contract/production-comparison.ts';
@@ -13,7 +15,7 @@ import {
   withoutSuspect,
 } from './backup-history.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources, providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import type { MissingBackup } from './missing-backups.ts';
 
 export interface BackupTests {
@@ -106,12 +108,26 @@ export function withMissingBackups(tests: BackupTests, missing: readonly Missing
   return isGone ? { ...tests, missing, lostSeconds: null, latest: '' } : { ...tests, missing };
 }
 
-/** The age of a provider's snapshot is unknown, so the other backups do not limit the data loss. */
+/** Point-in-time recovery moves on after the check, but a snapshot only ages. */
+function lossOnRds(source: string | undefined, checks: readonly CheckResult[], now: number): number | null {
+  const current = checks.filter(({ kind, expired }) => kind === 'rds' && !expired);
+  const found = current
+    .map(({ evidence }) => RdsEvidence.safeParse(evidence).data)
+    .find((one) => one?.source === source);
+  if (found === undefined) return null;
+  return Math.max(0, found.lag_s ?? Math.round((now - Date.parse(found.restorable_at)) / 1000));
+}
+
+/** The age of another provider's snapshot is unknown, so the other backups do not limit the data loss. */
 export function listOwnLosses(
   tested: readonly (number | null)[],
   settings: SnapshotSettings | undefined,
+  checks: readonly CheckResult[],
+  now: number,
 ): (number | null)[] {
-  return [...tested, ...Object.keys(providerSnapshotsOf(settings)).map(() => null)];
+  const sources = listRdsSources(settings);
+  const managed = Object.keys(providerSnapshotsOf(settings));
+  return [...tested, ...managed.map((host) => lossOnRds(sources.get(host)?.source, checks, now))];
 }
 
 function withSuspicion(problem: BackupTests['problem'], suspicion: Suspicion | undefined): BackupTests['problem'] {

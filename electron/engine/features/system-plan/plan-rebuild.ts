@@ -1,4 +1,5 @@
 /** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
+import { RDS_SCHEME } from '../../../contract/rds.ts';
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
@@ -86,6 +87,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   // An operator's database needs a target even without a restore, because the rebuild verifies that it has data.
   for (const item of deployment.data) if (serverOf(deployment, item)?.placement === 'operator') places.ofItem(item);
   const managed = Object.keys(outside?.provider_snapshots ?? {});
+  const isOnRds = Object.values(outside?.provider_snapshots ?? {}).map((name) => name.startsWith(RDS_SCHEME));
   for (const item of deployment.data)
     if (managed.some((id) => isOn(item, id)) && !excluded.includes(item.id)) places.ofItem(item);
   // A restore replaces the folders and database files inside its own, so those are restored after it.
@@ -120,7 +122,8 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const inPlace = withParallelRestores(planInPlace(request, places.application, restores, order), order);
   const stagesWith = (lanes: number): PlannedStage[] => [
     { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
-    ...buildStages(loaded, { ...order, lanes }, managed.length === 0 ? [] : ['provider-snapshot']),
+    ...(isOnRds.includes(true) ? [{ title: 'Restore on RDS', steps: ['restore-rds' as const] }] : []),
+    ...buildStages(loaded, { ...order, lanes }, isOnRds.includes(false) ? ['provider-snapshot'] : []),
     ...(places.needsUnsealing ? [{ title: 'Unseal', steps: ['unseal' as const] }] : []),
     ...importStages,
     { title: 'Start and health check', steps: ['start', ...listChecks(request)] },

@@ -150,6 +150,7 @@ function thingsOf(block: CheckBlock): Thing[] {
     case 's3-object':
     case 'known-answer':
     case 'stored-data':
+    case 'rds':
     case 'escrow':
     case 'snapshot':
     case 'disk':

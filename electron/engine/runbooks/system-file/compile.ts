@@ -1,4 +1,5 @@
 /** Compiles a step or check to commands for standard tools, for one mode. */
+import { compileRdsCheck, compileRdsRestore } from './rds.ts';
 import { STORED_DATA_CHECK } from '../../../contract/stored-data.ts';
 import { probeOfStoredData, withStoredData } from './stored-data.ts';
 import { type Assertion, needsStepOutput } from '../../../contract/assertion.ts';
@@ -19,7 +20,13 @@ import { isHealthCheckStep, asWaitStep } from './health-check.ts';
 
 type Fields = Record<string, unknown>;
 
-const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
+const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = {
+  sql: '1m',
+  stop: '2m',
+  start: '5m',
+  restore: '15m',
+  'restore-rds': '30m',
+};
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
@@ -54,6 +61,7 @@ function compileWith(written: WrittenStep, resolver: ResolvedTargets, work: type
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileCheck(written: WrittenCheck, resolver: ResolvedTargets): CheckBlock {
+  if (written.kind === 'rds') return CheckBlock.parse(finish(compileRdsCheck(written, resolver), resolver));
   if (!('on' in written)) return withStoredData(CheckBlock.parse(finish(written, resolver)), resolver.system);
   const { on, ...check } = written;
   const placer = new StepPlacer(resolver, on, false);
@@ -99,6 +107,8 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
       const options = { time: undefined, database: undefined, all_databases: undefined, new_host: undefined };
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
+    case 'restore-rds':
+      return { kind: 'run', database: undefined, ...withActions(step, compileRdsRestore(step, placer), placer) };
     case 'rebuild':
       if (step.url !== undefined && step.do !== 'health-check')
         throw new TargetError('Only a health-check step has a URL.', 'Remove url.', ['url']);

@@ -1,4 +1,5 @@
 /** Derives implicit checks from the system file and the runbook's steps. */
+import { deriveRdsChecks } from './rds.ts';
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
@@ -44,6 +45,7 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
   return [
     ...backups,
     ...snapshots,
+    ...rdsChecks(steps, runbook, system),
     ...keyChecks(steps, system),
     ...targetChecks(placed, system),
     ...toolChecks(steps, runbook),
@@ -103,6 +105,12 @@ function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: r
       severity: backup.severity,
     };
   });
+}
+
+function rdsChecks(steps: readonly Step[], { front }: Unfinished, system: SystemFile): Derived[] {
+  const restoring = steps.filter(({ block }) => block.at?.verb === 'restore-rds');
+  const rpo = system.targets?.rpo ?? front.targets?.rpo;
+  return deriveRdsChecks(system, rpo).map((block) => ({ block, steps: restoring, severity: block.severity }));
 }
 
 function keyChecks(steps: readonly Step[], { secrets = {}, places = {} }: SystemFile): Derived[] {

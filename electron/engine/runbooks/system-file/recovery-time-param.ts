@@ -2,7 +2,7 @@
 import type { Param } from '../../../contract/front-matter.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
-import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { actionsOf, type StepAction, type StepBlock } from '../../../contract/step.ts';
 import { describeTime } from './compile-restore.ts';
 import { addTaskArgs, hasTask } from './rebuild/declared-tasks.ts';
 
@@ -18,7 +18,7 @@ const TEMPLATE = `{{${RECOVERY_TIME}}}`;
 export function withRecoveryTime(runbook: Runbook): Runbook {
   const { system, front, steps } = runbook;
   const own = front.params?.[RECOVERY_TIME];
-  const mayRestore = steps.some(({ block }) => block.kind === 'call' || stageRequestOf(block) !== undefined);
+  const mayRestore = steps.some(({ block }) => block.kind === 'call' || actionsOf(block).some(restoresData));
   if (system === undefined || !mayRestore || (own !== undefined && own.type !== 'datetime')) return runbook;
   const param = own?.required === true ? own : { ...PARAM, ...own };
   const { [RECOVERY_TIME]: _, ...unasked } = system.unasked;
@@ -31,6 +31,8 @@ export function withRecoveryTime(runbook: Runbook): Runbook {
   };
 }
 
+const restoresData = ({ stage, rds }: StepAction): boolean => (stage ?? rds) !== undefined;
+
 function withTimeInStep({ block, rehearsed, hosted, ...step }: Step): Step {
   return {
     ...step,
@@ -41,12 +43,12 @@ function withTimeInStep({ block, rehearsed, hosted, ...step }: Step): Step {
 }
 
 function withTimeInBlock(given: StepBlock): StepBlock {
-  if (!actionsOf(given).some((action) => action.stage !== undefined || hasTask(action, 'select-snapshot')))
-    return given;
+  if (!actionsOf(given).some((action) => restoresData(action) || hasTask(action, 'select-snapshot'))) return given;
   const block = structuredClone(given);
   for (const action of actionsOf(block)) {
     // The time selects the snapshot, so changing it must affect that step too.
     addTaskArgs(action, 'select-snapshot', { [RECOVERY_TIME]: TEMPLATE });
+    if (action.rds !== undefined) action.rds.time ??= TEMPLATE;
     if (action.stage === undefined || action.stage.time !== undefined) continue;
     action.stage.time = TEMPLATE;
     action.by_hand = `${action.by_hand ?? ''} ${describeTime(TEMPLATE)}`;

@@ -6,7 +6,7 @@ import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
-import { providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
+import { listRdsSources, providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import { engineOfKind, databaseOf } from '../../databases/registry.ts';
 import { checkIdOfBackup } from './backups.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';
@@ -33,11 +33,13 @@ export function deriveSnapshotChecks(
   const excluded = Object.keys(system.snapshot.exclude ?? {});
   const hosts = Object.keys(providerSnapshotsOf(system.snapshot));
   const provider_snapshots = hosts.length === 0 ? undefined : hosts;
+  const sources = listRdsSources(system.snapshot);
+  const rds = sources.size === 0 ? undefined : Object.fromEntries(sources);
   const { copies } = system.snapshot;
   const rpo = copies && (system.targets?.rpo ?? front.targets?.rpo);
   const fields = {
-    backups: { restores, excluded, provider_snapshots, copies, rpo },
-    keys: { restores, provider_snapshots },
+    backups: { restores, excluded, provider_snapshots, rds, copies, rpo },
+    keys: { restores, provider_snapshots, rds },
     tls: { restores, names: hostNamesOf(system, front), without_tls: system.snapshot.without_tls },
     images: { restores },
     config: {},

@@ -22,7 +22,7 @@ import { judgeInstallerSettings } from './data/installer-settings.ts';
 import { sampleSharedDatabases } from './data/shared-databases.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Statement, needsRefresh, notChecked, notNeeded, passed, summarize } from './statement.ts';
-import { judgeWithProviderSnapshots } from './judge-provider-snapshots.ts';
+import { judgeProviderKeys, judgeWithProviderSnapshots } from './judge-provider-snapshots.ts';
 import { judgeConfig } from './judge-config.ts';
 import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeUnread } from './judge-coverage.ts';
@@ -215,7 +215,7 @@ export class SnapshotChecks implements SnapshotProber {
         if (shared.length > 0 && snapshot.data.length + targets.length + copies.length === 0)
           return shared.map(notNeeded);
         return [
-          judgeWithProviderSnapshots(snapshot, probe),
+          judgeWithProviderSnapshots(snapshot, probe, host.context),
           ...shared.map((text) => passed(text)),
           ...copies,
           ...judgeUnread(snapshot, targets),
@@ -297,8 +297,7 @@ export class SnapshotChecks implements SnapshotProber {
     if (data.times.length === 0) data.times.push(...shared.times);
     if (host.links.unmet.some(({ need }) => need.kind === 'database'))
       data.problems.push(this.#notProvided('No decryption was tested in the database that no system protects.'));
-    if (probe.provider_snapshots !== undefined)
-      data.problems.push(notChecked('not-read', "No decryption was tested in the provider's snapshot."));
+    data.problems.push(...judgeProviderKeys(probe, host.context));
     let inData: Promise<string[]> | undefined;
     const searching = {
       ...host,

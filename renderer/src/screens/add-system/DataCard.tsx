@@ -14,7 +14,7 @@ import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { describeLogin, PROVIDER_SNAPSHOT_NOTE } from '../../../../electron/contract/outside-server.ts';
+import { describeLogin, describeProviderSnapshot } from '../../../../electron/contract/outside-server.ts';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
@@ -86,7 +86,7 @@ function Cover({ item, settings, isSearched }: FormProps & { item: ProposedData;
   if (reason !== undefined) return <span className="t2">{DATA.excluded(reason)}</span>;
   const snapshot = providerSnapshotOf(item, settings);
   if (snapshot !== undefined)
-    return <Backup isVerified={false} title={DATA.ofSnapshot(snapshot)} detail={PROVIDER_SNAPSHOT_NOTE} />;
+    return <Backup isVerified={false} title={DATA.ofSnapshot(snapshot)} detail={describeProviderSnapshot(snapshot)} />;
   if (choice === undefined)
     return isSearched ? <Flag tone="red">{DATA.missing}</Flag> : <span className="t3">{DATA.notSelected}</span>;
   const age = roundedDuration(Math.max(0, now - Date.parse(choice.made_at)) / 1000);

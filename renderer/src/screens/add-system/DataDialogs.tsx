@@ -15,7 +15,7 @@ import { PassphraseField, RadioField, TextField, usePassphrase } from '../../com
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import {
   loginProblem,
-  PROVIDER_SNAPSHOT_NOTE,
+  describeProviderSnapshot,
   snapshotNameProblem,
 } from '../../../../electron/contract/outside-server.ts';
 import { PathField } from '../../components/PathField.tsx';
@@ -83,7 +83,8 @@ function SelectBackupDialog(props: ItemProps) {
     label: title,
     detail: capitalize(evidence),
   }));
-  if (server !== undefined) options.push({ value: SNAPSHOT, label: DATA.snapshot, detail: PROVIDER_SNAPSHOT_NOTE });
+  if (server !== undefined)
+    options.push({ value: SNAPSHOT, label: DATA.snapshot, detail: describeProviderSnapshot(snapshot) });
   return (
     <FormDialog
       id={`select backup ${item.id}`}

@@ -181,7 +181,10 @@ export const DATA = {
   legend: 'Backup',
   other: 'Another location',
   snapshot: 'Snapshot at the provider',
-  snapshotName: { label: 'Snapshot name', hint: 'The recovery shows it to the operator. For example, rds:shop-*.' },
+  snapshotName: {
+    label: 'Snapshot name',
+    hint: 'For RDS or Aurora, enter rds://REGION/IDENTIFIER, and your aws command reads it each night. Any other name is only shown to the operator.',
+  },
   ofSnapshot: (name: string) => `Snapshot ${name}`,
   login: {
     label: 'Login',

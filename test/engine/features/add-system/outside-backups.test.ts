@@ -1,4 +1,5 @@
 /** Backups that Velero or a provider restores, as far as they need no cluster. */
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { expect, it } from 'vitest';
 import type { OutsideSettings } from '../../../../electron/contract/outside-server.ts';
 import { VELERO_CRD } from '../../../../electron/contract/velero.ts';
@@ -37,8 +38,13 @@ it.each<[string, OutsideSettings, object]>([
 
 it("never verifies a provider's snapshot, and examines the server after a manual step", async () => {
   const deployment = await withServer(HOST);
-  expect(judgeWithProviderSnapshots(deployment, { provider_snapshots: [HOST] }).outcome).toBe('unknown');
-  expect(judgeWithProviderSnapshots(deployment, { provider_snapshots: ['other'] }).outcome).toBe('fail');
+  const judge = (host: string) =>
+    judgeWithProviderSnapshots(
+      deployment,
+      { system: 'shop', provider_snapshots: [host] },
+      { dataDir: '', clock: systemClock() },
+    );
+  expect([judge(HOST).outcome, judge('other').outcome]).toEqual(['unknown', 'fail']);
   const outside = { provider_snapshots: { [HOST]: 'rds:shop-*' } };
   const { places, stages } = planRebuild({ deployment, host: 'cluster', restores: [], outside, hasHealthCheck: true });
   expect(places).toMatchObject({ db: { host: HOST, user: 'app' } });

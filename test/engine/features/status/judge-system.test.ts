@@ -160,7 +160,7 @@ describe('a system that needs others', () => {
 
 it("has an unknown data loss if a database only has a provider's snapshot", () => {
   const lossWith = (provider_snapshots: Record<string, string>) =>
-    withDatabaseLoss(listOwnLosses([60], { kubernetes: 'shop', on: 'cluster', provider_snapshots }), []);
+    withDatabaseLoss(listOwnLosses([60], { kubernetes: 'shop', on: 'cluster', provider_snapshots }, [], 0), []);
   expect([lossWith({}), lossWith({ 'db.example.com': 'shop-*' })]).toEqual([60, null]);
 });
 

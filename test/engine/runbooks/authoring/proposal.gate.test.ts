@@ -247,9 +247,9 @@ describe('a plan as teams write it', () => {
     expect(runbook?.steps.map(({ title }) => title)).toEqual([
       'Take the latest dump',
       'millctl stop',
-      'millctl migrate',
+      'Only for an upgrade',
     ]);
-    expect(runbook?.steps.at(-1)?.prose).toContain('Only for an upgrade');
+    expect(runbook?.steps.at(-1)?.prose).toContain('millctl migrate');
   });
 
   it('has placeholders without brackets, and output with tabs', async () => {

@@ -8,8 +8,8 @@ import { fillTemplate } from '../../../runbooks/format/template.ts';
 import { addressCapture, hostParam, listOutsideDatabases, type OutsideDatabase } from '../steps/outside-databases.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
-import { describeProviderRestores, hasProviderSnapshot } from '../steps/provider-snapshots.ts';
-import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
+import { describeProviderRestores, hasProviderSnapshot, listRdsSources } from '../steps/provider-snapshots.ts';
+import { type AddressMap, formatAddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
 import type { Runner, TaskContext } from '../../../rebuild/task.ts';
@@ -67,6 +67,14 @@ export const captureDatabaseHosts: Runner<'cluster-database-hosts'> = async ({
   captures: findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, values),
 });
 
+/** From now on, the restored databases count as if the parameter `addresses` had named them. */
+export const captureManagedHosts: Runner<'cluster-managed-hosts'> = async (context) => {
+  const { args, snapshot, system, settings, values } = context;
+  const addresses = formatAddressMap({ ...parseHostMap(readValue(values, 'address_map')), ...args });
+  const hosts = findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, { ...values, addresses });
+  return { captures: { ...hosts, address_map: addresses } };
+};
+
 /** It never fails, so that the check of the target can list all problems at once. */
 export const captureServerState: Runner<'cluster-database'> = async ({ args, run }) => {
   const { ok, stdout, error } = await run(undefined, INSPECT_MS);
@@ -109,6 +117,8 @@ export async function checkServer(
   const host = hostOf(database, values);
   const server = serverOf(snapshot, database, values[hostParam(database.holder)] ?? host);
   const old = server?.id ?? host;
+  if (listRdsSources(request.settings).has(old) && !Object.hasOwn(map, old))
+    return { findings: [passed('database', `RDS restores ${old} to a new instance.`)], present: [] };
   if (hasProviderSnapshot(request.settings, old)) return { findings: [judgeFutureServer(old, map)], present: [] };
   const unmapped = judgeAddress(host, old, map);
   const answer = await request.askServer(database);

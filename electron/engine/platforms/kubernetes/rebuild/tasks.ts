@@ -17,7 +17,7 @@ import { inspectCluster } from './inspect-cluster.ts';
 import { isolateNamespace } from './isolate.ts';
 import { probeOldCluster } from './old-cluster.ts';
 import { requireData, requireOperatorDatabases } from './operator-databases.ts';
-import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
+import { captureDatabaseHosts, captureManagedHosts, captureServerState } from './outside-servers.ts';
 import { testPulls } from './wait-for-nodes.ts';
 import { confineController } from './confine-controller.ts';
 import { withImageServer } from './serve-images.ts';
@@ -27,6 +27,7 @@ import { keepJobsFinished } from './history.ts';
 export const KUBERNETES: PlatformRebuild = {
   tasks: {
     'cluster-database-hosts': captureDatabaseHosts,
+    'cluster-managed-hosts': captureManagedHosts,
     'cluster-database': captureServerState,
     'cluster-push': pushImages,
     'cluster-confine': confineController,

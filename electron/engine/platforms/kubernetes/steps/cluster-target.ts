@@ -1,11 +1,12 @@
 /** Rebuilds a namespace. The images come from this laptop, directly or through a registry that the operator names. */
+import { rdsAction } from '../../../runbooks/system-file/rds.ts';
 import { IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { engineOfKind } from '../../../databases/registry.ts';
 import type { ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
 import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { providerSnapshotsOf } from './provider-snapshots.ts';
+import { describeProviderRestores, listRdsSources, providerSnapshotsOf } from './provider-snapshots.ts';
 import { listDatabases } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { ENDPOINT_CAPTURES, requestAction } from '../../../runbooks/system-file/rebuild/health-actions.ts';
 import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
@@ -121,6 +122,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     there(['kubectl', 'delete', 'pods', `--selector=${TEMPORARY_LABEL}=${purpose}`]);
   return {
     describe: () => findDatabaseHosts(site),
+    restoreManaged: () => restoreManaged(site),
     loadDatabaseImages: () => [pushImages({ ...args, which: 'database', servers, registry: '{{registry}}' })],
     installSoftware: () => [pushImages({ ...args, which: 'others', servers, registry: '{{registry}}' })],
     install: () => [
@@ -183,7 +185,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         ),
         ...taskCaptures({
           operator_instructions: 'string',
-          ...(hasSnapshots(site) ? { operator_snapshots: 'string' } : {}),
+          ...(describeProviderRestores(system.snapshot).length > 0 ? { operator_snapshots: 'string' } : {}),
         }),
       },
       {
@@ -242,8 +244,30 @@ function pushImages(args: TaskArgs['cluster-push']): StepAction {
   };
 }
 
+const followedOf = (site: RebuildSite) =>
+  outsideOf(site).filter(({ holder, host }) => host === `{{${addressCapture(holder)}}}`);
+const addressCaptures = (site: RebuildSite): Record<string, 'string'> =>
+  Object.fromEntries(followedOf(site).map(({ holder }) => [addressCapture(holder), 'string']));
+
+function restoreManaged(site: RebuildSite): StepAction[] {
+  const restores = [...listRdsSources(site.system.snapshot)].map(([old, source], index) => ({
+    ...source,
+    host: `rds_host_${index + 1}`,
+    unless_moved: { host: old, addresses: '{{addresses}}' },
+  }));
+  if (restores.length === 0) return [];
+  const moves = restores.map(({ unless_moved: old, host }) => [old.host, `{{${host}}}`] as const);
+  const takeOver = {
+    title: 'Use the new address instead of the old one',
+    by_hand: 'Replace the host name in the Secrets and ConfigMaps.',
+    ...task('cluster-managed-hosts', Object.fromEntries(moves)),
+    ...taskCaptures({ ...addressCaptures(site), address_map: 'string' }),
+  };
+  return [...restores.map(rdsAction), takeOver];
+}
+
 function findDatabaseHosts(site: RebuildSite): StepAction[] {
-  const followed = outsideOf(site).filter(({ holder, host }) => host === `{{${addressCapture(holder)}}}`);
+  const followed = followedOf(site);
   if (followed.length === 0) return [];
   const hosts = followed.map(({ holder }) => [hostParam(holder), `{{${hostParam(holder)}}}`] as const);
   return [
@@ -251,7 +275,7 @@ function findDatabaseHosts(site: RebuildSite): StepAction[] {
       title: 'Look up the new address of each database server',
       by_hand: 'The parameter addresses has it.',
       ...task('cluster-database-hosts', { addresses: '{{addresses}}', ...Object.fromEntries(hosts) }),
-      ...taskCaptures(Object.fromEntries(followed.map(({ holder }) => [addressCapture(holder), 'string'] as const))),
+      ...taskCaptures(addressCaptures(site)),
     },
   ];
 }

@@ -163,6 +163,11 @@ export class RowRunner {
     const { context, print } = this;
     if (action?.task !== undefined)
       return { data: await executeTaskAction(context, execution, action.task, { attempt, print }), results: [] };
+    if (action?.rds !== undefined) {
+      const { executeRdsAction } = await import('./rds-action.ts');
+      const data = await executeRdsAction(context, execution, action.rds, { attempt: attempt.number, print });
+      return { data, results: [] };
+    }
     if (onlyVerifies(action)) return this.#verify(execution);
     const hides = action?.hides_rows;
     const options: ProgramOptions = {

@@ -21,6 +21,7 @@ import { serverTarget } from '../../../platforms/server/steps/server-target.ts';
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',
   'check-old-site': '30s',
+  'restore-rds': '30m',
   'load-database-images': '3m',
   'load-images': '5m',
   install: '1m',
@@ -85,6 +86,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
           ...task('old-site', target.args),
         },
       ];
+    case 'restore-rds':
+      return target.restoreManaged?.() ?? [];
     case 'load-database-images':
       return target.loadDatabaseImages?.() ?? [];
     case 'load-images':

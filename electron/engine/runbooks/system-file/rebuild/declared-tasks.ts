@@ -176,6 +176,8 @@ const SERVER = {
 const CLUSTER = {
   // The other arguments are the parameters for the hosts.
   'cluster-database-hosts': { args: z.object({ addresses: Text }).catchall(Text), printed: 'never' },
+  // The arguments are the new hosts, keyed by the old ones.
+  'cluster-managed-hosts': { args: z.record(Text, Text), printed: 'never' },
   'cluster-database': { args: z.object({ capture: Text }), printed: 'never' },
   // In a run that an earlier version started, this task has no cluster.
   'cluster-push': { args: Site.extend({ which: Which, servers: Text, registry: Unread }), printed: 'steps' },

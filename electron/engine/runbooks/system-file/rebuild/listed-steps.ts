@@ -31,6 +31,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   fence: manual('fence', 'Stop or fence the old site', 'The old site is stopped or fenced.', LIVE),
   'check-old-site': automated('check-old-site', 'Check whether the old site still answers', { when: LIVE }),
   overwrite: manual('overwrite', 'Confirm the overwrite', OVERWRITE, 'target_occupied'),
+  'restore-rds': automated('restore-rds', 'Restore the database to a new RDS instance', { when: LIVE }),
   'load-database-images': automated('load-database-images', 'Load the database image'),
   'load-images': automated('load-images', 'Load the images'),
   'install-programs': automated('load-images', 'Create the accounts and install the programs'),

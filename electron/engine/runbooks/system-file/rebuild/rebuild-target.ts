@@ -15,6 +15,8 @@ import type { ClusterArgs } from './declared-tasks.ts';
 export interface RebuildTarget {
   /** Runs after the snapshot is selected, and captures what the later commands need from it. */
   describe(): StepAction[];
+  /** Restores the databases on RDS, and makes the later steps use their new addresses. */
+  restoreManaged?(): StepAction[];
   /** Lets the restore start while the other images load. */
   loadDatabaseImages?(): StepAction[];
   /** Installs images, packages or programs. Its stored verb is `load-images`. */

@@ -42,7 +42,7 @@ export async function judgeBeforeLoading(
 
 /** Only evidence of a fault stops a rebuild, so what could not be checked is a warning. */
 export async function verifyRestoredData(system: string, restored: Restored, host: DataHost): Promise<ProbeResult> {
-  const snapshot = host.store.get(system, restored.snapshot);
+  const snapshot = host.store.get(system, restored.snapshot || (host.store.latest(system)?.id ?? ''));
   const databases = await Promise.all(restored.databases.map((database) => sampleTarget(database, host)));
   const problems = databases.flatMap(({ into, encrypted: { error } }) =>
     error === undefined
