@@ -134,7 +134,10 @@ export const CountedTable = z.object({
   rows: Count,
   /** The count query, in the format of a check's `assert`. */
   query: z.string(),
-  newest: z.object({ at: Timestamp, column: z.string(), query: z.string() }).nullable(),
+  /** `is_burst` is set if all rows were written at once, such as when the application started. */
+  newest: z
+    .object({ at: Timestamp, column: z.string(), query: z.string(), is_burst: z.boolean().optional() })
+    .nullable(),
   /**
    * For a table in a nested database or archive, the path of that part in the backup. `units` and `query` then refer to
    * that part.

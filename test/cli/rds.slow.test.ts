@@ -1,5 +1,6 @@
 // @needs conda, aws, postgres
 /** A database on RDS, with the real `aws` command. AWS is a stand-in: moto in front of a real PostgreSQL server. */
+import { ENROLL, OPERATOR_ENV } from '../support/hosts/operator.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -39,7 +40,7 @@ beforeAll(async () => {
   server = await startScratchPostgres(bench.context(), { database: 'wiki' });
   await server.query(`CREATE TABLE tokens AS SELECT '${sealValue('token', Buffer.from(KEY))}'::text AS value`);
   rds = await startRdsStandIn(() => server.host);
-  kmsKey = aws('kms', 'create-key', '--query=KeyMetadata.Arn');
+  kmsKey = aws('kms', 'create-key', '--query=KeyMetadata.KeyId');
   createInstance('wiki', '--storage-encrypted', `--kms-key-id=${kmsKey}`, '--backup-retention-period=7');
   aws('rds', 'create-db-snapshot', '--db-instance-identifier=wiki', '--db-snapshot-identifier=wiki-night');
 });
@@ -53,7 +54,7 @@ afterAll(async () => {
 });
 
 function openLaptop({ key = KEY, check = '', database = 'source: wiki' } = {}) {
-  const cli = commandFolder();
+  const cli = commandFolder(OPERATOR_ENV);
   onTestFinished(cli.remove);
   const credentials = cli.write('credentials', MADE_UP_CREDENTIALS);
   const region = (name: string): string => `{ aws: ${name}, endpoint: '${rds.url}', credentials: '${credentials}' }`;
@@ -69,7 +70,7 @@ places:
   home: ${region('eu-west-1')}
   spare: ${region('eu-central-1')}
   db: { postgres: wiki, host: wiki.example.com, port: ${server.port}, user: ${server.user} }
-  restored: { postgres: wiki, host: '{{new_host}}', port: ${server.port}, user: ${server.user} }
+  restored: { postgres: wiki, host: '{{new_host}}', new: true, port: ${server.port}, user: ${server.user} }
 `,
   );
   const block = `{ id: on-rds, title: RDS, kind: rds, on: home, source: wiki, login: db, severity: blocker, expires: 1d, ${check} }`;
@@ -92,6 +93,7 @@ places:
     '--incident-start=1 min ago',
   ];
   async function recover(...more: string[]): Promise<string> {
+    await cli.run(...ENROLL);
     const { status, stdout, stderr } = await cli.run('run', path, '--mode=live', ...live, ...more);
     return `${status}: ${stdout}${stderr}`.replace(/\s+/gu, ' ');
   }
@@ -145,7 +147,7 @@ describe('a test restore', () => {
     const env = { PATH: process.env['PATH'] };
     const child = spawn(join(ROOT, 'electron/cli/blackstart'), argv, { env, stdio: 'ignore', detached: true });
     rds.changes.length = 0;
-    await vi.waitUntil(() => rds.changes.length > 0, 120_000);
+    await vi.waitUntil(() => rds.changes.length > 0, 40_000);
     process.kill(-(child.pid ?? Number.NaN), 'SIGKILL');
     await once(child, 'exit');
     const [, copy = ''] = listDatabases().split('\t');

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { ROOT } from '../integration/command-line.ts';
 
@@ -86,4 +87,21 @@ show last`);
   rmSync(join(here.folder, 'out'));
   execFileSync('bash', [script]);
   expect(byRunbook).toBe(read('out'));
+});
+
+it('asks for the decisions in a terminal, and attaches the runbook to a system', async () => {
+  await here.run(...NEW, '--backup', 'on tape', '--out', DRAFT);
+  await here.run('runbook', 'add', DRAFT, '--link');
+  const plan =
+    '# Wiki plan\n\n```sh\nwikictl --account production list\n```\n\nIf it is good:\n\n```sh\nwikictl purge\n```\n';
+  const argv = ['runbook', 'import', here.write('plan.md', plan), '-o', 'plan.runbook.md', '--data-dir', here.data];
+  const terminal = spawnInTerminal(argv, { env: { PATH: process.env['PATH'] ?? '' }, cwd: here.folder });
+  await terminal.at('Number, or Enter for Manual step: ', '');
+  await terminal.at('production becomes: ', 'staging');
+  await terminal.at('of which a rehearsal runs 1', 'rto 2h');
+  await terminal.at('RTO 2h', 'system the-wiki');
+  await terminal.at('Press Enter to save', '');
+  const { shown, status } = await terminal.end();
+  expect(status, shown).toBe(0);
+  expect(read('plan.runbook.md')).toMatch(/system: the-wiki.*rto: 2h.*rehearsal: staging/su);
 });

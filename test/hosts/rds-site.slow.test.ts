@@ -1,7 +1,6 @@
 // @needs hosts, postgres, conda, aws
 /** A namespace whose database is on RDS. AWS is a stand-in: moto in front of real PostgreSQL servers. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDatabaseHost } from '../support/hosts/database-host.ts';
@@ -32,11 +31,10 @@ it('reads, tests and restores the database, and moves the application to it', { 
   const login = ['--master-username=shop', '--master-user-password=made-up-password'];
   rds.aws('rds', 'create-db-instance', '--db-instance-identifier=shop', '--engine=postgres', ...size, ...login);
 
-  const home = mkdtempSync(join(tmpdir(), 'home-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  const home = lab.env.HOME;
   mkdirSync(join(home, '.aws'));
   writeFileSync(join(home, '.aws', 'credentials'), MADE_UP_CREDENTIALS);
-  const laptop = laptopFor(lab, 'shop', { ...prod.env, HOME: home, DB_PASSWORD: SHOP.databasePassword });
+  const laptop = laptopFor(lab, 'shop', { ...prod.env, DB_PASSWORD: SHOP.databasePassword });
   onTestFinished(laptop.remove);
   await shop.backUp(laptop.nas);
   const options = [`--backup-for=shop=rds://eu-west-1/shop?endpoint=${rds.url}`, '--no-nightly', '--no-rehearse'];
@@ -48,7 +46,7 @@ it('reads, tests and restores the database, and moves the application to it', { 
   expect.soft(await laptop.status(), stdout).toMatchObject({ verdict: 'not-checked', lost_s: expect.any(Number) });
 
   const secrets = 'secrets: { postgres_admin_password: { env: DB_PASSWORD } }';
-  const answers = laptop.write('answers.yaml', `${secrets}\nconfirmations: { review: {}, fence: {}, cutover: {} }`);
+  const answers = laptop.write('recovery.yaml', `${secrets}\nconfirmations: { review: {}, fence: {}, cutover: {} }`);
   const tested = await laptop.run('ready', 'shop', '--prove=rds-shop', '--answers', laptop.write('test.yaml', secrets));
   expect.soft(tested.stdout + tested.stderr).toContain('Test restore');
   const checked = await laptop.run('ready', 'shop');

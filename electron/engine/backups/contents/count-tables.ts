@@ -9,6 +9,7 @@ export type RestoredQuery = (sql: string) => Promise<string>;
 /** Tables are batched because each query needs a new process or connection. */
 const TABLES_PER_QUERY = 50;
 const DATES_PER_TABLE = 3;
+const BURST_SECONDS = 60;
 /** Allows for a name that gives only the day (24 h), plus the largest UTC offset (14 h). */
 const AFTER_BACKUP_MS = 38 * 3_600_000;
 
@@ -93,6 +94,7 @@ function countingQuery({ now, seconds }: SqlDialect, { from, dates }: Table, ind
   const cells = dates.flatMap(({ instant }) => [
     `coalesce(${seconds(`max(CASE WHEN ${instant} <= ${now} THEN ${instant} END)`)}, 0)`,
     `count(CASE WHEN ${instant} > ${now} THEN 1 END)`,
+    `coalesce(${seconds(`min(${instant})`)}, 0)`,
   ]);
   return `SELECT concat_ws(',', ${[index, 'count(*)', ...cells].join(', ')}) FROM ${from}`;
 }
@@ -109,7 +111,10 @@ function readCounts(
   madeMs: number,
 ): CountedTable {
   const [newest] = dates
-    .map((date, index) => ({ ...date, ms: (cells[2 * index] ?? 0) * 1000, future: cells[2 * index + 1] ?? 0 }))
+    .map((date, index) => {
+      const [latest = 0, future = 0, oldest = 0] = cells.slice(3 * index);
+      return { ...date, ms: latest * 1000, future, isBurst: rows > 1 && latest - oldest < BURST_SECONDS };
+    })
     // Ignore appointment columns, which would look recent regardless of the backup's age.
     .filter(
       ({ column, ms, future }) =>
@@ -127,6 +132,7 @@ function readCounts(
             at: new Date(newest.ms).toISOString(),
             column: newest.column,
             query: latestQuery(dialect, from, newest),
+            ...(newest.isBurst && { is_burst: true }),
           },
   };
 }

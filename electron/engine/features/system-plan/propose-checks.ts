@@ -84,11 +84,12 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
           unit: 'hour',
           limit: days * 24,
           found,
-          ticked: found <= 7 * 24,
+          // Rows that were written at once do not show how often new ones come.
+          ticked: found <= 7 * 24 && newest.is_burst !== true,
         },
       ];
     })
-    .toSorted((a, b) => a.limit - b.limit)
+    .toSorted((a, b) => Number(b.ticked) - Number(a.ticked) || a.limit - b.limit || a.found - b.found)
     .slice(0, 1);
 }
 

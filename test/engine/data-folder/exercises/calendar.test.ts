@@ -1,3 +1,4 @@
+import { FULL_REHEARSAL } from '../../../support/run-view.ts';
 import { describe, expect, it } from 'vitest';
 import type { FrontMatter } from '../../../../electron/contract/front-matter.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
@@ -162,4 +163,13 @@ describe('the calendar file', () => {
   it('is deterministic, so that a second import creates no duplicates', () => {
     expect(renderExerciseCalendar(dates, NOW)).toBe(ics);
   });
+});
+
+it.each([
+  ['full', 'met'],
+  ['partial', 'unmeasured'],
+] as const)('rates a %s rehearsal within its RTO as %s', (scope, status) => {
+  const rto = { target_s: 3600, achieved_s: 15, met: null };
+  const held = run({ finished_at: '2026-05-02T00:00:00Z', rto, coverage: { ...FULL_REHEARSAL, scope } });
+  expect(createExerciseCalendar([book({})], [held], NOW).results).toMatchObject([{ status }]);
 });

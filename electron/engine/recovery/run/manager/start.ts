@@ -25,7 +25,7 @@ import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 import { parsePersonName } from '../../../audit-log/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
-import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
+import { isRebuild, actionsOf } from '../../../../contract/step.ts';
 import type { ClusterParams } from '../../../../contract/cluster-address.ts';
 import { siteParamsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
@@ -272,8 +272,8 @@ export function createRunSnapshot(
 function requireUseOfTime({ runbook, params }: RunbookSnapshot, calls: readonly RunbookSnapshot[]): void {
   if ((params[RECOVERY_TIME] ?? '') === '' || runbook.system?.opened?.[RECOVERY_TIME] === undefined) return;
   const steps = [runbook, ...calls.map((call) => call.runbook)].flatMap((one) => one.steps);
-  if (!valuesFilledInto(steps.map(({ block }) => stageRequestOf(block)?.time)).includes(RECOVERY_TIME))
-    throw takesNoTime(runbook);
+  const times = steps.flatMap(({ block }) => actionsOf(block)).map(({ stage, rds }) => (stage ?? rds)?.time);
+  if (!valuesFilledInto(times).includes(RECOVERY_TIME)) throw takesNoTime(runbook);
 }
 
 export function takesNoTime({ front }: Runbook): EngineError {

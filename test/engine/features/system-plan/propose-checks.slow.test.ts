@@ -1,0 +1,19 @@
+// @needs sqlite3
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { commandFolder } from '../../../support/command-folder.ts';
+
+function tableWith(name: string, minutesAgo: readonly number[]): string {
+  const rows = minutesAgo.map((ago) => `(datetime('now', '-${ago} minutes'))`);
+  return `CREATE TABLE ${name} (created_at timestamp); INSERT INTO ${name} VALUES ${rows.join()};`;
+}
+
+it('takes the age limit from a table that fills over time, and not from one that was written at once', async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  const path = join(cli.folder, 'app.sqlite');
+  execFileSync('sqlite3', [path, tableWith('addons', [1, 1, 1]) + tableWith('visits', [90, 20])]);
+  const { stdout } = await cli.run('prove', path, '--json');
+  expect(stdout.match(/entry-age:\w+/gu)).toEqual(['entry-age:visits']);
+});
