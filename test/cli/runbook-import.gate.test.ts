@@ -90,18 +90,22 @@ show last`);
 });
 
 it('asks for the decisions in a terminal, and attaches the runbook to a system', async () => {
-  await here.run(...NEW, '--backup', 'on tape', '--out', DRAFT);
-  await here.run('runbook', 'add', DRAFT, '--link');
+  const own = here.write(
+    'wiki.runbook.md',
+    wikiRunbook(`## Work\n${wikiStep('look', 'kind: manual\nconfirm: Done.')}`),
+  );
+  await here.run('runbook', 'add', own, '--link');
   const plan =
     '# Wiki plan\n\n```sh\nwikictl --account production list\n```\n\nIf it is good:\n\n```sh\nwikictl purge\n```\n';
-  const argv = ['runbook', 'import', here.write('plan.md', plan), '-o', 'plan.runbook.md', '--data-dir', here.data];
+  const argv = ['runbook', 'import', here.write('plan.md', plan), '--data-dir', here.data];
   const terminal = spawnInTerminal(argv, { env: { PATH: process.env['PATH'] ?? '' }, cwd: here.folder });
   await terminal.at('Number, or Enter for Manual step: ', '');
   await terminal.at('production becomes: ', 'staging');
   await terminal.at('of which a rehearsal runs 1', 'rto 2h');
-  await terminal.at('RTO 2h', 'system the-wiki');
-  await terminal.at('Press Enter to save', '');
+  await terminal.at('RTO 2h', 'system wkii');
+  await terminal.at('no system named wkii', 'system wiki');
+  await terminal.at('lines are kept', '');
   const { shown, status } = await terminal.end();
   expect(status, shown).toBe(0);
-  expect(read('plan.runbook.md')).toMatch(/system: the-wiki.*rto: 2h.*rehearsal: staging/su);
+  expect(read('wiki-plan.runbook.md')).toMatch(/system: wiki.*rto: 2h.*rehearsal: staging/su);
 });

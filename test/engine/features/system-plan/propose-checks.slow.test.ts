@@ -14,6 +14,6 @@ it('takes the age limit from a table that fills over time, and not from one that
   onTestFinished(cli.remove);
   const path = join(cli.folder, 'app.sqlite');
   execFileSync('sqlite3', [path, tableWith('addons', [1, 1, 1]) + tableWith('visits', [90, 20])]);
-  const { stdout } = await cli.run('prove', path, '--json');
-  expect(stdout.match(/entry-age:\w+/gu)).toEqual(['entry-age:visits']);
+  const { stdout } = await cli.run('prove', path, '--save', '--no-rehearse', '--json');
+  expect([...new Set(stdout.match(/Latest record in \w+/gu))]).toEqual(['Latest record in visits']);
 });

@@ -25,7 +25,7 @@ import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
 import { HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 import { parsePersonName } from '../../../audit-log/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
-import { isRebuild, actionsOf } from '../../../../contract/step.ts';
+import { actionsOf, isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import type { ClusterParams } from '../../../../contract/cluster-address.ts';
 import { siteParamsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';

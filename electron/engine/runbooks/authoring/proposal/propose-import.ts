@@ -111,6 +111,8 @@ function propose(document: ReadDocument, choices: ImportChoices, setting: Import
     draftRunbook(scenario, { ...setting, document, system, values: choices.values, contactsFile }),
   );
   const empty = runbooks.find(({ steps }) => steps.length === 0);
+  const isKnown = facts.attach_to === null || setting.taken.includes(facts.attach_to);
+  const unknownSystem = isKnown ? null : `This laptop has no system named ${facts.attach_to}.`;
   const proposal: ImportProposal = {
     name: document.name,
     format: document.format,
@@ -125,9 +127,10 @@ function propose(document: ReadDocument, choices: ImportChoices, setting: Import
     rows: rows.map((row) => describeRow(row, owners[row.id] ?? null, runbooks[owners[row.id] ?? 0])),
     notes: summarise(document.notes),
     problem:
-      empty === undefined
+      unknownSystem ??
+      (empty === undefined
         ? null
-        : `No commands or instructions were found in ${headings.length === 0 ? document.name : `"${empty.title}"`}.`,
+        : `No commands or instructions were found in ${headings.length === 0 ? document.name : `"${empty.title}"`}.`),
   };
   return { proposal, system, objectives, runbooks, contacts, contactsFile };
 }
