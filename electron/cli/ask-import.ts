@@ -13,11 +13,11 @@ import { pluralize } from '../contract/wording.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { ProcessContext } from './terminal.ts';
 
-const FACTS = { name: 'title', rto: 'rto', rpo: 'rpo', drill: 'drill_every', system: 'attach_to' } as const;
+const FACTS = { name: 'title', rto: 'rto', rpo: 'rpo', every: 'drill_every', system: 'attach_to' } as const;
 const HELP = `Press Enter to save, or type a correction:
   12                   choose what row 12 becomes
   production=staging   use another value in a rehearsal
-  rto 4h               also: rpo, drill, name, and system (attach to an existing one)
+  rto 4h               also: rpo, every (exercise interval), name, and system (attach to an existing one)
   list                 show all rows again`;
 
 function formatRow({ id, role, text, details }: ImportRow): string {

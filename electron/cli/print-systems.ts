@@ -1,7 +1,7 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
-import { roundedDuration } from '../contract/outage-words.ts';
+import { roundedDuration } from '../contract/outage-times.ts';
 import { withParts } from '../engine/audit-log/action-items/runbook-parts.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../contract/unloaded-words.ts';
 import { formatDuration, pluralize, systemName } from '../contract/wording.ts';

@@ -22,13 +22,13 @@ import {
   capitalize,
   joinWithAnd,
   formatDuration,
-  formatMeasured,
   formatUtcDateTime,
   pluralize,
   SPELLED_OUT,
   systemName,
   toSentence,
 } from './wording.ts';
+import { measuredDuration, timeInOutage } from './outage-times.ts';
 import { describeOpenFindings } from './run/outcome.ts';
 import { describeUnrestored, NOT_RESTORED } from './recovery-time.ts';
 
@@ -58,29 +58,6 @@ export interface IncidentPage {
   /** Empty if the incident has only one system. */
   systems: OutageRow[];
   sections: { title: string; paragraphs: string[]; isList?: true }[];
-}
-
-/** Formats a time, and includes the date if it differs from the date of the incident start. */
-export function timeInOutage(instant: string, since: string): string {
-  const text = formatUtcDateTime(instant);
-  return instant.slice(0, 10) === since.slice(0, 10) ? text.slice(11, 16) : text.slice(0, 16);
-}
-
-/**
- * Rounds to minutes. Durations under two days keep their minutes, because a nightly backup loses about
- * a day.
- */
-export function roundedDuration(seconds: number): string {
-  if (seconds < 90) return formatDuration(seconds);
-  const minutes = Math.round(seconds / 60);
-  if (minutes < 24 * 60 || minutes >= 48 * 60) return formatDuration(minutes * 60);
-  return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
-}
-
-/** Cuts off the seconds as the annex and the clocks do, unless that hides a missed objective. */
-function measuredDuration(seconds: number, target: number | null = null): string {
-  if (target !== null && seconds > target && seconds < target + 60) return formatMeasured(seconds, target);
-  return roundedDuration(seconds < 90 ? seconds : seconds - (seconds % 60));
 }
 
 /** Page one lists this many entries of a kind. The annex has all of them. */

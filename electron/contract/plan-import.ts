@@ -111,7 +111,7 @@ export function describeFacts({ facts: { rto, rpo, drill_every: every }, contact
     rto === null ? 'no RTO' : `RTO ${rto}`,
     rpo === null ? 'no RPO' : `RPO ${rpo}`,
     ...(contacts === 0 ? [] : [contacts === 1 ? '1 contact' : `${contacts} contacts`]),
-    `a drill every ${interval}`,
+    `an exercise every ${interval}`,
   ];
 }
 

@@ -6,7 +6,7 @@ import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/keys/register/require-people.ts';
 import { newEscrowRecordId } from '../../engine/keys/register/enroll.ts';
-import { currentGeneration } from '../../engine/keys/register/register-state.ts';
+import { currentGeneration } from '../../engine/keys/register/register-queries.ts';
 import { inspectNetwork } from '../../engine/keys/register/network.ts';
 import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import {
@@ -258,7 +258,5 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
   for (const warning of [...(record.doubts ?? []), ...record.deviations])
     terminal.line(`  ${terminal.paint('amber', '!')} ${warning}`);
   if (record.witnesses.length > 0) terminal.line(`  witnesses: ${record.witnesses.map(({ name }) => name).join(', ')}`);
-  terminal.line(
-    `Recorded as ${record.id}. To sign the record, run: blackstart keys sign ${record.id} --as PERSON --role ROLE`,
-  );
+  terminal.line(`Recorded as ${record.id}. To sign it, run: blackstart keys sign ${record.id} --as PERSON --role ROLE`);
 }

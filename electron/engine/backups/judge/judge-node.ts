@@ -110,11 +110,14 @@ function judgeRestored(
       climb.levels['key-proven'] = { ...key.result, ms: key.ms };
     }
   }
-  // Data without any encrypted value has nothing to test the key on. It has a warning instead.
-  if (key === null && content.needsNoKey === true && climb.wanted === 'key-proven') climb.wanted = 'restored';
+  climb.wanted = reachableLevel(climb.wanted, content);
   if (unproven === undefined || firstFailed(climb.levels) !== undefined) return judgeLevels(climb, wording);
   return inconclusive(unproven.reason, unproven.message, unproven.facts);
 }
+
+/** Data without any encrypted value has nothing to test the key on. It has a warning instead. */
+const reachableLevel = (wanted: OpenedNode['wanted'], { key, needsNoKey }: NodeContent): OpenedNode['wanted'] =>
+  wanted === 'key-proven' && key === null && needsNoKey === true ? 'restored' : wanted;
 
 function withWarnings(level: LevelResult, more: readonly (string | undefined)[]): LevelResult {
   const warnings = [level.warning, ...more].filter((one) => one !== undefined);

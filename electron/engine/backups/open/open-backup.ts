@@ -2,7 +2,7 @@
  * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
  * evaluates.
  */
-import { type AppliedRules, applyRules } from '../stored-data/apply-rules.ts';
+import { type AppliedRules, applyRules } from './apply-rules.ts';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';

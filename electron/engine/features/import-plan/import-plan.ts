@@ -61,7 +61,7 @@ export function saveImport(plan: ImportPlan, path: string, systemFile: string | 
   const runbooks = plan.runbooks.map(
     ({ id, text }, index) => [index === 0 ? path : beside(`${id}${RUNBOOK_SUFFIX}`), text] as const,
   );
-  const places = Object.assign({}, ...plan.runbooks.map((runbook) => runbook.places));
+  const places = Object.fromEntries(plan.runbooks.flatMap((runbook) => Object.entries(runbook.places)));
   const definition = {
     blackstart: 1,
     system,

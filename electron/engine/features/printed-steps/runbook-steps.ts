@@ -140,6 +140,9 @@ function describeRules(procedure: Procedure, block: StepBlock): string[] {
   ];
 }
 
+const describeRdsActions = ({ values }: Procedure, block: Step['block']): string[] =>
+  actionsOf(block).flatMap(({ rds, by_hand: text = '' }) => (rds === undefined ? [] : values.show(text)));
+
 function addWork(procedure: Procedure, list: StepList, { block, written }: Step, isCopy: boolean): void {
   const step: SourceStep = written ?? block;
   const programs = new ProgramSteps(procedure, list, step);
@@ -148,10 +151,8 @@ function addWork(procedure: Procedure, list: StepList, { block, written }: Step,
   if (step.kind === 'restore' && isVeleroPath(only)) addVeleroRestore(procedure, list, step.on, only);
   else if (step.kind === 'restore' && request !== undefined) addRestore(procedure, list, step, { request, isCopy });
   else if (step.kind === 'stop' || step.kind === 'start') programs.addStopOrStart(step);
-  else if (step.kind === 'restore-rds')
-    list.say(...actionsOf(block).map(({ by_hand: text = '' }) => procedure.values.show(text)));
   else if (step.kind === 'check') addCheck(procedure, list, programs, step);
-  else list.say(...describeManual(procedure, step));
+  else list.say(...describeManual(procedure, step), ...describeRdsActions(procedure, block));
   programs.addCommands();
   const { alternate, undo, capture = {} } = step;
   if (alternate !== undefined) {

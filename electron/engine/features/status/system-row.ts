@@ -183,7 +183,7 @@ function buildRow(
     (report) => report.wrong_clock !== undefined && report.checks.some((one) => one.depends_on_clock),
   );
   const checks = distinctChecks(reports);
-  const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, downSince ?? now);
+  const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, now);
   const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
   const verdictFacts: VerdictFacts = {
     stored: [

@@ -4,7 +4,8 @@ import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';
 import type { VerificationFindings } from './record-verification.ts';
-import { currentGeneration, type EscrowRegisterState, type KeyVersion, type RegisteredKey } from './register-state.ts';
+import type { EscrowRegisterState, KeyVersion, RegisteredKey } from './register-state.ts';
+import { currentGeneration } from './register-queries.ts';
 import { expectedShareLength, optionalCharacters, shareEncodings } from './share-length.ts';
 
 export interface CeremonyRequest {

@@ -29,7 +29,8 @@ import {
 } from './ceremony-share.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
-import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
+import type { RegisteredKey, KeyVersion } from './register-state.ts';
+import { currentGeneration } from './register-queries.ts';
 import { inspectNetwork, withoutAddresses } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';

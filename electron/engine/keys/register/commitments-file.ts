@@ -10,7 +10,8 @@ import { EscrowKeyId } from '../../../contract/escrow-register.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import { openNote, type Verifier } from '../../base/signed-note/note.ts';
-import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
+import type { RegisteredKey, KeyVersion } from './register-state.ts';
+import { currentGeneration } from './register-queries.ts';
 
 const HEADER = 'blackstart/escrow-commitments/v1';
 

@@ -9,15 +9,13 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import type { JournalEvent, JournalReader, NewEvent } from '../../audit-log/journal/journal.ts';
 import { CopiedFact, type RegisteredBackupSet } from './events.ts';
 import {
-  currentGeneration,
   type EscrowRegisterState,
-  findGeneration,
-  isUnchecked,
   type KeyVersion,
   reduceRegisterEvents,
   type RegisteredKey,
   type ShareGeneration,
 } from './register-state.ts';
+import { currentGeneration, findGeneration, isUnchecked } from './register-queries.ts';
 import { readRegister, toEscrowEvent } from './register.ts';
 
 /** `public_keys` has the OpenPGP public keys that enrollments refer to. */

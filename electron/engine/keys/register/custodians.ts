@@ -3,14 +3,8 @@ import { EngineError } from '../../../contract/errors.ts';
 import { type Custody, Custody as CustodySchema, NO_CUSTODY } from '../../../contract/escrow-register.ts';
 import { Day } from '../../../contract/scalars.ts';
 import { ShareLostEvent } from './events.ts';
-import {
-  currentGeneration,
-  isOutstanding,
-  type KeyVersion,
-  type ShareGeneration,
-  type RegisteredShare,
-  type EscrowRegisterState,
-} from './register-state.ts';
+import type { KeyVersion, ShareGeneration, RegisteredShare, EscrowRegisterState } from './register-state.ts';
+import { currentGeneration, isOutstanding } from './register-queries.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 
 /** A partial update of a share's custody. Omitted fields are unchanged. */

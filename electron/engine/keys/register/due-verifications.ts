@@ -3,16 +3,8 @@ import { DAY_MS, capitalize } from '../../../contract/wording.ts';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import {
-  currentVersion,
-  currentGeneration,
-  hasCommitment,
-  isUnchecked,
-  type RegisteredKey,
-  type RegisteredShare,
-  type KeyVersion,
-  type EscrowRegisterState,
-} from './register-state.ts';
+import type { RegisteredKey, RegisteredShare, KeyVersion, EscrowRegisterState } from './register-state.ts';
+import { currentVersion, currentGeneration, hasCommitment, isUnchecked } from './register-queries.ts';
 import { listOtherKeyUses } from './coverage-matrix.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 

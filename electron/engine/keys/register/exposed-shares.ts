@@ -2,16 +2,14 @@
 import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
-import {
-  currentGeneration,
-  currentVersion,
-  isOutstanding,
-  type EscrowRegisterState,
-  type KeyVersion,
-  type RegisteredKey,
-  type RegisteredShare,
-  type ShareGeneration,
+import type {
+  EscrowRegisterState,
+  KeyVersion,
+  RegisteredKey,
+  RegisteredShare,
+  ShareGeneration,
 } from './register-state.ts';
+import { currentGeneration, currentVersion, isOutstanding } from './register-queries.ts';
 
 interface Response {
   severity: EscrowAlarm['severity'];

@@ -9,14 +9,8 @@ import type {
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { isCustodianRevoked, shareDueDate } from './due-verifications.ts';
-import {
-  currentGeneration,
-  hasCommitment,
-  isUnchecked,
-  type RegisteredShare,
-  type KeyVersion,
-  type EscrowRegisterState,
-} from './register-state.ts';
+import type { RegisteredShare, KeyVersion, EscrowRegisterState } from './register-state.ts';
+import { currentGeneration, hasCommitment, isUnchecked } from './register-queries.ts';
 
 export function shareRows(register: EscrowRegisterState, version: KeyVersion, now: number): ShareRow[] {
   return [...currentGeneration(version).shares.values()]

@@ -2,12 +2,7 @@
  * A pure reducer from journal events to the state of escrowed keys, shares and custodians. All views derive from this
  * state.
  */
-import {
-  type EscrowLevel,
-  type ShareCommitment,
-  cannotCheckEachOther,
-  isWholeKeyFormat,
-} from '../../../contract/escrow.ts';
+import { type EscrowLevel, type ShareCommitment, isWholeKeyFormat } from '../../../contract/escrow.ts';
 import type { Custody, SealState, ShareResult } from '../../../contract/escrow-register.ts';
 import type { ProofStrength } from '../../../contract/known-answer.ts';
 import type { z } from 'zod';
@@ -28,6 +23,7 @@ import {
   type KeyVerifiedEvent,
   type OtherKeyUsedEvent,
 } from './events.ts';
+import { findVersion, findGeneration, isUnchecked, currentGeneration } from './register-queries.ts';
 
 export interface RegisteredShare {
   x: number;
@@ -542,23 +538,32 @@ function takeSamples(
     verification.level = 'L3';
     found.sampledAt = wall;
   }
-  for (const { set, which, name, verdict, strength, sample_sha256, seal, is_indirect, is_detour, ...copy } of backups) {
+  for (const { set, which, verdict, seal } of backups) {
     if (seal !== undefined && verdict === 'opens') found.openedSeals.add(seal.id);
     if (seal !== undefined && set !== null && which === 'newest') noteSeal(register, { key, set, seal });
-    const ofSet = found.tried.get(set ?? '') ?? new Map<SamplePosition, SampleAttempt>();
-    found.tried.set(set ?? '', ofSet);
-    const opens = verdict === 'cannot-tell' ? null : verdict === 'opens';
-    const attempt = { ...copy, id, at: wall, which, name, opens, strength, sampleSha256: sample_sha256 };
-    // An older copy in the kit says nothing about a backup that has rejected the key.
-    if (is_detour === true && ofSet.get(which)?.opens === false) continue;
-    if (replacesAttempt(attempt, ofSet.get(which))) ofSet.set(which, attempt);
-    if (set !== null && which === 'newest' && opens !== null && is_indirect !== true)
-      found.latestTried.set(set, [...(found.latestTried.get(set) ?? []), { name, opens, at: wall }]);
-    if (verdict !== 'opens') continue;
-    found.openedAt = wall;
-    if (run !== null)
-      register.openedInRuns.set(run, [...(register.openedInRuns.get(run) ?? []), { key, version, set: set ?? '' }]);
   }
+  for (const sample of backups) takeAttempt(found, sample, id, wall);
+  const opened = backups
+    .filter(({ verdict }) => verdict === 'opens')
+    .map(({ set }) => ({ key, version, set: set ?? '' }));
+  if (run !== null && opened.length > 0)
+    register.openedInRuns.set(run, [...(register.openedInRuns.get(run) ?? []), ...opened]);
+}
+
+type Sample = z.infer<(typeof ESCROW_EVENTS)['escrow.samples']>['samples'][number];
+
+function takeAttempt(found: KeyVersion, sample: Sample, id: string, wall: string): void {
+  const { set, which, name, verdict, strength, sample_sha256, seal: _, is_indirect, is_detour, ...copy } = sample;
+  const ofSet = found.tried.get(set ?? '') ?? new Map<SamplePosition, SampleAttempt>();
+  found.tried.set(set ?? '', ofSet);
+  const opens = verdict === 'cannot-tell' ? null : verdict === 'opens';
+  const attempt = { ...copy, id, at: wall, which, name, opens, strength, sampleSha256: sample_sha256 };
+  // An older copy in the kit says nothing about a backup that has rejected the key.
+  if (is_detour === true && ofSet.get(which)?.opens === false) return;
+  if (replacesAttempt(attempt, ofSet.get(which))) ofSet.set(which, attempt);
+  if (set !== null && which === 'newest' && opens !== null && is_indirect !== true)
+    found.latestTried.set(set, [...(found.latestTried.get(set) ?? []), { name, opens, at: wall }]);
+  if (verdict === 'opens') found.openedAt = wall;
 }
 
 /** What the nightly run has found out about the same seal stays. */
@@ -582,52 +587,6 @@ function unseenShare(x: number): RegisteredShare {
   return { x, slot: `share ${x}`, commitment: null, custody: null, last: null, seen: null, destroyed: null };
 }
 
-export function findVersion(register: EscrowRegisterState, key: string, version: number): KeyVersion | null {
-  return register.keys.get(key)?.versions.find((one) => one.version === version) ?? null;
-}
-
-export function findGeneration(
-  register: EscrowRegisterState,
-  key: string,
-  version: number,
-  generation: number,
-): ShareGeneration | null {
-  return findVersion(register, key, version)?.generations.find((one) => one.generation === generation) ?? null;
-}
-
-/** Returns true if there is a commitment to verify the share against. */
-export function hasCommitment({ enrolled }: ShareGeneration, share: RegisteredShare): boolean {
-  return share.commitment !== null || (isWholeKeyFormat(enrolled.scheme) && enrolled.commitment !== null);
-}
-
-export function hasOpenedBackup({ openedAt, rehearsed, used }: KeyVersion): boolean {
-  return openedAt !== null || rehearsed.size > 0 || [...used.values()].some(({ opens }) => opens);
-}
-
-/**
- * Returns true if the current shares were too few to cross-check at enrollment and have not been confirmed since, so
- * one may have a typo.
- */
-export function isUnchecked(version: KeyVersion): boolean {
-  const { enrolled, shares, shownToBe } = currentGeneration(version);
-  const committed = [...shares.values()].filter(({ commitment }) => commitment !== null).length;
-  if (shownToBe === 'right' || hasOpenedBackup(version)) return false;
-  return cannotCheckEachOther(enrolled.scheme, enrolled.threshold, committed);
-}
-
-export function currentGeneration(version: KeyVersion): ShareGeneration {
-  const last = version.generations.at(-1);
-  if (last === undefined) throw new Error(`version ${version.version} has no shares`);
-  return last;
-}
-
-/** Returns the latest version that is not retired, or the latest version if all are retired. */
-export function currentVersion(key: RegisteredKey): KeyVersion {
-  const current = key.versions.findLast(({ retired }) => retired === null) ?? key.versions.at(-1);
-  if (current === undefined) throw new Error(`key ${key.key} has no versions`);
-  return current;
-}
-
 function heldBy(register: EscrowRegisterState, custodian: string): KeyVersion[] {
   return [...register.keys.values()]
     .flatMap(({ versions }) => versions)
@@ -635,6 +594,3 @@ function heldBy(register: EscrowRegisterState, custodian: string): KeyVersion[] 
       [...currentGeneration(version).shares.values()].some(({ custody }) => custody?.custodian === custodian),
     );
 }
-
-export const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean =>
-  destroyed === null && lostAt === undefined;

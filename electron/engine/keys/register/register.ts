@@ -16,13 +16,13 @@ import { type EnrolledPerson, type People, readPeople } from '../../audit-log/pe
 import type { RunTool } from '../../base/tool/tool.ts';
 import { ESCROW_EVENT_TYPES, ESCROW_EVENTS, type EscrowEventType } from './events.ts';
 import {
-  currentVersion,
   emptyRegisterState,
   reduceRegisterEvents,
   type RegisteredKey,
   type KeyVersion,
   type EscrowRegisterState,
 } from './register-state.ts';
+import { currentVersion } from './register-queries.ts';
 import { verifyRecordSignature } from './sign-record.ts';
 import { escrowView, keyView } from './view-register.ts';
 import type { BackupAccess } from './backup-access.ts';

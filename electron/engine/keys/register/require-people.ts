@@ -1,7 +1,8 @@
 /** Rules for who may operate or witness a verification. */
 import { EngineError } from '../../../contract/errors.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
+import type { RegisteredKey, KeyVersion } from './register-state.ts';
+import { currentGeneration } from './register-queries.ts';
 import type { EscrowRegisterHost } from './register.ts';
 
 /**

@@ -13,17 +13,14 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { sheetProgress, withUnfinished } from './sheet-progress.ts';
 import { compareByDueTime, dueVerifications } from './due-verifications.ts';
-import {
-  isOutstanding,
-  currentVersion,
-  currentGeneration,
-  hasOpenedBackup,
-  type ShareGeneration,
-  type RegisteredKey,
-  type RegisteredShare,
-  type KeyVersion,
-  type EscrowRegisterState,
+import type {
+  ShareGeneration,
+  RegisteredKey,
+  RegisteredShare,
+  KeyVersion,
+  EscrowRegisterState,
 } from './register-state.ts';
+import { isOutstanding, currentVersion, currentGeneration, hasOpenedBackup } from './register-queries.ts';
 import { exposureAlarms } from './exposed-shares.ts';
 import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
 import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';

@@ -17,6 +17,8 @@ export interface KitOpening {
   verification: string | undefined;
 }
 
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
 /** Returns how the kit was opened that was in place at that time. An opening with shares counts first. */
 export function findKitOpening(reader: Reader, until: string): KitOpening | undefined {
   let openings: KitOpening[] = [];
@@ -24,9 +26,9 @@ export function findKitOpening(reader: Reader, until: string): KitOpening | unde
   for (const { type, data, wall } of reader.events({ types: [KIT_IMPORTED, KIT_OPENED, 'escrow.verified'] })) {
     if (wall > until) break;
     if (type === KIT_OPENED)
-      openings.push({ number: Number(data['number']), at: wall, by: String(data['by']), verification });
+      openings.push({ number: Number(data['number']), at: wall, by: textOf(data['by']), verification });
     if (type === KIT_IMPORTED) openings = [];
-    verification = data['purpose'] === 'transfer' && data['quorum'] === true ? String(data['id']) : undefined;
+    verification = data['purpose'] === 'transfer' && data['quorum'] === true ? textOf(data['id']) : undefined;
   }
   return openings.findLast((one) => one.verification !== undefined) ?? openings.at(-1);
 }

@@ -87,13 +87,19 @@ export function compileRestore(
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
-  // A rebuild has a stage for this, after all data is back.
-  const unsealing = step.new_host === true ? [] : unsealActions(placer, place);
   return {
-    actions: [stageAction(stage, loadTarget), ...loadActions(stage, loadTarget, placer), ...unsealing],
+    actions: [
+      stageAction(stage, loadTarget),
+      ...loadActions(stage, loadTarget, placer),
+      ...unsealingAfter(step, placer),
+    ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
 }
+
+/** A rebuild has a stage for this, after all data is back. */
+const unsealingAfter = (step: Restore, placer: StepPlacer): StepAction[] =>
+  step.new_host === true ? [] : unsealActions(placer, placer.place());
 
 function loadActions({ backup }: StageRequest, target: LoadTarget, placer: StepPlacer): StepAction[] {
   if (isVeleroPath(backup.only)) return veleroActions(placer, target);

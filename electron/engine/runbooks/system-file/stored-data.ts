@@ -2,7 +2,6 @@
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
 import { STORED_DATA_CHECK } from '../../../contract/stored-data.ts';
 import type { SystemFile } from '../../../contract/system.ts';
-import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import type { StepPlacer } from './step-placer.ts';
 import { TargetError } from './targets/target-behaviour.ts';
@@ -10,7 +9,7 @@ import { TargetError } from './targets/target-behaviour.ts';
 /** A backup of files is not affected, because the rules only apply to SQL. */
 export function withStoredData(check: CheckBlock, system: SystemFile | null): CheckBlock {
   const rules = system?.stored_data;
-  const isRestoreTest = check.kind === 'backup' && isRestoredLevel(check.level);
+  const isRestoreTest = check.kind === 'backup' && ['restored', 'asserted', 'key-proven'].includes(check.level);
   return rules !== undefined && isRestoreTest ? { ...check, stored_data: rules } : check;
 }
 

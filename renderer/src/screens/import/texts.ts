@@ -48,7 +48,7 @@ export const FACTS = {
   rto: 'RTO (recovery time objective)',
   rpo: 'RPO (recovery point objective)',
   duration: 'Such as 4h or 15m',
-  drill: 'Drill',
+  drill: 'Exercise',
   every: (interval: string) => `Every ${interval}`,
   system: 'Add the runbooks to',
   newSystem: 'A new system',

@@ -25,7 +25,7 @@ const REMOVAL_MS = 10 * 60_000;
 
 type Test = NonNullable<ProbeOf<'rds'>['test']>;
 
-/** Deletes the copy of a test that has ended, also by a crash. If that fails, the record stays. */
+/** Deletes the copy of a test that has ended, also by a crash. If that fails, a later check tries again. */
 export async function removeLeftCopy(api: RdsApi, records: TestRecords): Promise<void> {
   const { copy } = records.read();
   if (copy === undefined || (copy.pid !== null && readProcess(copy.pid) !== null)) return;

@@ -92,8 +92,9 @@ export function captureProviderRestores({ settings, values }: TaskContext): Reco
 }
 
 /** The server does not exist before the manual step. Without an address, the rebuild would verify the old server. */
-function judgeFutureServer(old: string, map: AddressMap): RebuildFinding {
-  if (Object.hasOwn(map, old)) return passed('database', `You restore the server ${map[old]} in a manual step.`);
+function judgeFutureServer(old: string, map: AddressMap, { settings }: CheckRequest): RebuildFinding {
+  if (Object.hasOwn(map, old)) return passed('database', `You restore the server ${map[old]} yourself.`);
+  if (listRdsSources(settings).has(old)) return passed('database', `RDS restores ${old} to a new instance.`);
   return failed(
     'database',
     `The snapshot of ${old} is restored to a new server, whose address is not set.`,
@@ -117,9 +118,8 @@ export async function checkServer(
   const host = hostOf(database, values);
   const server = serverOf(snapshot, database, values[hostParam(database.holder)] ?? host);
   const old = server?.id ?? host;
-  if (listRdsSources(request.settings).has(old) && !Object.hasOwn(map, old))
-    return { findings: [passed('database', `RDS restores ${old} to a new instance.`)], present: [] };
-  if (hasProviderSnapshot(request.settings, old)) return { findings: [judgeFutureServer(old, map)], present: [] };
+  if (hasProviderSnapshot(request.settings, old))
+    return { findings: [judgeFutureServer(old, map, request)], present: [] };
   const unmapped = judgeAddress(host, old, map);
   const answer = await request.askServer(database);
   const unknown = (text: string): RebuildFinding[] => [

@@ -315,7 +315,9 @@ export function approvers(step: StepState): string[] {
 
 /** Returns the parameters, decisions and captures that are visible in a scope. Unset names are absent. */
 export function valuesInScope(run: RunState, scope: string): Record<string, string> {
-  return Object.assign(paramsInScope(run, scope), ...capturesInScope(run, scope));
+  const values = paramsInScope(run, scope);
+  for (const captures of capturesInScope(run, scope)) Object.assign(values, captures);
+  return values;
 }
 
 /** Returns one object for each step. A step's object is replaced when it captures a value, and is never changed. */

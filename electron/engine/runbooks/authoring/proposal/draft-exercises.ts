@@ -46,7 +46,7 @@ export function planDrills(
   };
   if (every === undefined) return [tabletop];
   return canRehearse
-    ? [{ kind: 'rehearsal', title: shorten(`Drill: ${title}`, 190), every }, tabletop]
+    ? [{ kind: 'rehearsal', title: shorten(`Rehearsal: ${title}`, 190), every }, tabletop]
     : [{ ...tabletop, every }];
 }
 

@@ -53,6 +53,9 @@ function commandOf({ piece, plain }: DecidedRow): CommandPiece {
   return { kind: 'commands', text, line: piece.line, language: 'sh', runsIn: 'terminal' };
 }
 
+const introducesCommand = (row: DecidedRow, next: DecidedRow | undefined): boolean =>
+  next?.kind === 'code' && next.role !== 'output' && canIntroduce(row, next);
+
 export class StepDrafter {
   readonly phases: DraftPhase[];
   readonly notes: ImportNote[] = [];
@@ -79,7 +82,7 @@ export class StepDrafter {
 
   #add(row: DecidedRow, rest: readonly DecidedRow[]): void {
     const { kind, role, plain } = row;
-    const leadsOn = rest[0]?.kind === 'code' && rest[0].role !== 'output' && canIntroduce(row, rest[0]);
+    const leadsOn = introducesCommand(row, rest[0]);
     const opensList = kind === 'text' && plain.endsWith(':') && rest[0]?.piece.under !== undefined;
     if (role === 'command' || (kind === 'code' && role === 'manual')) return this.#addCommands(row, rest);
     if (role === 'elsewhere') this.shell.sessions.moveTo(`The page says "${titleOf(plain)}". Run this command there.`);
@@ -89,8 +92,7 @@ export class StepDrafter {
     const isOnlyLead = /^\S{0,12}:$/u.test(plain);
     if (isStep || (leadsOn && role !== 'output')) this.#title = titleOf(isOnlyLead ? this.#phase.title : plain);
     if (isStep) this.#addStep(row, role === 'approval' ? { approver: findApprover(plain) ?? 'Incident lead' } : {});
-    else if (!leadsOn && !opensList) this.#flush();
-    else if (role === 'output') this.#flush();
+    else if (role === 'output' || !(leadsOn || opensList)) this.#flush();
   }
 
   #addPhase(title: string): void {

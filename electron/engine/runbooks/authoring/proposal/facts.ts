@@ -1,4 +1,4 @@
-/** Finds what a recovery plan states beside its steps: objectives, the drill interval, approvers, contacts and times. */
+/** Finds what a recovery plan states beside its steps: objectives, the exercise interval, approvers, contacts and times. */
 import { capitalize } from '../../../../contract/wording.ts';
 import type { Row } from './rows.ts';
 
@@ -72,7 +72,7 @@ export function findObjectives(rows: readonly Row[], subject = ''): Objectives {
       if (duration !== undefined && secondsOf(duration) > 0) found[nameOf(words)] ??= toDuration(secondsOf(duration));
     }
   const tables = rows.flatMap(({ kind, plain }) => (kind === 'text' ? readTable(plain.split('\n'), subject) : []));
-  return Object.assign({}, ...tables.toReversed(), found);
+  return tables.reduce((earlier, table) => ({ ...table, ...earlier }), found);
 }
 
 export function findDrillInterval(rows: readonly Row[]): string | undefined {

@@ -105,7 +105,7 @@ class CodeSplitter {
   }
 }
 
-/** A script, a cell of a notebook and a block that is not plainly shell stay whole. */
+/** A script, a cell of a notebook and a block that is not plainly shell are not split. */
 export function splitCode(block: CommandPiece): Piece[] {
   const hasPrompts = block.text.split('\n').some((line) => PROMPT.test(line));
   const isDoubtful = !hasPrompts && removePrompts(block.text).doubt !== null;

@@ -12,11 +12,11 @@ import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { BackupContext } from '../core/context.ts';
 import { QueryFailed } from '../core/restored.ts';
 import { queryFaultWithoutValues } from '../core/without-values.ts';
-import { faultOfAnswer } from '../open/describe-answer.ts';
-import { tryKeyOn } from '../open/try-key.ts';
+import { faultOfAnswer } from './describe-answer.ts';
+import { tryKeyOn } from './try-key.ts';
 import type { KeyTrial, QueryAnswer } from '../tree/node.ts';
-import { findByPrefix } from './find-by-prefix.ts';
-import { verifyChain } from './verify-chain.ts';
+import { findByPrefix } from '../stored-data/find-by-prefix.ts';
+import { verifyChain } from '../stored-data/verify-chain.ts';
 
 export interface AppliedRules {
   answers: QueryAnswer[];
