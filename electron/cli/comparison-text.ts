@@ -62,9 +62,10 @@ export function printComparisons(
   { terminal, command }: Output,
   system: string,
   comparisons: readonly ProductionComparison[],
+  { isBrief = false } = {},
 ): void {
   if (comparisons.length === 0) return;
-  terminal.line('', ...formatComparisons(terminal, comparisons));
+  terminal.line('', ...formatComparisons(terminal, comparisons, { isBrief }));
   const open = listDifferences(comparisons).filter(isOpenDifference);
   const [worst] = open;
   if (worst === undefined) return;
@@ -77,6 +78,6 @@ export function printComparisons(
   terminal.line('', 'To accept a difference, run this with its ID:', `  ${accept}`);
 }
 
-export function printRunComparison(output: Output, { system, rebuild }: RunView): void {
-  if (rebuild?.comparison !== undefined) printComparisons(output, system, [rebuild.comparison]);
+export function printRunComparison(output: Output, { system, rebuild }: RunView, { isBrief = false } = {}): void {
+  if (rebuild?.comparison !== undefined) printComparisons(output, system, [rebuild.comparison], { isBrief });
 }

@@ -120,13 +120,13 @@ function printOutcome(
   { io, terminal, command }: Session,
   folder: DataFolder,
   view: RunView,
-  { jsonLines }: RunInTerminalOptions,
+  { jsonLines, verbose }: RunInTerminalOptions,
 ): void {
   const run: RunDocument = toRunDocument(view);
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
   else if (run.finished_at !== null) {
-    printRunComparison({ terminal, command }, view);
+    printRunComparison({ terminal, command }, view, { isBrief: view.mode === 'live' && verbose !== true });
     if (view.rebuild?.comparison !== undefined) terminal.line('');
     if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
     else {

@@ -71,7 +71,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         '--fetch-on-target',
         "let the target fetch files from restic or S3; it gets the repository's password and keys, or a presigned URL",
       )
-      .option('--verbose', 'show every command and its output');
+      .option('--verbose', 'show every command, its output, and what matches production');
   if (modes.some((mode) => mode !== 'live'))
     command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
   return command

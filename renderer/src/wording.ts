@@ -108,4 +108,4 @@ export function parseMillis(instant: string | null): number | null {
   return Number.isNaN(at) ? null : at;
 }
 
-export const RATING_TONES = { P: 'green', S: 'green', M: 'amber', U: 'red' } as const;
+export const RATING_TONES = { P: 'green', S: 'green', M: 'amber', U: 'red', N: 'amber' } as const;

@@ -52,3 +52,9 @@ it('lists an unmet objective as the first gap, with an action item that can be a
   await here.run('action-items', 'change', items?.[0]?.id ?? '', '--owner', 'Kim', '--by', 'Kim', '--reason', 'Agreed');
   expect(await plan()).toMatchObject([{ title, owner: 'Kim' }]);
 });
+
+it('raises an action item for an objective that was only partly met', async () => {
+  await hold({ rating: 'M' }, {});
+  const report = Report.parse((await here.run('report', 'last', '--format', 'json')).json());
+  expect(report.improvement_plan).toMatchObject([{ title: 'Objective partly met: Find the key' }]);
+});

@@ -40,7 +40,7 @@ function printResults(
   folder: DataFolder,
   incident: IncidentView,
   runs: RunView[],
-  { jsonLines }: AttendOptions,
+  { jsonLines, verbose }: AttendOptions,
 ) {
   if (jsonLines === true) {
     for (const run of runs) io.stdout.write(toJsonLine({ type: 'run.summary', run: toRunDocument(run) }));
@@ -51,7 +51,7 @@ function printResults(
     const handover = formatHandover(folder, run);
     if (handover.length === 0 && run.rebuild?.comparison === undefined) continue;
     terminal.line('', terminal.paint('bold', systemName(run.system)), ...handover);
-    printRunComparison({ terminal, command }, run);
+    printRunComparison({ terminal, command }, run, { isBrief: verbose !== true });
   }
   terminal.line('');
   printIncident({ terminal, command }, folder, incident);

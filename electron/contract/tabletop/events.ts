@@ -53,7 +53,13 @@ export const EXERCISE_EVENTS = [
   }),
   defineEvent('exercise.debrief', { ...when, open: z.boolean() }),
   defineEvent('exercise.rated', { ...when, objective: Id, rating: Rating, reason: z.string().nullable() }),
-  /** Committed with `exercise.ended` for each objective that was not met. It raises an action item. */
-  defineEvent('exercise.unmet', { ...when, objective: Id, text: z.string(), reason: z.string().nullable() }),
+  /** Committed with `exercise.ended` for each gap, and raises an action item. For an `action`, `objective` is its inject. */
+  defineEvent('exercise.unmet', {
+    ...when,
+    objective: Id,
+    text: z.string(),
+    reason: z.string().nullable(),
+    gap: z.enum(['partly', 'action']).optional(),
+  }),
   defineEvent('exercise.ended', { ...when, why: z.enum(['over', 'real-emergency']), reason: z.string() }),
 ] as const;

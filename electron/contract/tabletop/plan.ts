@@ -12,8 +12,11 @@ const MAX_EXERCISE_MS = 999 * 3_600_000;
 export const Objective = z.strictObject({ id: Id, text: z.string().min(1).max(1000) });
 export type Objective = z.infer<typeof Objective>;
 
-/** The HSEEP ratings. `S` counts as met, and only comes from answers files and earlier releases. */
-export const Rating = z.enum(['P', 'S', 'M', 'U']);
+/**
+ * The HSEEP ratings, and `N` for an objective that the exercise did not get to. `S` counts as met, and only comes from
+ * answers files and earlier releases.
+ */
+export const Rating = z.enum(['P', 'S', 'M', 'U', 'N']);
 export type Rating = z.infer<typeof Rating>;
 
 /** Short labels for the exercise screen and the report. */
@@ -22,6 +25,7 @@ export const RATING_WORDS: Readonly<Record<Rating, string>> = {
   S: 'Met, some challenges',
   M: 'Partly met',
   U: 'Not met',
+  N: 'Not reached',
 };
 
 /** A time on the exercise clock, such as `H+0:45` or `H+0:45:30`. */

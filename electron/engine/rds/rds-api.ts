@@ -31,9 +31,17 @@ export class AwsFailed extends EngineError {
 }
 
 const Time = z.string().transform((text) => Date.parse(text));
+const Encryption = z.object({
+  KmsKeyId: z.string().optional(),
+  Encrypted: z.boolean().optional(),
+  StorageEncrypted: z.boolean().optional(),
+});
+export const keyOf = ({ KmsKeyId, Encrypted, StorageEncrypted }: z.infer<typeof Encryption>): string | undefined =>
+  (Encrypted ?? StorageEncrypted) === false ? undefined : KmsKeyId;
+
 const common = {
   Engine: z.string(),
-  KmsKeyId: z.string().optional(),
+  ...Encryption.shape,
   LatestRestorableTime: Time.optional(),
   BackupRetentionPeriod: z.number().optional(),
   VpcSecurityGroups: z.array(z.object({ VpcSecurityGroupId: z.string() })).default([]),
@@ -73,7 +81,7 @@ const Snapshot = z.object({
   DBClusterIdentifier: z.string().optional(),
   Status: z.string(),
   Engine: z.string(),
-  KmsKeyId: z.string().optional(),
+  ...Encryption.shape,
   SnapshotCreateTime: Time.optional(),
   /** Copying the snapshot of an instance changes the other time. */
   OriginalSnapshotCreateTime: Time.optional(),
@@ -83,7 +91,7 @@ export type Snapshot = z.infer<typeof Snapshot>;
 const AutomatedBackup = z.object({
   DBInstanceIdentifier: z.string(),
   DBInstanceAutomatedBackupsArn: z.string().optional(),
-  KmsKeyId: z.string().optional(),
+  ...Encryption.shape,
   RestoreWindow: z.object({ EarliestTime: Time.optional(), LatestTime: Time.optional() }).optional(),
 });
 export type AutomatedBackup = z.infer<typeof AutomatedBackup>;

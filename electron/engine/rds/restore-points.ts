@@ -1,7 +1,7 @@
 /** Lists what one region can restore of an RDS database, and selects the point for a restore. */
 import { EngineError } from '../../contract/errors.ts';
 import { formatUtcDateTime, iso } from '../../contract/wording.ts';
-import type { AwsOptions, Cluster, Instance, RdsApi } from './rds-api.ts';
+import { type AwsOptions, type Cluster, type Instance, keyOf, type RdsApi } from './rds-api.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -33,7 +33,7 @@ async function listPeriods(api: RdsApi, source: string, cluster?: Cluster, own?:
     const to = live.LatestRestorableTime;
     const from = cluster?.EarliestRestorableTime ?? to - days * DAY_MS;
     const origin = { [`source-db-${cluster === undefined ? 'instance' : 'cluster'}-identifier`]: source };
-    return [{ from, to, key: live.KmsKeyId, clusterEngine: cluster?.Engine, origin }];
+    return [{ from, to, key: keyOf(live), clusterEngine: cluster?.Engine, origin }];
   }
   if (cluster !== undefined) return [];
   return (await api.listAutomatedBackups(source)).flatMap((backup) => {
@@ -41,7 +41,7 @@ async function listPeriods(api: RdsApi, source: string, cluster?: Cluster, own?:
     const origin = { 'source-db-instance-automated-backups-arn': backup.DBInstanceAutomatedBackupsArn };
     return from === undefined || to === undefined
       ? []
-      : { from, to, key: backup.KmsKeyId, clusterEngine: undefined, origin };
+      : { from, to, key: keyOf(backup), clusterEngine: undefined, origin };
   });
 }
 
@@ -58,7 +58,7 @@ export async function readRegion(api: RdsApi, source: string): Promise<RegionCon
     const snapshot = one.DBClusterSnapshotIdentifier ?? one.DBSnapshotIdentifier;
     if (one.Status !== 'available' || at === undefined || snapshot === undefined) return [];
     const clusterEngine = one.DBClusterSnapshotIdentifier === undefined ? undefined : one.Engine;
-    return [{ from: at, to: at, key: one.KmsKeyId, clusterEngine, snapshot }];
+    return [{ from: at, to: at, key: keyOf(one), clusterEngine, snapshot }];
   });
   const points = [...(await listPeriods(api, source, cluster, instance)), ...available];
   return { api, cluster, instance, points: points.toSorted((a, b) => b.to - a.to) };

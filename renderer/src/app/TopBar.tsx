@@ -52,7 +52,7 @@ export function NetworkBadge() {
   const online = useOnline();
   return (
     <span className="offline">
-      <WifiOff size={14} strokeWidth={1.75} aria-hidden="true" />
+      {!online && <WifiOff size={14} strokeWidth={1.75} aria-hidden="true" />}
       {TOP_BAR.network(online)}
     </span>
   );

@@ -3,7 +3,7 @@
 export const TOP_BAR = {
   clock: (time: string) => `${time} UTC`,
   switchTheme: (isDark: boolean) => (isDark ? 'Switch to light theme' : 'Switch to dark theme'),
-  network: (isOnline: boolean) => (isOnline ? 'Works offline' : 'No network, works offline'),
+  network: (isOnline: boolean) => (isOnline ? 'Online. Also works offline' : 'No network, works offline'),
   brand: 'Blackstart',
 };
 

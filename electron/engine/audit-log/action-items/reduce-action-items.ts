@@ -40,7 +40,9 @@ const Changed = Raised.extend({ reason: z.string(), without_retest: z.string().n
 const DebriefRecorded = z.object({ by: z.string(), said: Blob });
 const Completed = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
 const Lesson = z.object({ text: z.string(), by: z.string(), owner: z.string().nullable(), due: z.string().nullable() });
-const Unmet = z.object({ text: z.string(), by: z.string(), reason: z.string().nullable() });
+const Gap = z.enum(['objective', 'partly', 'action']).default('objective');
+const Unmet = z.object({ text: z.string(), by: z.string(), reason: z.string().nullable(), gap: Gap });
+const GAP_TITLES = { objective: 'Objective not met', partly: 'Objective partly met', action: 'Not done' };
 const Created = z.object({ runbook: z.object({ id: z.string() }) });
 
 /**
@@ -171,7 +173,7 @@ function fromUnmetObjective(recorded: ActionItemHistory, origin: ItemOrigin, { d
   const unmet = Unmet.safeParse(data).data;
   if (unmet === undefined) return;
   const description = toItemLine(unmet.reason ?? '');
-  const title = toItemLine(`Objective not met: ${unmet.text}`);
+  const title = toItemLine(`${GAP_TITLES[unmet.gap]}: ${unmet.text}`);
   const set = { title, status: 'open', ...(description === '' ? {} : { description }) } as const;
   add(
     recorded,

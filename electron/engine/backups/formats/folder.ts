@@ -23,7 +23,7 @@ const NOT_A_FOLDER = faultCorrupt('expected a folder but found a file');
 
 export const folder: FileFormat = {
   title: () => 'folder',
-  // A folder has no signature. `copies/dated-folders.ts` and `copies/plain-folders.ts` detect it by exclusion.
+  // A folder has no signature. The files in `restore-points/` detect it by exclusion.
   marks: {},
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],

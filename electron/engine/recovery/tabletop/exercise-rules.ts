@@ -2,6 +2,7 @@
  * Pure rules that turn a facilitator action into events or a rejection message, like `decideCommand`. The current time
  * is passed in, so that every event can record its time on the exercise clock.
  */
+import { scoreInject } from '../run/state/tabletop/score.ts';
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import { approvalRequirement, approvers, type RunState } from '../run/state/state.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
@@ -135,15 +136,21 @@ function objectivesOf({ exercise, runState }: ActContext): ExercisePlan['objecti
   return (exercise.plan ?? defaultExercisePlan(runState.plan.snapshot.root.runbook)).objectives;
 }
 
-/** A rating can change until the exercise ends, so an unmet objective only becomes an action item then. */
+/** A rating can change until the exercise ends, so a gap only becomes an action item then. */
 function unmetEvents(context: ActContext): RunEventBody[] {
   const { exercise, h_ms, by } = context;
-  return objectivesOf(context).flatMap(({ id, text }): RunEventBody[] => {
-    const rated = exercise.ratings.get(id);
-    return rated?.rating === 'U'
-      ? [{ type: 'exercise.unmet', data: { h_ms, by, objective: id, text, reason: rated.reason } }]
-      : [];
+  const objectives = objectivesOf(context).flatMap(({ id, text }) => {
+    const { rating, reason = null } = exercise.ratings.get(id) ?? {};
+    if (rating === 'U') return { objective: id, text, reason };
+    return rating === 'M' ? { objective: id, text, reason, gap: 'partly' as const } : [];
   });
+  const played = exercise.injects.filter(({ fired, withdrawn }) => fired !== null && withdrawn === null);
+  const actions = played.flatMap((one) =>
+    scoreInject(one).flatMap(({ expectation: { action: text }, given }) =>
+      given?.verdict === 'missed' ? { objective: one.inject.id, text, reason: given.note, gap: 'action' as const } : [],
+    ),
+  );
+  return [...objectives, ...actions].map((gap) => ({ type: 'exercise.unmet', data: { h_ms, by, ...gap } }));
 }
 
 /** Stops the exercise immediately for a real emergency. The audit log shows that it did not end normally. */

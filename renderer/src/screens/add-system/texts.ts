@@ -150,8 +150,8 @@ export const SERVICES = {
     if (source === 'server') return ['Service', 'After a rebuild'];
     return ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }];
   },
-  paused: 'Paused',
-  pause: (name: string) => `Keep ${name} paused after a rebuild`,
+  paused: 'Keep paused',
+  pause: (name: string) => `Keep paused after a rebuild: ${name}`,
 };
 
 export const DATA = {
@@ -195,7 +195,7 @@ export const DATA = {
   excludeLabel: 'Exclude',
   reason: { label: 'Reason', hint: 'It will be empty after a rebuild. Say why that is acceptable.' },
   lackedHint: 'A rebuild will not restore it. Say why that is acceptable.',
-  needsPath: 'Enter where the backups are',
+  needsPath: 'Select or enter the location of the backups',
   unusable: (name: string) => `Backup ${name} cannot be used.`,
   unlock: 'Unlock…',
   unlockTitle: (name: string) => `Unlock ${name}`,

@@ -1,6 +1,11 @@
 /** The debrief panel, where the facilitator rates each objective and records strengths and lessons for the report. */
 import { useState } from 'react';
-import { type FacilitatorAction, type Rating, RATING_OF_VERDICT } from '../../../../electron/contract/tabletop/plan.ts';
+import {
+  type FacilitatorAction,
+  type Rating,
+  RATING_OF_VERDICT,
+  RATING_WORDS,
+} from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
@@ -10,7 +15,7 @@ import { DEBRIEF } from './texts.ts';
 import type { TabletopSession } from './use-exercise.ts';
 import type { NoteProps } from './use-note-editor.ts';
 
-const VERDICT_OF_RATING = { P: 'met', S: 'met', M: 'partly', U: 'missed' } as const;
+const VERDICT_OF_RATING = { P: 'met', S: 'met', M: 'partly', U: 'missed', N: null } as const;
 
 interface ObjectiveProps {
   table: TabletopSession;
@@ -40,7 +45,17 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
         value={rating && VERDICT_OF_RATING[rating]}
         isOpen={isOpen}
         onPress={(verdict) => table.act(rated(RATING_OF_VERDICT[verdict]))}
-      />
+      >
+        <button
+          type="button"
+          className="c-amber"
+          aria-pressed={rating === 'N'}
+          aria-disabled={!isOpen}
+          onClick={() => isOpen && table.act(rated('N'))}
+        >
+          {RATING_WORDS.N}
+        </button>
+      </RatingButtons>
       {isOpen && rating !== null ? (
         <input
           className="input"
@@ -64,7 +79,9 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
 }
 
 export function DebriefPanel({ table, editor }: NoteProps) {
-  const { objectives, clock, ended, in_debrief } = table.exercise;
+  const { objectives, injects, clock, ended, in_debrief } = table.exercise;
+  const expected = injects.flatMap(({ state, expectations }) => (state === 'fired' ? expectations : []));
+  const missed = expected.filter(({ verdict }) => verdict === 'missed');
   return (
     <>
       <div>
@@ -85,6 +102,17 @@ export function DebriefPanel({ table, editor }: NoteProps) {
           ))}
         </ul>
       </section>
+      {missed.length > 0 && (
+        <section>
+          <h2>{DEBRIEF.missed}</h2>
+          <p className="s13 t2">{DEBRIEF.missedHint}</p>
+          <ul className="bullets">
+            {missed.map(({ action }, index) => (
+              <li key={index}>{action}</li>
+            ))}
+          </ul>
+        </section>
+      )}
       <NoteList table={table} editor={editor} title={DEBRIEF.strengths} only={({ kind }) => kind === 'strength'} />
       <NoteList table={table} editor={editor} title={DEBRIEF.lessons} only={({ kind }) => kind === 'lesson'} />
     </>

@@ -1,4 +1,5 @@
 /** The one scale for expected actions and objectives. */
+import type { ReactNode } from 'react';
 import { ExpectationVerdict, RATING_OF_VERDICT, RATING_WORDS } from '../../../../electron/contract/tabletop/plan.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { RATING_TONES } from '../../wording.ts';
@@ -10,9 +11,11 @@ interface RatingButtonsProps {
   value: ExpectationVerdict | null;
   isOpen: boolean;
   onPress(verdict: ExpectationVerdict): unknown;
+  /** Further buttons of the group. */
+  children?: ReactNode;
 }
 
-export function RatingButtons({ label, value, isOpen, onPress }: RatingButtonsProps) {
+export function RatingButtons({ label, value, isOpen, onPress, children }: RatingButtonsProps) {
   return (
     <div className="seg" role="group" aria-label={label}>
       {ExpectationVerdict.options.map((verdict) => (
@@ -28,6 +31,7 @@ export function RatingButtons({ label, value, isOpen, onPress }: RatingButtonsPr
           {RATING_WORDS[RATING_OF_VERDICT[verdict]]}
         </button>
       ))}
+      {children}
     </div>
   );
 }

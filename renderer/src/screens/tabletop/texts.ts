@@ -156,6 +156,8 @@ export const DEBRIEF = {
   noObjectives: 'The plan has no objectives.',
   reason: 'Reason (optional)',
   reasonFor: (objective: string) => `Reason for the rating of “${objective}”`,
+  missed: 'Missed actions',
+  missedHint: 'When the exercise ends, these and the objectives that were not fully met become action items.',
   strengths: 'What went well',
   lessons: 'What to improve',
 };

@@ -110,7 +110,7 @@ it('lists a shared location once for all systems, worst first', () => {
     { code: 'backups-on-production-host', systems: ['wiki'] },
     {
       systems: ['login', 'shop'],
-      text: 'The only known location of backups is nas.example. Shop: all backups. Login: all backups.',
+      text: 'The only known location of backups is nas.example. For Shop, this applies to all backups. For Login, this applies to all backups.',
     },
   ]);
 });

@@ -25,7 +25,7 @@ async function judgeKey({ api, points: [latest] }: RegionContent): Promise<Remar
     return [remark('fail', `Nothing can be restored in ${api.region}, because the state of its KMS key is ${state}.`)];
   } catch (thrown) {
     if (!(thrown instanceof AwsFailed)) throw thrown;
-    return [remark('unknown', `The KMS key was not checked. ${thrown.message}`)];
+    return [remark('warn', `The KMS key was not checked. ${thrown.message}`)];
   }
 }
 

@@ -62,10 +62,11 @@ export function facilitatorOf({ exercise, people }: TabletopReport): string | nu
 const RATINGS: Readonly<Record<Rating, StatusMark>> = {
   U: statusMark('bad', RATING_WORDS.U),
   M: statusMark('care', RATING_WORDS.M),
+  N: statusMark('care', RATING_WORDS.N, '?'),
   S: statusMark('good', RATING_WORDS.S),
   P: statusMark('good', RATING_WORDS.P),
 };
-const WORST_FIRST: readonly (Rating | null)[] = ['U', null, 'M', 'S', 'P'];
+const WORST_FIRST: readonly (Rating | null)[] = ['U', null, 'M', 'N', 'S', 'P'];
 
 export function objectivesOf({ exercise }: TabletopReport): { mark: StatusMark; text: string; reason: string }[] {
   return exercise.objectives

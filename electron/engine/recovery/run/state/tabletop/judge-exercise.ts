@@ -39,7 +39,8 @@ function outcomeOf(exercise: JudgedExercise): ExerciseOutcome {
   if (countPlayedInjects(exercise) === 0) return hasObjectives || injects.length > 0 ? 'not-judged' : 'held';
   if (!hasObjectives && score.come === 0) return 'held';
   if (has(null) || score.points < passMark(countedPoints(score, hasObjectives), plan)) return 'not-judged';
-  return has('M') ? 'passed-with-gaps' : 'passed';
+  if (hasObjectives && objectives.every(({ rating }) => rating === 'N')) return 'not-judged';
+  return has('M') || has('N') ? 'passed-with-gaps' : 'passed';
 }
 
 function describeObjectives({ objectives }: JudgedExercise): string {
@@ -48,7 +49,12 @@ function describeObjectives({ objectives }: JudgedExercise): string {
   if (objectives.length === 0) return '';
   if (count(null) === objectives.length) return 'The objectives were not rated.';
   const met = count('P', 'S');
-  const others = Object.entries({ 'partly met': count('M'), 'not met': count('U'), 'not rated': count(null) });
+  const others = Object.entries({
+    'partly met': count('M'),
+    'not met': count('U'),
+    'not reached': count('N'),
+    'not rated': count(null),
+  });
   const rest = others.flatMap(([words, number]) => (number === 0 ? [] : `, ${number} ${words}`)).join('');
   return `${met} of ${pluralize(objectives.length, 'objective', 'objectives')} met${rest}.`;
 }

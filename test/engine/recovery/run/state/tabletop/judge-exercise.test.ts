@@ -31,6 +31,8 @@ describe('the result of a tabletop', () => {
     ['passed', [], { points: 30, scored: 4 }, 'The expected actions scored 30 of 40 points (30 required to pass).'],
     ['passed', ['P'], { points: 0, scored: 0 }, '1 of 1 objective met. The expected actions were not scored.'],
     ['passed-with-gaps', ['P', 'M'], null, '1 of 2 objectives met, 1 partly met.'],
+    ['passed-with-gaps', ['P', 'N'], null, '1 of 2 objectives met, 1 not reached.'],
+    ['not-judged', ['N'], null, '0 of 1 objective met, 1 not reached.'],
     ['failed', ['P', 'U', null], FULL, '1 of 3 objectives met, 1 not met, 1 not rated.'],
     [
       'failed',
