@@ -1,5 +1,6 @@
 // @needs conda, aws, postgres
 /** A database on RDS, with the real `aws` command. AWS is a stand-in: moto in front of a real PostgreSQL server. */
+import { recoverDatabase } from '../../electron/engine/rds/recover-database.ts';
 import { ENROLL, OPERATOR_ENV } from '../support/hosts/operator.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -183,6 +184,17 @@ describe('a recovery', () => {
     expect(await openLaptop({ database: 'source: pages, as: pages-dr' }).recover()).toContain(
       'this run did not create',
     );
+  });
+
+  it.each([
+    ['ServiceUnavailable', 'RDS in eu-central-1 has no available restore point'],
+    ['ExpiredToken', 'ExpiredToken'],
+  ])('turns to the region of the copies only in an outage: %s', async (code, message) => {
+    rds.outages.set('eu-west-1', code);
+    const credentials = openLaptop().cli.write('credentials', MADE_UP_CREDENTIALS);
+    const regions = ['eu-west-1', 'eu-central-1'].map((name) => ({ aws: name, endpoint: rds.url, credentials }));
+    const request = { source: 'wiki', host: 'new_host', regions };
+    await expect(recoverDatabase(request, 'run', bench.context(), () => {})).rejects.toThrow(message);
   });
 
   it('stops at a state from which RDS does not recover', async () => {

@@ -75,7 +75,7 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
       const command = /(?:npm run -s blackstart --|(?:^|[ (])blackstart) ([^\s#][^#|>)]*)/u.exec(line)?.[1];
       const script = /^npm (?!install )(?:run (?:-s )?)?([a-z:]+)/u.exec(line)?.[1];
       if (script !== undefined && !scripts.includes(script)) return [`there is no npm script ${script}`];
-      return command === undefined ? [] : (faultOf(command) ?? []);
+      return command === undefined ? [] : (faultOf(command.split(' -- ')[0] ?? '') ?? []);
     });
     expect(faults).toEqual([]);
   });

@@ -38,7 +38,7 @@ export async function recoverDatabase(
   const time = request.time ? Date.parse(request.time) : undefined;
   if (Number.isNaN(time)) throw new EngineError('usage', `${request.time} is not a time.`);
   const region = await findRegion(request, host, print);
-  const point = selectPoint(region, time, request.copy);
+  const point = selectPoint(region.points, region.api.region, time, request.copy);
   const name = request.as || nameOfCopy(request.source, runId);
   return restoreDatabase(region, { name, token: runId, point, time, placement: request, isTest: false, print });
 }

@@ -68,11 +68,11 @@ export async function readRegion(api: RdsApi, source: string): Promise<RegionCon
  * Returns the point with the latest data that is not after `time`.
  * @throws EngineError `not-found`
  */
-export function selectPoint({ api, points }: RegionContent, time = Infinity, copy = ''): RestorePoint {
+export function selectPoint(points: readonly RestorePoint[], region: string, time = Infinity, copy = ''): RestorePoint {
   const fitting = points.filter(({ from, snapshot }) => (copy === '' ? from <= time : snapshot === copy));
   const [point] = fitting.toSorted((a, b) => Math.min(b.to, time) - Math.min(a.to, time));
   if (point !== undefined) return point;
   const before = time === Infinity ? '' : ` before ${formatUtcDateTime(iso(time))}`;
   const wanted = copy === '' ? `restore point${before}` : `snapshot ${copy}`;
-  throw new EngineError('not-found', `RDS in ${api.region} has no available ${wanted} of this database.`);
+  throw new EngineError('not-found', `RDS in ${region} has no available ${wanted} of this database.`);
 }

@@ -96,8 +96,8 @@ it('reports a key that only this laptop has, and not one on a drive or in escrow
     shared: { sources: [{ keychain: 'shared' }, { escrow: 'shared' }] },
   };
   expect(pointsOf([{ at: 'local' }, { at: 'nas/db' }], { secrets }).map(describeFinding)).toEqual([
-    expect.stringContaining('Shop: secret stored and secret file.'),
-    expect.stringContaining('storage. Shop: backup b0.'),
+    expect.stringContaining('Shop, this applies to secret stored and secret file.'),
+    expect.stringContaining('storage. For Shop, this applies to backup b0.'),
   ]);
 });
 

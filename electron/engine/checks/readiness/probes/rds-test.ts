@@ -77,7 +77,8 @@ export async function testRestore(
   const token = randomUUID();
   const copy = { name: nameOfCopy(source, `test-${token.slice(0, 8)}`), token };
   const print = (line: string): void => context.progress(line, 0, 1, 'items');
-  const order = { ...copy, point: selectPoint(region), time: undefined, placement: probe, isTest: true, print };
+  const point = selectPoint(region.points, region.api.region);
+  const order = { ...copy, point, time: undefined, placement: probe, isTest: true, print };
   records.update({ copy: { ...copy, pid: process.pid } });
   try {
     const results = await restoreDatabase(region, order).then(
