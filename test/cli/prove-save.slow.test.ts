@@ -27,8 +27,8 @@ function shop(env: Record<string, string> = {}) {
     const db = new DatabaseSync(path);
     db.exec('CREATE TABLE "my {{orders}}" (created_at TEXT); CREATE TABLE notes (text TEXT)');
     db.prepare(
-      'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ?) INSERT INTO "my {{orders}}" SELECT ? FROM n',
-    ).run(rows, at(daysAgo + staleDays));
+      'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ?) INSERT INTO "my {{orders}}" SELECT iif(i = 1, ?, ?) FROM n',
+    ).run(rows, '2020-01-01T00:00:00.000Z', at(daysAgo + staleDays));
     db.prepare('INSERT INTO notes VALUES (?)').run(note);
     db.close();
     utimesSync(path, new Date(at(daysAgo)), new Date(at(daysAgo)));

@@ -125,10 +125,11 @@ export async function rehearseTogether(
   const obstacles = findObstacles(folder, saved);
   const systems = [...saved.map(({ added }) => added.system), ...linked].filter((system) => !obstacles.has(system));
   const secrets = Object.fromEntries(saved.map(({ added, typed }) => [added.system, typed]));
-  const onRun = (system: string): void => report(search, `Rehearsing the rebuild of ${systemName(system)}`);
+  const onStep = (system: string, title: string): void =>
+    report(search, `Rehearsal of ${systemName(system)}: ${title}`);
   report(search, 'Rehearsing the rebuild');
   const results =
-    systems.length === 0 ? [] : await rehearseSystems(folder, { systems, by, signal, secrets, time, onRun });
+    systems.length === 0 ? [] : await rehearseSystems(folder, { systems, by, signal, secrets, time, onStep });
   return saved.map(({ added, lacksSandbox }) => {
     const result = results.find(({ system }) => system === added.system);
     if (result === undefined) {

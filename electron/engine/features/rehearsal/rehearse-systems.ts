@@ -22,7 +22,20 @@ interface RehearsalRequest {
   secrets?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Uses the last restore point before this time instead of the latest. */
   time?: string | undefined;
-  onRun?(system: string, run: string): void;
+  onStep?(system: string, title: string): void;
+}
+
+/** Names each step once, when it starts. */
+async function reportSteps(live: LiveRun, report: (title: string) => void): Promise<void> {
+  const reported = new Set<string>();
+  while (live.runState.finished === null && live.isOwned) {
+    const started = live.runState.order.filter(({ state, plan }) => state === 'running' && !reported.has(plan.path));
+    for (const { plan } of started) {
+      reported.add(plan.path);
+      report(plan.title);
+    }
+    await live.nextChange();
+  }
 }
 
 /** Confirming automatically is safe, because a rehearsal only restores to temporary targets and sandboxes. */
@@ -57,7 +70,7 @@ async function rehearse(folder: DataFolder, request: RehearsalRequest): Promise<
     const env = request.secrets?.[system] ?? {};
     const declared = Object.keys(live.runState.plan.snapshot.root.runbook.front.secrets ?? {});
     const secrets = Object.fromEntries(declared.filter((name) => name in env).map((name) => [name, { env: name }]));
-    request.onRun?.(system, live.id);
+    void reportSteps(live, (title) => request.onStep?.(system, title));
     return runWithAnswers(
       live,
       { ...confirmations.get(system), secrets },

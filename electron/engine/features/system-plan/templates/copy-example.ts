@@ -106,7 +106,7 @@ function identityRenamer(example: string, system: string, declarations: string):
  */
 function asOwn(text: string, author: Author): string {
   return withAuthor(text, author)
-    .replace(/^(?:history|source):.*\n(?:[ -] .*\n)*/gmu, '')
+    .replace(/^(?:history|source):\n(?:[ -] .*\n)*|^source: \{.*\n/gmu, '')
     .replace(/(?:,\s*|\n +)verified: [\d-]+/gu, '')
     .replace(/^---\nblackstart: 1\n/u, '$&draft: true\n');
 }
