@@ -9,7 +9,7 @@ import { SystemRow } from '../../electron/contract/home.ts';
 import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';
 import { dueVerifications } from '../../electron/engine/keys/register/due-verifications.ts';
-import { reduceRegisterEvents } from '../../electron/engine/keys/register/register-state.ts';
+import { reduceRegisterEvents } from '../../electron/engine/keys/register/reduce-register.ts';
 import { listBaselines } from '../../electron/engine/baselines/catalog.ts';
 import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';

@@ -6,7 +6,7 @@ import { describeBackupInSet } from '../../contract/tried-copies.ts';
 import { findBackupsOfSet } from '../../engine/keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet } from '../../engine/keys/register/backup-sets.ts';
 import { parseKnownAnswer } from '../../engine/keys/register/known-answer-file.ts';
-import { currentGeneration, currentVersion } from '../../engine/keys/register/register-queries.ts';
+import { currentGeneration, currentVersion } from '../../engine/keys/register/register-state.ts';
 import { requireKey } from '../../engine/keys/register/register.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';

@@ -7,7 +7,7 @@ import type { ShareScheme } from '../../contract/escrow.ts';
 import { verifyShares } from '../../engine/keys/quorum/ask-quorum.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { readCommitments } from '../../engine/keys/register/commitments-file.ts';
-import { currentVersion } from '../../engine/keys/register/register-queries.ts';
+import { currentVersion } from '../../engine/keys/register/register-state.ts';
 import { requireKey } from '../../engine/keys/register/register.ts';
 import { toShareSet, verifyKey } from '../../engine/keys/register/verify.ts';
 import { parseVerifier } from '../../engine/base/signed-note/note.ts';

@@ -6,7 +6,7 @@ import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/keys/register/require-people.ts';
 import { newEscrowRecordId } from '../../engine/keys/register/enroll.ts';
-import { currentGeneration } from '../../engine/keys/register/register-queries.ts';
+import { currentGeneration } from '../../engine/keys/register/register-state.ts';
 import { inspectNetwork } from '../../engine/keys/register/network.ts';
 import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import {

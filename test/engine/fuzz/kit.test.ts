@@ -10,7 +10,7 @@ import {
 import { formatCopyIndex, parseCopyIndex } from '../../../electron/engine/backups/sources/kit/copy-index.ts';
 import { parseKitAccess } from '../../../electron/engine/backups/sources/s3/s3-credentials.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../../electron/engine/keys/register/copy-register.ts';
-import { reduceRegisterEvents } from '../../../electron/engine/keys/register/register-state.ts';
+import { reduceRegisterEvents } from '../../../electron/engine/keys/register/reduce-register.ts';
 import { escrowView } from '../../../electron/engine/keys/register/view-register.ts';
 import type { JournalEvent } from '../../../electron/engine/audit-log/journal/journal.ts';
 import {

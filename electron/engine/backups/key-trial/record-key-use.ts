@@ -4,8 +4,7 @@
  */
 import type { BackupPlace } from '../../keys/register/backup-access.ts';
 import { findEnrolledVersion } from '../../keys/register/match-key.ts';
-import type { EscrowRegisterState } from '../../keys/register/register-state.ts';
-import { currentVersion } from '../../keys/register/register-queries.ts';
+import { type EscrowRegisterState, currentVersion } from '../../keys/register/register-state.ts';
 import { readRegister, toEscrowEvent } from '../../keys/register/register.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { BackupContext } from '../core/context.ts';

@@ -6,7 +6,7 @@ import { defineBackupSet } from '../../keys/register/backup-sets.ts';
 import { setShareFolder, retireKeyVersion, setCustody } from '../../keys/register/custodians.ts';
 import { enrollFromShares } from '../../keys/register/enroll.ts';
 import { readShareFiles, shareFilesIn } from '../../keys/register/escrow-access.ts';
-import { currentVersion, currentGeneration } from '../../keys/register/register-queries.ts';
+import { currentVersion, currentGeneration } from '../../keys/register/register-state.ts';
 import type { EscrowRegisterHost } from '../../keys/register/register.ts';
 import { verifyKey } from '../../keys/register/verify.ts';
 import { CUSTODIANS, SHARE_THRESHOLD, MATERIAL_ID_FILE, SHARES_FOLDER } from './sample-data.ts';

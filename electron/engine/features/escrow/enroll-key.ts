@@ -14,7 +14,7 @@ import {
 } from '../../keys/register/enroll.ts';
 import { capitalize, toSentence } from '../../../contract/wording.ts';
 import { describeUnchecked } from '../../keys/register/quorum-view.ts';
-import { isUnchecked } from '../../keys/register/register-queries.ts';
+import { isUnchecked } from '../../keys/register/register-state.ts';
 import { type EscrowRegisterHost, requireKey, requireKeyVersion } from '../../keys/register/register.ts';
 import { GFSPLIT_SHARE, isGfsplitShare } from '../../keys/share/binary-share.ts';
 import { defineBackupSet } from '../../keys/register/backup-sets.ts';

@@ -1,7 +1,7 @@
 /** Opening a kit also tests its key shares, which the register must learn. */
 import { inspectNetwork } from '../../keys/register/network.ts';
 import { recordVerification } from '../../keys/register/record-verification.ts';
-import { currentGeneration, currentVersion } from '../../keys/register/register-queries.ts';
+import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from '../../keys/register/register.ts';
 import { examineEnrolledKey } from '../../keys/register/verify.ts';
 

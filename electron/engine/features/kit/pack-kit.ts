@@ -12,7 +12,7 @@ import { pathBelow } from '../../base/platform/paths.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { formatCommitmentsFile } from '../../keys/register/commitments-file.ts';
 import { formatRegisterCopy } from '../../keys/register/copy-register.ts';
-import { currentGeneration, currentVersion } from '../../keys/register/register-queries.ts';
+import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { createProgressReporter } from '../../runbooks/kit/import-kit.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';

@@ -1,8 +1,7 @@
 /** Tracks the state of one share through the steps of a ceremony. */
 import type { CeremonyShare, VerifiedShare, ShareResult } from '../../../contract/escrow-register.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
-import type { KeyVersion } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type KeyVersion, currentGeneration } from './register-state.ts';
 
 export type ShareStep = Pick<
   CeremonyShare,

@@ -4,8 +4,7 @@ import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';
 import type { VerificationFindings } from './record-verification.ts';
-import type { EscrowRegisterState, KeyVersion, RegisteredKey } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type EscrowRegisterState, type KeyVersion, type RegisteredKey, currentGeneration } from './register-state.ts';
 import { expectedShareLength, optionalCharacters, shareEncodings } from './share-length.ts';
 
 export interface CeremonyRequest {

@@ -29,8 +29,7 @@ import {
 } from './ceremony-share.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
-import type { RegisteredKey, KeyVersion } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
 import { inspectNetwork, withoutAddresses } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';

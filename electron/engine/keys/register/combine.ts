@@ -6,8 +6,7 @@ import type { EscrowVerdict, ShareScheme, ShareCommitment } from '../../../contr
 import { combineToFile, verifyShares } from '../quorum/ask-quorum.ts';
 import type { ShareInput, ShareSet } from '../quorum/quorum.ts';
 import { newEscrowRecordId } from './enroll.ts';
-import type { RegisteredKey, KeyVersion } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 import { knownCommitments, toShareCommitments, toShareSet } from './verify.ts';
 import type { KnownCommitment } from './verified-shares.ts';

@@ -10,8 +10,7 @@ import { EscrowKeyId } from '../../../contract/escrow-register.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import { openNote, type Verifier } from '../../base/signed-note/note.ts';
-import type { RegisteredKey, KeyVersion } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
 
 const HEADER = 'blackstart/escrow-commitments/v1';
 

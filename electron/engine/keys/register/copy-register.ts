@@ -11,11 +11,13 @@ import { CopiedFact, type RegisteredBackupSet } from './events.ts';
 import {
   type EscrowRegisterState,
   type KeyVersion,
-  reduceRegisterEvents,
   type RegisteredKey,
   type ShareGeneration,
+  currentGeneration,
+  findGeneration,
+  isUnchecked,
 } from './register-state.ts';
-import { currentGeneration, findGeneration, isUnchecked } from './register-queries.ts';
+import { reduceRegisterEvents } from './reduce-register.ts';
 import { readRegister, toEscrowEvent } from './register.ts';
 
 /** `public_keys` has the OpenPGP public keys that enrollments refer to. */

@@ -7,8 +7,17 @@ import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/escrow-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
-import type { RegisteredKey, KeyUse, KeyVersion, OtherKeyUse, SampleAttempt } from './register-state.ts';
-import { currentVersion, hasOpenedBackup, isUnchecked, currentGeneration } from './register-queries.ts';
+import {
+  type RegisteredKey,
+  type KeyUse,
+  type KeyVersion,
+  type OtherKeyUse,
+  type SampleAttempt,
+  currentVersion,
+  hasOpenedBackup,
+  isUnchecked,
+  currentGeneration,
+} from './register-state.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeCopy, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
 import { isInSet } from './backup-locations.ts';

@@ -3,8 +3,14 @@ import { EngineError } from '../../../contract/errors.ts';
 import { type Custody, Custody as CustodySchema, NO_CUSTODY } from '../../../contract/escrow-register.ts';
 import { Day } from '../../../contract/scalars.ts';
 import { ShareLostEvent } from './events.ts';
-import type { KeyVersion, ShareGeneration, RegisteredShare, EscrowRegisterState } from './register-state.ts';
-import { currentGeneration, isOutstanding } from './register-queries.ts';
+import {
+  type KeyVersion,
+  type ShareGeneration,
+  type RegisteredShare,
+  type EscrowRegisterState,
+  currentGeneration,
+  isOutstanding,
+} from './register-state.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 
 /** A partial update of a share's custody. Omitted fields are unchanged. */

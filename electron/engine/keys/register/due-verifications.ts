@@ -3,8 +3,16 @@ import { DAY_MS, capitalize } from '../../../contract/wording.ts';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import type { RegisteredKey, RegisteredShare, KeyVersion, EscrowRegisterState } from './register-state.ts';
-import { currentVersion, currentGeneration, hasCommitment, isUnchecked } from './register-queries.ts';
+import {
+  type RegisteredKey,
+  type RegisteredShare,
+  type KeyVersion,
+  type EscrowRegisterState,
+  currentVersion,
+  currentGeneration,
+  hasCommitment,
+  isUnchecked,
+} from './register-state.ts';
 import { listOtherKeyUses } from './coverage-matrix.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 

@@ -14,8 +14,14 @@ import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';
 import type { ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { DEFAULT_VERIFICATION_PERIODS, type KeyEnrolledEvent, type VerificationPeriods, inChunks } from './events.ts';
-import type { KeyVersion, RegisteredKey } from './register-state.ts';
-import { currentVersion, currentGeneration, hasOpenedBackup, isUnchecked } from './register-queries.ts';
+import {
+  type KeyVersion,
+  type RegisteredKey,
+  currentVersion,
+  currentGeneration,
+  hasOpenedBackup,
+  isUnchecked,
+} from './register-state.ts';
 import { toEscrowEvent, type EscrowRegisterHost } from './register.ts';
 
 /** Key metadata supplied at enrollment. Omitted fields are inherited from the previous version. */

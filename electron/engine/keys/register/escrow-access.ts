@@ -14,8 +14,7 @@ import type { SecretSourceResult } from '../../audit-log/credentials/read-source
 import { isFolder } from '../../base/files/file-access.ts';
 import { readShareFile } from '../quorum/ask-quorum.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
-import type { RegisteredKey } from './register-state.ts';
-import { currentGeneration, currentVersion } from './register-queries.ts';
+import { type RegisteredKey, currentGeneration, currentVersion } from './register-state.ts';
 import { inspectNetwork } from './network.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
 import { obtainVerifiedKey, type VerificationOutcome } from './verify.ts';

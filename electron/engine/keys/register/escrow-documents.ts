@@ -6,7 +6,7 @@ import type { Paper } from '../../base/document/paper.ts';
 import { custodianCards } from './card.ts';
 import { formatCommitmentsFile } from './commitments-file.ts';
 import { renderVerificationReport, type VerificationFormat, verificationReportPaper } from './escrow-report.ts';
-import { currentGeneration } from './register-queries.ts';
+import { currentGeneration } from './register-state.ts';
 import {
   requireKey,
   readVerificationRecord,

@@ -2,14 +2,16 @@
 import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
-import type {
-  EscrowRegisterState,
-  KeyVersion,
-  RegisteredKey,
-  RegisteredShare,
-  ShareGeneration,
+import {
+  type EscrowRegisterState,
+  type KeyVersion,
+  type RegisteredKey,
+  type RegisteredShare,
+  type ShareGeneration,
+  currentGeneration,
+  currentVersion,
+  isOutstanding,
 } from './register-state.ts';
-import { currentGeneration, currentVersion, isOutstanding } from './register-queries.ts';
 
 interface Response {
   severity: EscrowAlarm['severity'];

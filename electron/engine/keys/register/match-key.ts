@@ -1,8 +1,7 @@
 /** Identifies the enrolled version of a key that was not obtained from its custodians. */
 import { proveKey } from '../quorum/ask-quorum.ts';
 import type { KeyToTry } from './backup-access.ts';
-import type { RegisteredKey } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type RegisteredKey, currentGeneration } from './register-state.ts';
 import { wholeFormat } from './verify.ts';
 
 /** Checks the latest versions first, because each comparison costs about 0.5 s of scrypt. */

@@ -9,8 +9,14 @@ import type {
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { isCustodianRevoked, shareDueDate } from './due-verifications.ts';
-import type { RegisteredShare, KeyVersion, EscrowRegisterState } from './register-state.ts';
-import { currentGeneration, hasCommitment, isUnchecked } from './register-queries.ts';
+import {
+  type RegisteredShare,
+  type KeyVersion,
+  type EscrowRegisterState,
+  currentGeneration,
+  hasCommitment,
+  isUnchecked,
+} from './register-state.ts';
 
 export function shareRows(register: EscrowRegisterState, version: KeyVersion, now: number): ShareRow[] {
   return [...currentGeneration(version).shares.values()]

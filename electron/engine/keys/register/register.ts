@@ -15,14 +15,8 @@ import type { Journal, JournalReader, NewEvent } from '../../audit-log/journal/j
 import { type EnrolledPerson, type People, readPeople } from '../../audit-log/people/people.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { ESCROW_EVENT_TYPES, ESCROW_EVENTS, type EscrowEventType } from './events.ts';
-import {
-  emptyRegisterState,
-  reduceRegisterEvents,
-  type RegisteredKey,
-  type KeyVersion,
-  type EscrowRegisterState,
-} from './register-state.ts';
-import { currentVersion } from './register-queries.ts';
+import { type RegisteredKey, type KeyVersion, type EscrowRegisterState, currentVersion } from './register-state.ts';
+import { emptyRegisterState, reduceRegisterEvents } from './reduce-register.ts';
 import { verifyRecordSignature } from './sign-record.ts';
 import { escrowView, keyView } from './view-register.ts';
 import type { BackupAccess } from './backup-access.ts';

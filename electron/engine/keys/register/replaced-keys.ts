@@ -3,8 +3,7 @@ import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
 import { describeOutsideSeal, SHAMIR_SEAL } from '../../../contract/vault.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import type { KeptBackups } from './events.ts';
-import type { RegisteredKey } from './register-state.ts';
-import { currentVersion } from './register-queries.ts';
+import { type RegisteredKey, currentVersion } from './register-state.ts';
 
 const dayOf = (time: string): string => time.slice(0, 10);
 

@@ -1,8 +1,7 @@
 /** Rules for who may operate or witness a verification. */
 import { EngineError } from '../../../contract/errors.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import type { RegisteredKey, KeyVersion } from './register-state.ts';
-import { currentGeneration } from './register-queries.ts';
+import { type RegisteredKey, type KeyVersion, currentGeneration } from './register-state.ts';
 import type { EscrowRegisterHost } from './register.ts';
 
 /**

@@ -17,8 +17,13 @@ import type {
 } from '../../../contract/escrow.ts';
 import { pluralize, capitalize } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
-import type { RegisteredShare, KeyVersion } from './register-state.ts';
-import { findGeneration, currentGeneration, isUnchecked } from './register-queries.ts';
+import {
+  type RegisteredShare,
+  type KeyVersion,
+  findGeneration,
+  currentGeneration,
+  isUnchecked,
+} from './register-state.ts';
 import type { EscrowRegisterHost } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 import { describeCopy, withoutRepeats } from '../../../contract/tried-copies.ts';

@@ -13,14 +13,17 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { sheetProgress, withUnfinished } from './sheet-progress.ts';
 import { compareByDueTime, dueVerifications } from './due-verifications.ts';
-import type {
-  ShareGeneration,
-  RegisteredKey,
-  RegisteredShare,
-  KeyVersion,
-  EscrowRegisterState,
+import {
+  type ShareGeneration,
+  type RegisteredKey,
+  type RegisteredShare,
+  type KeyVersion,
+  type EscrowRegisterState,
+  isOutstanding,
+  currentVersion,
+  currentGeneration,
+  hasOpenedBackup,
 } from './register-state.ts';
-import { isOutstanding, currentVersion, currentGeneration, hasOpenedBackup } from './register-queries.ts';
 import { exposureAlarms } from './exposed-shares.ts';
 import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
 import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';

@@ -5,8 +5,7 @@ import { SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
 import { openSnapshot } from '../vault/open-snapshot.ts';
 import type { VaultSnapshot } from './backup-access.ts';
 import { compareWithSource, describeKept, type SourceSetting } from './key-source.ts';
-import type { RegisteredKey } from './register-state.ts';
-import { currentGeneration, currentVersion } from './register-queries.ts';
+import { type RegisteredKey, currentGeneration, currentVersion } from './register-state.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
 import { listVaultSets } from './vault-snapshots.ts';
 

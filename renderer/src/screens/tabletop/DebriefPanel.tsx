@@ -51,7 +51,7 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
           className="c-amber"
           aria-pressed={rating === 'N'}
           aria-disabled={!isOpen}
-          onClick={() => isOpen && table.act(rated('N'))}
+          onClick={() => void (isOpen && table.act(rated('N')))}
         >
           {RATING_WORDS.N}
         </button>

@@ -3,11 +3,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { EscrowKeyView } from '../../../../electron/contract/escrow-register.ts';
 import type { JournalEvent, NewEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { toEscrowEvent } from '../../../../electron/engine/keys/register/register.ts';
-import {
-  emptyRegisterState,
-  reduceRegisterEvents,
-  type EscrowRegisterState,
-} from '../../../../electron/engine/keys/register/register-state.ts';
+import type { EscrowRegisterState } from '../../../../electron/engine/keys/register/register-state.ts';
+import { emptyRegisterState, reduceRegisterEvents } from '../../../../electron/engine/keys/register/reduce-register.ts';
 import { escrowCalendar } from '../../../../electron/engine/keys/register/escrow-documents.ts';
 import { binomial } from '../../../../electron/engine/keys/register/quorum-view.ts';
 import { escrowView } from '../../../../electron/engine/keys/register/view-register.ts';
