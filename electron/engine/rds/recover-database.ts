@@ -25,7 +25,7 @@ async function findRegion(request: RdsRestore, host: RdsHost, print: (line: stri
       print(thrown.message);
     }
   }
-  throw new EngineError('usage', 'No region is set.');
+  throw new Error('a restore has no region');
 }
 
 /** @returns The host name of the new database. */
@@ -36,7 +36,10 @@ export async function recoverDatabase(
   print: (line: string) => void,
 ): Promise<string> {
   const time = request.time ? Date.parse(request.time) : undefined;
-  if (Number.isNaN(time)) throw new EngineError('usage', `${request.time} is not a time.`);
+  if (Number.isNaN(time))
+    throw new EngineError('usage', `${request.time} is not a time.`, {
+      hint: 'Enter one such as 2027-01-04T12:00:00Z.',
+    });
   const region = await findRegion(request, host, print);
   const point = selectPoint(region.points, region.api.region, time, request.copy);
   const name = request.as || nameOfCopy(request.source, runId);

@@ -74,5 +74,7 @@ export function selectPoint(points: readonly RestorePoint[], region: string, tim
   if (point !== undefined) return point;
   const before = time === Infinity ? '' : ` before ${formatUtcDateTime(iso(time))}`;
   const wanted = copy === '' ? `restore point${before}` : `snapshot ${copy}`;
-  throw new EngineError('not-found', `RDS in ${region} has no available ${wanted} of this database.`);
+  throw new EngineError('not-found', `RDS in ${region} has no available ${wanted} of this database.`, {
+    hint: 'Check the identifier and the region, or choose another time.',
+  });
 }
