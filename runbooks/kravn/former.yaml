@@ -8,6 +8,12 @@ checks:
   tool-tail: tool-mysql
   tool-perl: tool-bash
   tool-sqlite: tool-sqlite3
+  tool-createdb: tool-psql
+  tool-env: tool-mysql
+  tool-sed: tool-mysql
+  tool-tr: tool-mysql
+  tool-dd: tool-mysql
+  place-helper: place-cluster
   backup-job-ran: backup-cronjob
   ha-replicas: high-availability
   ha-external-database: high-availability
@@ -16,6 +22,12 @@ checks:
   ha-stable-secret: high-availability
   ha-zones: high-availability
 runbooks:
+  kravn-postgres:
+    renamed:
+      verify-data: pg-verify
+  kravn-mysql:
+    renamed:
+      verify-data: mysql-verify
   kravn-restore:
     renamed:
       log-in-sqlserver: log-in

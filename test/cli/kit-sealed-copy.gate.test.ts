@@ -41,9 +41,8 @@ it(
       keys: [{ versions: [{ shares: [{ state: 'never' }] }] }],
     });
     expect(await open('--shares', second.write('sheet.txt', typedPage(1, page.join(''))))).toMatchObject({
-      keys: [
-        { versions: [{ shares: [{ state: 'verified' }], sheets: { is_proven: true } }], matrix: [{ state: 'good' }] },
-      ],
+      // The runbook has no backup that the key could be tested on.
+      keys: [{ versions: [{ shares: [{ state: 'verified' }], sheets: { is_proven: true } }], matrix: [] }],
     });
   },
 );

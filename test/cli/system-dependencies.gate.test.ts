@@ -77,6 +77,6 @@ it('status lists the single points of failure once, worst first, and still exits
   for (const named of [[], ['wiki']])
     expect(await cli.run('status', ...named)).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/The only known location of backups is .*For Wiki, this applies to all backups/u),
+      stdout: expect.stringMatching(/The only known location of backups is .*It has all backups of Wiki/u),
     });
 });

@@ -72,7 +72,7 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
       '--answers',
       laptop.write('answers.yaml', RECOVERY_ANSWERS),
     ];
-    const { status, stdout, stderr } = await laptop.run('recover', '--all', ...targets, ...start);
+    const { status, stdout, stderr } = await laptop.run('recover', '--all', '--verbose', ...targets, ...start);
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).not.toMatch(/differs from production|with warnings/u);
     expect(stdout).toContain('✓ Name lookups: 1 name');

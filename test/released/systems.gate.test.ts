@@ -3,6 +3,7 @@
  * Tests that a release's systems, snapshots, baselines, kit, recovery plan and audit pack still work. They were
  * recorded by `record-systems.ts`. Nothing here connects to production.
  */
+import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
@@ -57,6 +58,9 @@ async function expectToPass({ call }: SystemsLaptop, runbook: string, ids: reado
 
 beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
 
+/** These releases called a key good that had decrypted only their own sample. The corrected verdict has its own test. */
+const SAMPLE_VERDICT = /^\.(?:state|keys\[0\]\.(?:state|sets|matrix)|history\[0\]\.level)\b/u;
+
 it('has releases with snapshots', () => {
   expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a']));
 });
@@ -86,7 +90,15 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     const { status, stdout, stderr } = await call(...argv, '--json');
     const isOutdatedPlan = name === 'plan' && PlanStatus.parse(JSON.parse(stdout)).state === 'outdated';
     expect(status, stderr).toBe(isOutdatedPlan ? 1 : views[name]?.status);
-    expect(whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout))).toEqual([]);
+    const gone = whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout));
+    expect(name === 'keys' ? gone.filter((line) => !SAMPLE_VERDICT.test(line)) : gone).toEqual([]);
+  });
+
+  it('its ceremony, which decrypted only a sample, counts as a test of the shares and of no backup', async () => {
+    const { stdout } = await call('keys', 'status', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ state: 'warning', history: [{ level: 'L3' }] });
+    const { keys } = EscrowView.omit({ ceremony: true }).parse(JSON.parse(stdout));
+    expect(new Set(keys.flatMap(({ matrix }) => matrix.map(({ state }) => state)))).toEqual(new Set(['none']));
   });
 
   it.each(systems)('the snapshots of %s verify, and have all their files, secrets, objects and images', (system) =>

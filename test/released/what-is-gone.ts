@@ -29,7 +29,8 @@ const PROSE = new Set([
  */
 const GENERATED = [
   /^\.device_key\.locked$/u,
-  /^\.facts\.copy_age$/u,
+  /^\.facts\.(?:copy_age|restore_time)$/u,
+  /\.findings\[\d+\]\.evidence$/u,
   /^\.storage\.needs\[\d+\]\.value$/u,
   /^\.plan\.rules\[\d+\]$/u,
   /^\.runbook\.steps\[\d+\]\.(?:block|rehearsed)\.actions\[\d+\]\.by_hand$/u,

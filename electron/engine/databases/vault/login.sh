@@ -32,6 +32,7 @@ find_server() {
       case $host in *:*) host=[$host] ;; esac
       for scheme in https http; do
         export VAULT_ADDR="$scheme://$host:$port"
+        # shellcheck disable=SC2034 # The script that follows this one reads it.
         state=$(status) && return
       done
     done

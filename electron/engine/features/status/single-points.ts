@@ -49,7 +49,7 @@ function createSinglePoint(
     level: code === 'backups-on-production-host' ? 'at-risk' : 'note',
     subject: place,
     text: `The only known location of ${code === 'key-on-laptop' ? 'keys' : 'backups'} is ${WORDING[code].where(place)}.`,
-    evidence: `For ${systemName(system)}, this applies to ${what}.`,
+    evidence: `It has ${what} of ${systemName(system)}.`,
     action: { title, action: 'open' },
     is_shared: true,
     can_accept: true,

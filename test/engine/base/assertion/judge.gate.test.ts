@@ -78,7 +78,9 @@ describe('the output as text', () => {
       expected: 'the output is "ok"',
       actual: '"down"',
     });
-    expect((await judged({ stdout: { not_matches: 'error' } }, { out: 'an error' })).actual).toBe('a match: "error"');
+    expect((await judged({ stdout: { not_matches: 'error' } }, { out: 'an error' })).actual).toBe(
+      'the line "an error"',
+    );
   });
 
   it('fails every assertion if it is too large', async () => {

@@ -96,8 +96,8 @@ it('reports a key that only this laptop has, and not one on a drive or in escrow
     shared: { sources: [{ keychain: 'shared' }, { escrow: 'shared' }] },
   };
   expect(pointsOf([{ at: 'local' }, { at: 'nas/db' }], { secrets }).map(describeFinding)).toEqual([
-    expect.stringContaining('Shop, this applies to secret stored and secret file.'),
-    expect.stringContaining('storage. For Shop, this applies to backup b0.'),
+    expect.stringContaining('It has secret stored and secret file of Shop.'),
+    expect.stringContaining('storage. It has backup b0 of Shop.'),
   ]);
 });
 
@@ -110,7 +110,7 @@ it('lists a shared location once for all systems, worst first', () => {
     { code: 'backups-on-production-host', systems: ['wiki'] },
     {
       systems: ['login', 'shop'],
-      text: 'The only known location of backups is nas.example. For Shop, this applies to all backups. For Login, this applies to all backups.',
+      text: 'The only known location of backups is nas.example. It has all backups of Shop. It has all backups of Login.',
     },
   ]);
 });
