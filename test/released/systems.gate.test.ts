@@ -96,9 +96,9 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
 
   it('its ceremony, which decrypted only a sample, counts as a test of the shares and of no backup', async () => {
     const { stdout } = await call('keys', 'status', '--json');
-    expect(JSON.parse(stdout)).toMatchObject({ state: 'warning', history: [{ level: 'L3' }] });
-    const { keys } = EscrowView.omit({ ceremony: true }).parse(JSON.parse(stdout));
-    expect(new Set(keys.flatMap(({ matrix }) => matrix.map(({ state }) => state)))).toEqual(new Set(['none']));
+    const { state, history, keys } = EscrowView.omit({ ceremony: true }).parse(JSON.parse(stdout));
+    expect([state, history[0]?.level]).toEqual(['warning', 'L3']);
+    expect(new Set(keys.flatMap(({ matrix }) => matrix.map((cell) => cell.state)))).toEqual(new Set(['none']));
   });
 
   it.each(systems)('the snapshots of %s verify, and have all their files, secrets, objects and images', (system) =>
