@@ -5,7 +5,7 @@ import { AddSettings, ScanRequest } from './add-system.ts';
 import { ErrorEnvelope } from './errors.ts';
 import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
-import { BackupSource, RestoreTestProgress } from './prove.ts';
+import { BackupSource } from './prove.ts';
 import { SourceKind } from './system.ts';
 import { KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { SystemAnswers } from './system-answers.ts';
@@ -20,7 +20,7 @@ export const AddView = z.object({
   /** The id of the restore test that is added instead of a scan. Once added, that of the test with its checks. */
   test: z.string().nullable(),
   by: z.string(),
-  work: RestoreTestProgress.pick({ doing: true, done_bytes: true, total_bytes: true }).nullable(),
+  is_working: z.boolean(),
   error: ErrorEnvelope.nullable(),
   /** What the last scan needs answered. */
   host_key: HostKey.nullable(),
@@ -92,7 +92,6 @@ export const ADD_SYSTEM_METHODS = {
     result: none,
   },
   'add.sign': { params: none, result: none },
-  'add.cancel': { params: none, result: none },
   /** Forgets everything that was read and entered. */
   'add.close': { params: none, result: none },
 } as const;

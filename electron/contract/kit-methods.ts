@@ -1,4 +1,4 @@
-/** RPC methods that create, import and open a recovery kit. Progress arrives as `kit.progress` events. */
+/** RPC methods that create, import and open a recovery kit. */
 import { z } from 'zod';
 import { InstalledKit, KitImportPlan, OpenedKit, PackedKit } from './kit.ts';
 import { FetchedKit, KitReview } from './nightly-server.ts';
@@ -46,8 +46,6 @@ export const KIT_METHODS = {
     /** `overridden` lists this laptop's own runbooks that the kit replaces. */
     result: z.object({ kit: InstalledKit, overridden: z.array(z.string()) }),
   },
-  /** Cancels `kit.pack` or `kit.import`. */
-  'kit.cancel': { params: none, result: none },
   /** Opens the imported kit. The bytes are overwritten after use. */
   'kit.open': {
     params: z.strictObject({

@@ -101,7 +101,17 @@ export const KitImportPlan = z.object({
 });
 export type KitImportPlan = z.infer<typeof KitImportPlan>;
 
-/** Progress in bytes. `eta_s` is null until the transfer rate is known. */
+export const KIT_STAGES = {
+  collect: 'Collect the runbooks and secrets',
+  snapshots: 'Copy software and settings',
+  backups: 'Copy the backups',
+  programs: 'Copy the programs',
+  sign: 'Sign the kit',
+  read: 'Read the kit',
+  copy: 'Copy the kit',
+} as const;
+
+/** Progress in bytes of the stage `doing`. `eta_s` is null until the transfer rate is known. */
 export const KitImportProgress = z.object({
   doing: z.string(),
   done: z.int(),

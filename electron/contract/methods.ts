@@ -1,6 +1,7 @@
 /**
  * All RPC methods that the renderer can call, with their parameters and results, and all events that it can receive.
  */
+import { LongTask, TASK_METHODS } from './long-task.ts';
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
@@ -10,12 +11,10 @@ import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
 import { ExerciseCalendar } from './drill.ts';
 import { EscrowView } from './escrow-register.ts';
-import { KitImportProgress } from './kit.ts';
 import { KIT_METHODS } from './kit-methods.ts';
 import { ServiceStatusView } from './outage.ts';
 import { Person } from './record.ts';
-import { ReplicationProgress } from './replication.ts';
-import { CheckProgress, ReadinessReport } from './readiness.ts';
+import { ReadinessReport } from './readiness.ts';
 import { RunView } from './run.ts';
 import { StepOrTerminal } from './run/unplanned.ts';
 import { LintReport, Runbook, SignatureState } from './runbook.ts';
@@ -36,7 +35,6 @@ import { RECOVERY_PLAN_METHODS } from './recovery-plan.ts';
 import { SYSTEM_METHODS } from './system-view.ts';
 import { IMAGE_SERVER_METHODS } from './image-server.ts';
 import { SETTINGS_METHODS } from './system-settings.ts';
-import { SoftwareKind } from './software.ts';
 
 const RunbookRow = z.object({
   parts: z.array(z.object({ id: z.string(), title: z.string() })).optional(),
@@ -85,7 +83,6 @@ export const METHODS = {
     }),
     result: z.object({ started: z.array(z.string()) }),
   },
-  'readiness.cancel': { params: id, result: none },
   'readiness.override': {
     params: z.strictObject({
       id: z.string(),
@@ -198,6 +195,7 @@ export const METHODS = {
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
   ...IMPORT_METHODS,
+  ...TASK_METHODS,
   ...DEMO_METHODS,
   ...ESCROW_METHODS,
   ...SHEET_METHODS,
@@ -229,7 +227,6 @@ export const EngineEvent = z.discriminatedUnion('event', [
     offset: z.int(),
     bytes: z.instanceof(Uint8Array),
   }),
-  z.object({ event: z.literal('readiness.progress'), progress: CheckProgress }),
   z.object({ event: z.literal('readiness.changed'), report: ReadinessReport }),
   z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('add.changed') }),
@@ -242,17 +239,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('clock.changed') }),
   /** The register or the ceremony changed. */
   z.object({ event: z.literal('escrow.changed'), view: EscrowView }),
-  /** Bytes of images or programs that a refresh has copied. */
-  z.object({
-    event: z.literal('system.refreshing'),
-    system: z.string(),
-    software: SoftwareKind,
-    done: z.number(),
-    total: z.number(),
-  }),
-  z.object({ event: z.literal('kit.progress'), progress: KitImportProgress }),
-  z.object({ event: z.literal('system.editing'), doing: z.string() }),
-  z.object({ event: z.literal('replication.progress'), progress: ReplicationProgress }),
+  z.object({ event: z.literal('tasks.changed'), tasks: z.array(LongTask) }),
   z.object({ event: z.literal('notice'), level: z.enum(['info', 'attention', 'alarm']), text: z.string() }),
 ]);
 export type EngineEvent = z.infer<typeof EngineEvent>;

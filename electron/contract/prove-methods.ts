@@ -7,21 +7,17 @@ import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
 import { NightlySetup, NightlyView, RestorePointSearch } from './nightly.ts';
 import { ProposedCheck } from './proposed-check.ts';
-import { BackupProof, BackupSource, RestoreTestProgress, RecognisedBackup } from './prove.ts';
+import { BackupProof, BackupSource, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
 import { OwnSystem, SystemPart } from './system-answers.ts';
 import { ServerProposal } from './add-server.ts';
 
-/** The window's single long-running task. It is kept after it ends, until a page has shown the result. */
+/** The window's restore test. It is kept after it ends, until a page has shown the result. */
 export const ProveActivity = z.object({
   task: z.enum(['restore', 'search']),
   name: z.string(),
   source: BackupSource,
-  state: z.enum(['running', 'stopping', 'ended']),
-  started_at: z.number(),
-  /** Current stage, if the task has several. */
-  stage: z.string().nullable(),
-  progress: RestoreTestProgress.nullable(),
+  state: z.enum(['running', 'ended']),
   /** The id of the restore test that the task is using or has produced. */
   proof: z.string().nullable(),
   was_stopped: z.boolean(),
@@ -75,7 +71,6 @@ export const PROVE_METHODS = {
     result: none,
   },
   'prove.activity': { params: none, result: z.object({ activity: ProveActivity.nullable() }) },
-  'prove.stop': { params: none, result: none },
   'prove.dismiss': { params: none, result: none },
   /** Latest first. */
   'prove.list': {

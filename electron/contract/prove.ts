@@ -147,7 +147,19 @@ export const CountedTable = z.object({
 });
 export type CountedTable = z.infer<typeof CountedTable>;
 
+/** What a test does to reach each level. */
+export const LEVEL_TASKS: Readonly<Record<ProofLevel, string>> = {
+  seen: 'Open the backup',
+  listed: 'List the contents',
+  intact: 'Verify file integrity',
+  restored: 'Restore the backup',
+  asserted: 'Check the restored data',
+  'key-proven': 'Decrypt data with the app key',
+};
+
 export const RestoreTestProgress = z.object({
+  /** Names the stage of the larger task that begins here. */
+  stage: z.string().optional(),
   doing: z.string(),
   level: ProofLevel,
   done_bytes: Count.nullable(),

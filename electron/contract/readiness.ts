@@ -84,7 +84,6 @@ export type ReadinessReport = z.infer<typeof ReadinessReport>;
 
 /** Progress report from a running check. */
 export const CheckProgress = z.object({
-  runbook: z.string(),
   check: CheckPath,
   doing: z.string(), // for example "reading ampora.dump"
   done: z.number().optional(), // measured in `unit`

@@ -36,9 +36,8 @@ export const RECORD_METHODS = {
     params: none,
     result: z.object({ replications: z.array(Replication), running: z.boolean() }),
   },
-  /** Resolves after the copy has been read back. Progress arrives as events. */
+  /** Resolves after the copy has been read back. */
   'record.replicate': { params: ReplicationRequest, result: Replication },
-  'record.replicate.stop': { params: none, result: none },
   /** Imports an evidence bundle from another laptop as read-only. */
   'record.import': { params: z.strictObject({ path: z.string() }), result: ImportedRun },
   /** Lists the imported runs. Each one is verified again on every call. */

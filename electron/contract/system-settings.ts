@@ -160,7 +160,6 @@ export const SETTINGS_METHODS = {
     params: ofSystem.extend({ by: Text.min(1), edit: SystemEdit }),
     result: SavedEdit.extend({ choices: z.array(BackupChoice).optional() }),
   },
-  'system.edit.stop': { params: none, result: none },
   /** Nothing is saved if the result has a `host_key`. Accept it with `run.accept-host-key`, and call again. */
   'system.choose-sandbox': {
     params: SandboxChoice,

@@ -118,6 +118,5 @@ export const SYSTEM_METHODS = {
     params: z.strictObject({ system: z.string() }),
     result: z.object({ result: RefreshResult.nullable() }),
   },
-  'system.refresh.stop': { params: z.strictObject({ system: z.string() }), result: z.object({}) },
   'findings.decide': { params: FindingDecision, result: z.object({}) },
 } as const;

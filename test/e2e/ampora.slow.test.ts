@@ -135,7 +135,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     await page.keyboard.type(masterKey);
     await enterToHide(page, dialog);
     await tabTo(page, page.locator('[data-primary]'));
-    await enterToShow(page, page.getByRole('button', { name: /Stop checks/u }));
+    await enterToShow(page, page.getByRole('button', { name: 'Cancel' }));
     await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
     await look('readiness');
     expect(await page.locator('.page-head, main').first().textContent()).toContain('Checks passed');

@@ -1,5 +1,6 @@
 // @needs sqlite3
 /** Takes a folder of encrypted SQLite backups from drag-and-drop on Home to a runbook, a test report and a schedule. */
+import { TASK } from '../../renderer/src/components/texts.ts';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +17,6 @@ import {
   KEEP,
   OLDER,
   PICK,
-  PROVING,
   RESULT,
   STOP,
   TABLES,
@@ -290,7 +290,7 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     );
     await open(at('slow.sql'));
     await button(CHOSEN.start).click();
-    await page.locator('.restore-progress').getByText('Restoring').waitFor({ timeout: 90_000 });
+    await page.locator('.task .is-running').getByText('Restore the backup').waitFor({ timeout: 90_000 });
     await look('restoring');
     // CLI commands and the nightly run must work while the window is open and restoring.
     const place = { env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DATA: at('data') }, cwd: folder };
@@ -298,11 +298,10 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     expect((await blackstart(['prove', '--all', '--json'], place)).json()).toMatchObject({
       backups: [{ runbook: 'shop-restore' }],
     });
-    await button(STOP.open).waitFor();
+    await button(TASK.cancel).waitFor();
     await page.keyboard.press('Control+h');
-    await button(PROVING.showProgress).click();
-    await button(STOP.open).click();
-    await page.getByRole('dialog').getByRole('button', { name: STOP.submit }).click();
+    await button('Testing slow.sql').click();
+    await button(TASK.cancel).click();
     await heading(STOP.stopped.title).waitFor();
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
     await goToProve(page);

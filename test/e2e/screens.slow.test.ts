@@ -85,7 +85,7 @@ describe('the screens outside a run', () => {
     await page.getByRole('heading', { level: 1, name: 'Demo Shop' }).waitFor();
     await page.getByRole('button', { name: /Run all checks/u }).click();
     // The demo has to create its sample service first.
-    await page.getByRole('button', { name: /Stop checks/u }).waitFor({ timeout: 90_000 });
+    await page.getByRole('button', { name: 'Cancel' }).waitFor({ timeout: 90_000 });
     await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
     await page.getByText('Checks passed', { exact: true }).first().waitFor();
     await look('readiness');

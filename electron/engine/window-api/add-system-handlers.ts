@@ -1,6 +1,8 @@
 /** IPC handlers for adding systems, and for ignoring what else runs on their server. */
+import type { LongTasks, TaskRequest } from './long-tasks.ts';
+import { STAGES } from '../features/add-system/report-progress.ts';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type AddedServer, NOTHING_ADDED } from '../../contract/add-server.ts';
 import type { MethodParams } from '../../contract/methods.ts';
 import type { AddView } from '../../contract/add-system-methods.ts';
@@ -21,13 +23,28 @@ import type { EventPublisher, Handlers } from './serve-page.ts';
 import { addWithoutSource } from '../features/add-system/add-without-source.ts';
 import { scheduleNightly } from '../features/add-system/nightly-offer.ts';
 
-const PROGRESS_INTERVAL_MS = 250;
+const ADD_KINDS = ['add', 'proposal'] as const;
+const UPDATING: TaskRequest = { kind: 'proposal', title: 'Updating the proposal', stages: [] };
+
+function describeScan({ from, root_backup: root }: ScanRequest): TaskRequest {
+  const stages = [...(root ? [STAGES.boot] : []), STAGES.read, STAGES.test];
+  return { kind: 'add', title: `Scanning ${shortName(from) || 'the backup'}`, stages };
+}
+
+function describeAdding(name: string, stages: readonly string[], isNightly: boolean): TaskRequest {
+  const all = [...stages, STAGES.check, STAGES.rehearse, ...(isNightly ? [STAGES.schedule] : [])];
+  return { kind: 'add', title: `Adding ${name || 'the system'}`, stages: all, hasResult: true };
+}
+
+/** Returns the host, context or file name of an address. */
+const shortName = (from: string): string =>
+  from.includes('://') ? from.replace(/^\w+:\/\/(?:[^@/]*@)?/u, '') : basename(from);
 
 const emptyView = (): AddView => ({
   request: null,
   test: null,
   by: accountName(),
-  work: null,
+  is_working: false,
   error: null,
   host_key: null,
   candidates: [],
@@ -46,16 +63,15 @@ export class AddSystemHandlers {
   readonly #folder: DataFolder;
   readonly #publisher: EventPublisher;
   readonly #opener: BackupOpener;
+  readonly #tasks: LongTasks;
   #view = emptyView();
   #addition: ServerAddition | undefined;
   /** The backup passphrase of a scan that waits for a host key to be accepted. */
   #heldPassphrase: Uint8Array | undefined;
   #toSign: AddPlan[] = [];
-  #stop = new AbortController();
-  #ended: Promise<void> = Promise.resolve();
-  #timer: NodeJS.Timeout | undefined;
 
-  constructor(folder: DataFolder, publisher: EventPublisher, opener: BackupOpener) {
+  constructor(folder: DataFolder, publisher: EventPublisher, opener: BackupOpener, tasks: LongTasks) {
+    this.#tasks = tasks;
     this.#folder = folder;
     this.#publisher = publisher;
     this.#opener = opener;
@@ -72,7 +88,7 @@ export class AddSystemHandlers {
       const { host_key: key } = this.#view;
       const isTrusted = key !== null && key.fingerprint === trust;
       if (isTrusted) acceptHostKey(this.#folder.journal, key, { by, unattended: false });
-      return this.#start({ by, test: null, host_key: null, candidates: [] }, async (search) => {
+      return this.#start(describeScan(request), { by, test: null, host_key: null, candidates: [] }, async (search) => {
         const typed = passphrase ?? (isTrusted && this.#isRepeated(request) ? this.#heldPassphrase : undefined);
         if (typed !== this.#heldPassphrase) this.#heldPassphrase?.fill(0);
         this.#heldPassphrase = undefined;
@@ -89,7 +105,7 @@ export class AddSystemHandlers {
     },
     'add.select': ({ row, is_selected }) => {
       const addition = this.#current();
-      return this.#start({}, (search) => addition.select(row, is_selected, search));
+      return this.#start(UPDATING, {}, (search) => addition.select(row, is_selected, search));
     },
     'add.edit': ({ row, settings }) => this.#change((addition) => addition.edit(row, withResolvedFolder(settings))),
     'add.edit-all': (settings) => this.#change((addition) => addition.editAll(withResolvedFolder(settings))),
@@ -102,7 +118,7 @@ export class AddSystemHandlers {
     'add.backups': ({ source, covers, passphrase }) => {
       const addition = this.#current();
       const resolved = source && resolveSource(source, this.#folder.credentials);
-      return this.#start({}, async (search) => {
+      return this.#start(UPDATING, {}, async (search) => {
         if (resolved !== null && covers !== undefined)
           await addition.cover(covers.row, covers.item, resolved, { ...search, passphrase });
         else await addition.addBackups(resolved === null ? [] : [resolved], { ...search, passphrase });
@@ -110,18 +126,17 @@ export class AddSystemHandlers {
     },
     'add.confirm': ({ nightly }) => {
       const addition = this.#current();
-      return this.#start({}, (search) => this.#add(addition, nightly, search));
+      const task = describeAdding(shortName(this.#view.request?.from ?? ''), [STAGES.copy], nightly);
+      return this.#start(task, {}, (search) => this.#add(addition, nightly, search));
     },
     'add.without-source': ({ by, ...request }) =>
-      this.#start({ ...emptyView(), test: request.test, by }, (search) => this.#addWithoutSource(request, search)),
+      this.#start(describeAdding('', [], request.nightly), { ...emptyView(), test: request.test, by }, (search) =>
+        this.#addWithoutSource(request, search),
+      ),
     'add.sign': async () => {
       await signFiles(this.#folder, this.#toSign, this.#view.by);
       this.#update({ is_signed: this.#toSign.length > 0 });
       this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
-      return {};
-    },
-    'add.cancel': () => {
-      this.#stop.abort();
       return {};
     },
     'add.close': async () => {
@@ -132,8 +147,8 @@ export class AddSystemHandlers {
 
   /** Resolves after the temporary data has been removed. */
   async close(): Promise<void> {
-    this.#stop.abort();
-    await this.#ended;
+    await this.#tasks.cancel(ADD_KINDS);
+    this.#tasks.dismiss('add');
     this.#addition?.forget();
     this.#addition = undefined;
     this.#heldPassphrase?.fill(0);
@@ -144,7 +159,7 @@ export class AddSystemHandlers {
 
   /** Wipes what was read and entered, unless a task still needs it. */
   forget(): void {
-    if (this.#view.work === null) void this.close();
+    if (!this.#view.is_working) void this.close();
   }
 
   #isRepeated(request: ScanRequest): boolean {
@@ -220,7 +235,7 @@ export class AddSystemHandlers {
   }
 
   #requireIdle(): void {
-    if (this.#view.work === null) return;
+    if (!this.#view.is_working) return;
     throw new EngineError('refused', 'A system is still being added.', {
       hint: 'Wait for it to finish, or cancel it.',
     });
@@ -233,36 +248,28 @@ export class AddSystemHandlers {
     });
   }
 
-  #start(change: Partial<AddView>, task: (search: BackupSearch) => Promise<void>): Record<string, never> {
+  #start(request: TaskRequest, change: Partial<AddView>, work: (search: BackupSearch) => Promise<void>) {
     this.#requireIdle();
-    this.#stop = new AbortController();
-    const { signal } = this.#stop;
-    this.#update({ ...change, error: null, work: { doing: 'Starting', done_bytes: null, total_bytes: null } });
-    const onProgress: BackupSearch['onProgress'] = ({ doing, done_bytes, total_bytes }) => {
-      if (this.#view.work !== null) this.#update({ work: { doing, done_bytes, total_bytes } });
-    };
-    this.#ended = task({ by: this.#view.by, signal, onProgress })
-      .catch((thrown: unknown) => {
+    this.#update({ ...change, error: null, is_working: true });
+    void this.#tasks.run(request, async (task) => {
+      const { signal } = task;
+      try {
+        await work({ by: this.#view.by, signal, onProgress: (progress) => task.report(progress) });
+      } catch (thrown) {
         if (thrown instanceof HostKeyError) this.#update({ host_key: thrown.key });
         else if (!signal.aborted)
           this.#update({ error: toEnvelope(thrown), doubted_row: this.#addition?.doubtedRow ?? null });
-      })
-      .finally(() => {
-        this.#update({
-          work: null,
-          ...(this.#view.added === null && { proposal: this.#addition?.proposal() ?? null }),
-        });
-        this.#publisher.emitWithHomeChange({ event: 'add.changed' });
-      });
+      } finally {
+        this.#update({ is_working: false });
+        if (this.#view.added === null) this.#update({ proposal: this.#addition?.proposal() ?? null });
+        this.#publisher.emit({ event: 'home.changed' });
+      }
+    });
     return {};
   }
 
   #update(change: Partial<AddView>): void {
     this.#view = { ...this.#view, ...change };
-    if (this.#timer !== undefined) return;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#publisher.emit({ event: 'add.changed' });
-    }, PROGRESS_INTERVAL_MS).unref();
+    this.#publisher.emit({ event: 'add.changed' });
   }
 }

@@ -12,27 +12,27 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
  * on earlier ones.
  */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['app.echo', 'home.view', 'drill.calendar'] as const),
+  ...(['app.echo', 'home.view', 'drill.calendar', 'task.list', 'task.cancel'] as const),
   ...(['demo.open', 'demo.break'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
   ...(['runbook.templates', 'runbook.targets', 'import.propose'] as const),
-  ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),
+  ...(['readiness.view', 'readiness.start'] as const),
   ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
-  ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.search', 'prove.stop'] as const),
+  ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.search'] as const),
   ...(['prove.activity', 'prove.dismiss', 'prove.list', 'prove.get', 'prove.page', 'prove.write'] as const),
   ...(['prove.accept', 'prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
-  ...(['add.view', 'add.scan', 'add.edit', 'add.backups', 'add.confirm', 'add.cancel', 'add.close'] as const),
+  ...(['add.view', 'add.scan', 'add.edit', 'add.backups', 'add.confirm', 'add.close'] as const),
   ...(['add.select', 'add.edit-all', 'add.token', 'add.ignore', 'add.nightly', 'add.without-source'] as const),
   ...(['escrow.view', 'escrow.record', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
   ...(['escrow.card', 'escrow.write', 'escrow.report', 'escrow.system-backups'] as const),
   ...(['sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),
-  ...(['kit.view', 'kit.look', 'kit.signer', 'kit.cancel', 'outage.view', 'finding.plan'] as const),
+  ...(['kit.view', 'kit.look', 'kit.signer', 'outage.view', 'finding.plan'] as const),
   ...(['kit.fetch', 'kit.review'] as const), // A fetch locks to save.
   ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock'] as const),
   ...(['comms.contacts', 'comms.write', 'contacts.view', 'contacts.tree', 'people.list', 'people.roles'] as const),
   ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
-  ...(['record.replications', 'record.replicate', 'record.replicate.stop'] as const),
+  ...(['record.replications', 'record.replicate'] as const),
   ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
   ...(['summary.html', 'summary.write', 'pack.export', 'pack.verify'] as const),
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
@@ -42,8 +42,8 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['site.list', 'site.open', 'site.remove', 'site.preview', 'ssh.log-in'] as const),
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
-  ...(['system.refresh', 'system.refresh.stop', 'run.prove-copy.stop'] as const),
-  ...(['system.settings', 'system.removal', 'system.edit', 'system.edit.stop'] as const), // An edit locks to save.
+  ...(['system.refresh', 'run.prove-copy.stop'] as const),
+  ...(['system.settings', 'system.removal', 'system.edit'] as const), // An edit locks to save.
   ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
   ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),
   ...(['incident.list', 'incident.view', 'incident.runs', 'incident.summary', 'incident.resolve-record'] as const),

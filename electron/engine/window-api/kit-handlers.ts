@@ -1,6 +1,7 @@
 /** IPC handlers for the recovery kit: overview, packing, import and opening. */
+import type { LongTasks } from './long-tasks.ts';
 import { EngineError } from '../../contract/errors.ts';
-import type { KitImportProgress } from '../../contract/kit.ts';
+import { KIT_STAGES, type KitImportProgress } from '../../contract/kit.ts';
 import { parseVerifier } from '../base/signed-note/note.ts';
 import { keyFingerprint } from '../audit-log/journal/hash-to-words.ts';
 import { verifyPackedKit } from '../runbooks/kit/verify-kit.ts';
@@ -20,45 +21,6 @@ interface Watch {
   onProgress(progress: KitImportProgress): void;
 }
 
-/** Packs, verifies or imports one kit at a time. */
-class KitCopy {
-  readonly #say: EventPublisher;
-  #now: { stop: AbortController; done: Promise<unknown> } | null = null;
-
-  constructor(say: EventPublisher) {
-    this.#say = say;
-  }
-
-  async run<T>(work: (watch: Watch) => Promise<T>): Promise<T> {
-    if (this.#now !== null)
-      throw new EngineError('refused', 'Another kit is still being copied.', { hint: 'Wait for it to finish.' });
-    const stop = new AbortController();
-    const done = work({
-      signal: stop.signal,
-      onProgress: (progress) => this.#say.emit({ event: 'kit.progress', progress }),
-    });
-    this.#now = { stop, done };
-    try {
-      return await done;
-    } finally {
-      this.#now = null;
-      this.#say.emitWithHomeChange({ event: 'runbooks.changed' });
-    }
-  }
-
-  get isBusy(): boolean {
-    return this.#now !== null;
-  }
-
-  stop(): void {
-    this.#now?.stop.abort();
-  }
-
-  async ended(): Promise<void> {
-    await this.#now?.done.catch(() => undefined);
-  }
-}
-
 /** Running steps may be reading from the current kit. */
 function refuseDuringRuns(folders: RealAndDemoFolders): void {
   const live = folders.liveRuns().map(({ id }) => id);
@@ -68,60 +30,74 @@ function refuseDuringRuns(folders: RealAndDemoFolders): void {
     });
 }
 
-/** Returns the handlers, and the copy that must be cancelled when the engine closes. */
-export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
+export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher, tasks: LongTasks) {
   const { real } = folders;
-  const copy = new KitCopy(say);
-  return {
-    copy,
-    handlers: {
-      'kit.view': () => viewPackedKit(real),
-      'kit.verify': ({ folder }) => {
-        const { journal, dataDir, options } = real;
-        const verifiers = readTrustedKeys(dataDir, journal.device.vkey);
-        return copy.run((watch) => verifyPackedKit(journal, folder, verifiers, { ...watch, clock: options.clock }));
-      },
-      'kit.pack': async ({ to, by, kept_at: keptAt, backups: withBackups }) => {
-        const withProgram = canPackProgram(real.options.env);
-        const packed = await copy.run((watch) => packKit(real, { to, by, keptAt, withProgram, withBackups, ...watch }));
-        return { packed, fingerprint: keyFingerprint(packed.signer) };
-      },
-      'kit.label': ({ folder }) => readKitLabel(real, folder),
-      'kit.signer': ({ vkey, shares }) => {
-        try {
-          return { match: matchSigner([vkey], bytesOf({ shares })) };
-        } finally {
-          for (const { bytes } of shares) bytes.fill(0);
-        }
-      },
-      'kit.look': async ({ folder, trust }) => real.kits.plan(folder, trust === undefined ? [] : [trust]),
-      'kit.import': async ({ trust, keeps_trust, ...request }) => {
-        refuseDuringRuns(folders);
-        if (trust !== undefined && keeps_trust === true) addTrustedKey(real.dataDir, parseVerifier(trust));
-        const { kit, overridden } = await copy.run((watch) =>
-          setUpKit(real, { ...request, trust: trust === undefined ? [] : [trust], ...watch }),
-        );
-        return { kit, overridden };
-      },
-      'kit.fetch': async ({ before }) => {
-        refuseDuringRuns(folders);
-        // The start form asks again when the operator reports an attack.
-        while (copy.isBusy) await copy.ended();
-        return copy.run(({ signal }) =>
-          fetchKit(real, { signal, before: before === undefined ? undefined : Date.parse(before) }),
-        );
-      },
-      'kit.review': () => reviewKit(real),
-      'kit.accept': async (request) => {
-        refuseDuringRuns(folders);
-        await acceptKitChanges(real, request).finally(() => say.emitWithHomeChange({ event: 'runbooks.changed' }));
-        return {};
-      },
-      'kit.cancel': () => {
-        copy.stop();
-        return {};
-      },
-      'kit.open': (request) => openKit(real, request).finally(() => say.emit({ event: 'home.changed' })),
-    } satisfies Partial<Handlers>,
+  /** One kit is packed, verified or imported at a time. */
+  const copy = async <T>(title: string, stages: string[], work: (watch: Watch) => Promise<T>): Promise<T> => {
+    if (tasks.find('kit') !== undefined)
+      throw new EngineError('refused', 'Another kit is still being copied.', { hint: 'Wait for it to finish.' });
+    return tasks
+      .run({ kind: 'kit', title, stages }, (task) => {
+        task.report({});
+        const onProgress: Watch['onProgress'] = ({ doing, done, total, eta_s: left }) =>
+          task.report(
+            Object.values<string>(KIT_STAGES).includes(doing)
+              ? { stage: doing, done_bytes: done, total_bytes: total || null, left_ms: left && left * 1000 }
+              : { doing },
+          );
+        return work({ signal: task.signal, onProgress });
+      })
+      .finally(() => say.emitWithHomeChange({ event: 'runbooks.changed' }));
   };
+  return {
+    'kit.view': () => viewPackedKit(real),
+    'kit.verify': ({ folder }) => {
+      const { journal, dataDir, options } = real;
+      const verifiers = readTrustedKeys(dataDir, journal.device.vkey);
+      return copy('Verifying the kit', [KIT_STAGES.read], (watch) =>
+        verifyPackedKit(journal, folder, verifiers, { ...watch, clock: options.clock }),
+      );
+    },
+    'kit.pack': async ({ to, by, kept_at: keptAt, backups: withBackups }) => {
+      const withProgram = canPackProgram(real.options.env);
+      const { collect, snapshots, backups, programs, sign } = KIT_STAGES;
+      const stages = [collect, snapshots, backups, programs, sign];
+      const packed = await copy('Packing the kit', stages, (watch) =>
+        packKit(real, { to, by, keptAt, withProgram, withBackups, ...watch }),
+      );
+      return { packed, fingerprint: keyFingerprint(packed.signer) };
+    },
+    'kit.label': ({ folder }) => readKitLabel(real, folder),
+    'kit.signer': ({ vkey, shares }) => {
+      try {
+        return { match: matchSigner([vkey], bytesOf({ shares })) };
+      } finally {
+        for (const { bytes } of shares) bytes.fill(0);
+      }
+    },
+    'kit.look': async ({ folder, trust }) => real.kits.plan(folder, trust === undefined ? [] : [trust]),
+    'kit.import': async ({ trust, keeps_trust, ...request }) => {
+      refuseDuringRuns(folders);
+      if (trust !== undefined && keeps_trust === true) addTrustedKey(real.dataDir, parseVerifier(trust));
+      const { kit, overridden } = await copy('Importing the kit', [KIT_STAGES.copy], (watch) =>
+        setUpKit(real, { ...request, trust: trust === undefined ? [] : [trust], ...watch }),
+      );
+      return { kit, overridden };
+    },
+    'kit.fetch': async ({ before }) => {
+      refuseDuringRuns(folders);
+      // The start form asks again when the operator reports an attack.
+      while (tasks.find('kit') !== undefined) await tasks.wait(['kit']);
+      return copy('Fetching the published kit', ['Download the kit'], ({ signal }) =>
+        fetchKit(real, { signal, before: before === undefined ? undefined : Date.parse(before) }),
+      );
+    },
+    'kit.review': () => reviewKit(real),
+    'kit.accept': async (request) => {
+      refuseDuringRuns(folders);
+      await acceptKitChanges(real, request).finally(() => say.emitWithHomeChange({ event: 'runbooks.changed' }));
+      return {};
+    },
+    'kit.open': (request) => openKit(real, request).finally(() => say.emit({ event: 'home.changed' })),
+  } satisfies Partial<Handlers>;
 }

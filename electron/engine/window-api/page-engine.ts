@@ -2,6 +2,7 @@
  * The engine API for the window. It implements every contract method over the main and demo data folders, and routes
  * each call by its runbook or run.
  */
+import { LongTasks } from './long-tasks.ts';
 import { escrowSourcesOf } from '../../contract/front-matter.ts';
 import type { FoundSecret } from '../audit-log/credentials/escrow-access.ts';
 import { findEscrowSource } from '../recovery/run/steps/obtain-secrets.ts';
@@ -99,22 +100,21 @@ export class ConsoleEngine implements PageEngine {
   readonly #secrets = createSecretCache();
   readonly #escrow: EscrowHandlers;
   readonly #sheets: SheetHandlers;
-  readonly #kit: ReturnType<typeof kitHandlers>;
   readonly #prove: ReturnType<typeof proveHandlers>;
   readonly #addSystem: AddSystemHandlers;
   readonly #pointTests: PointTests;
   readonly #sites: SiteHandlers;
   readonly #conductor: IncidentConductor;
+  readonly #tasks: LongTasks;
   readonly #closing = new AbortController();
-  #replicating: Promise<unknown> | null = null;
 
   constructor(options: DataFolderOptions) {
     this.#options = {
       ...options,
       isShared: true,
-      onProgress: (progress) => this.#publisher.emit({ event: 'readiness.progress', progress }),
       onReadiness: (report) => this.#publisher.emitWithHomeChange({ event: 'readiness.changed', report }),
     };
+    this.#tasks = new LongTasks(options.clock, this.#publisher);
     this.#runPublisher = new RunPublisher({
       view: (run) => createPageRunView(this.#folders.ofRun(run).runs, run),
       activeRunIds: () => (this.#listeners.size === 0 ? [] : this.#folders.liveRuns().map(({ id }) => id)),
@@ -136,9 +136,8 @@ export class ConsoleEngine implements PageEngine {
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
     this.#stopOthersWatch = watchOthers(this.#folders, this.#publisher);
     this.#stopClockWatch = watchClock(options.clock, this.#publisher);
-    this.#kit = kitHandlers(this.#folders, this.#publisher);
-    this.#prove = proveHandlers(this.#folders.real, this.#publisher);
-    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher, this.#prove.opener);
+    this.#prove = proveHandlers(this.#folders.real, this.#publisher, this.#tasks);
+    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher, this.#prove.opener, this.#tasks);
     this.#conductor = new IncidentConductor(this.#folders.real, {
       pace: 'step',
       isContinuous: true,
@@ -185,7 +184,7 @@ export class ConsoleEngine implements PageEngine {
   }
 
   async close(): Promise<void> {
-    this.#kit.copy.stop();
+    const tasksEnded = this.#tasks.cancel();
     this.#closing.abort();
     this.#runPublisher.close();
     this.#stopSurvivorWatch();
@@ -197,11 +196,9 @@ export class ConsoleEngine implements PageEngine {
     this.#prove.forget();
     const sitesRemoved = this.#sites.close();
     await this.#conductor.close();
-    await this.#prove.worker.stop();
+    await tasksEnded;
     await this.#pointTests.close();
     await this.#addSystem.close();
-    await this.#kit.copy.ended();
-    await this.#replicating?.catch(() => undefined);
     await sitesRemoved;
     await this.#folders.close();
   }
@@ -213,7 +210,8 @@ export class ConsoleEngine implements PageEngine {
     const changedHome = (): void => this.#publisher.emit({ event: 'home.changed' });
     return {
       ...this.#createReadHandlers(),
-      ...this.#kit.handlers,
+      ...this.#tasks.handlers,
+      ...kitHandlers(folders, this.#publisher, this.#tasks),
       ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...this.#prove.handlers,
       ...this.#addSystem.handlers,
@@ -227,21 +225,17 @@ export class ConsoleEngine implements PageEngine {
       ...recoveryPlanHandlers(real, changedHome),
       ...imageServerHandlers(real, this.#publisher),
       ...normalHandlers(real, this.#publisher, this.#closing.signal),
-      ...refreshHandlers(real, this.#publisher, this.#closing.signal),
+      ...refreshHandlers(real, this.#publisher, this.#tasks),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,
       ...this.#sheets.handlers,
-      ...readinessHandlers({ folders, secrets: this.#secrets, publisher: this.#publisher }),
+      ...readinessHandlers({ folders, secrets: this.#secrets, publisher: this.#publisher, tasks: this.#tasks }),
       ...recordHandlers({
         real,
         clock,
         folders: () => folders.all(),
         folderOfRun: (run) => folders.findRun(run),
-        closing: this.#closing.signal,
-        onReplication: (progress) => this.#publisher.emit({ event: 'replication.progress', progress }),
-        underWay: (work) => {
-          this.#replicating = work;
-        },
+        tasks: this.#tasks,
       }),
       ...auditHandlers(real),
       ...commsHandlers({
@@ -272,7 +266,7 @@ export class ConsoleEngine implements PageEngine {
         changedHome();
         return {};
       },
-      ...settingsHandlers(real, this.#publisher, this.#closing.signal),
+      ...settingsHandlers(real, this.#publisher, this.#tasks),
       ...actionItemHandlers(folders, (id) => this.#publishActionItems(id)),
     };
   }

@@ -1,4 +1,5 @@
 /** IPC handlers for testing a backup, and for bisecting and printing the results. */
+import type { LongTasks } from './long-tasks.ts';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isVerified } from '../../contract/nightly.ts';
@@ -29,11 +30,11 @@ function isRunbook(path: string): boolean {
   return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
 }
 
-export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
+export function proveHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks) {
   const { clock } = folder.options;
   const { proofs, library } = folder;
   const opener = new BackupOpener(proofs, folder.credentials);
-  const worker = new ProveWorker(opener, clock, publisher);
+  const worker = new ProveWorker(opener, tasks, publisher);
   const searches = new Map<string, RestoreTestView['search']>();
   const pickedRows = new Map<string, RestoreTestView['picked_rows']>();
   const handlers = {
@@ -45,7 +46,6 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
       const words = typed && normalizeWords(typed);
       worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
-        if (words === undefined) task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
         const { proof, rows } = await proveBackup(folder, { ...task, by, copy, words, fullSize });
         pickedRows.set(proof.id, rows);
         return proof.id;
@@ -57,7 +57,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       const { name, source, pattern } = proof.backup;
       worker.start({ task: 'search', proof: id, name, source: { ...source, at: pattern } }, async (task) => {
         let restores = 0;
-        const onChecked = (): void => task.onStage(`Bisecting: restore ${(restores += 1)}`);
+        const onChecked = (): void => task.onStage(`Test restore point ${(restores += 1)}`);
         onChecked();
         const emptied = table === null ? undefined : requireTable(proof, table);
         searches.set(id, { ...(await findSinceWhen(folder, { ...task, by: proof.by, onChecked }, emptied)), table });
@@ -66,10 +66,6 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       return {};
     },
     'prove.activity': () => ({ activity: worker.activity }),
-    'prove.stop': () => {
-      void worker.stop();
-      return {};
-    },
     'prove.dismiss': () => {
       worker.dismiss();
       return {};
@@ -126,5 +122,5 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     opener.forget();
     pickedRows.clear();
   };
-  return { handlers, worker, opener, forget };
+  return { handlers, opener, forget };
 }

@@ -1,4 +1,6 @@
 /** IPC handlers for readiness: checks, overrides, attestations and cached secrets. */
+import type { LongTasks, Task } from './long-tasks.ts';
+import { capitalize, systemName } from '../../contract/wording.ts';
 import { EngineError, describeError } from '../../contract/errors.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { runReadinessChecks, type CheckRequest } from '../data-folder/open/run-readiness-checks.ts';
@@ -13,6 +15,7 @@ export interface ReadinessHandlerDeps {
   folders: RealAndDemoFolders;
   secrets: SecretCache;
   publisher: EventPublisher;
+  tasks: LongTasks;
 }
 
 export function readinessHandlers(host: ReadinessHandlerDeps) {
@@ -24,13 +27,13 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
     'readiness.start': async ({ id, only, prove, params }) => {
       const folder = await folders.openForWrite(id);
       const runbook = runbookOf(id);
-      const started = chooseChecks(folder.readiness.plan(runbook, params), only).map((one) => one.id);
-      void check(host, folder, runbook, { only, prove, params });
-      return { started };
-    },
-    'readiness.cancel': ({ id }) => {
-      folders.ofRunbook(id).readiness.cancel(id);
-      return {};
+      const chosen = chooseChecks(folder.readiness.plan(runbook, params), only);
+      const stages = chosen.map((one) => ({ id: one.id, title: one.block.title }));
+      const title = `Checking ${systemName(runbook.front.system)}`;
+      void host.tasks.run({ kind: 'checks', subject: id, title, stages }, (task) =>
+        check(host, folder, runbook, { only, prove, params, signal: task.signal, ...followChecks(task) }),
+      );
+      return { started: chosen.map((one) => one.id) };
     },
     'readiness.override': async ({ id, check: of, by, reason, params }) =>
       (await use(id)).override(runbookOf(id), of, { by, reason }, params),
@@ -54,12 +57,23 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
   } satisfies Partial<Handlers>;
 }
 
+function followChecks(task: Task): Pick<CheckRequest, 'onProgress' | 'onChecked'> {
+  return {
+    onProgress({ check: id, doing, done = null, total = null, unit, eta_s: left }) {
+      const count = unit === 'bytes' || done === null ? '' : `, ${done}${total === null ? '' : ` of ${total}`}`;
+      const bytes = unit === 'bytes' ? { done_bytes: done, total_bytes: total } : {};
+      task.update(id, { doing: capitalize(doing) + count, ...bytes, left_ms: left === undefined ? null : left * 1000 });
+    },
+    onChecked: (id) => task.finish(id),
+  };
+}
+
 /** Results are published as events. Errors outside the checks themselves are published as notices. */
 async function check(
   { secrets, publisher }: ReadinessHandlerDeps,
   folder: DataFolder,
   runbook: Runbook,
-  wanted: Pick<CheckRequest, 'only' | 'prove' | 'params'>,
+  wanted: CheckRequest,
 ): Promise<void> {
   const held = secrets.storeForCheck(runbook.front.id);
   try {

@@ -1,4 +1,6 @@
 /** IPC handlers for the audit log and reports, across all open data folders and imported runs. */
+import type { LongTasks } from './long-tasks.ts';
+import { capitalize } from '../../contract/wording.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { RecordMatch } from '../../contract/record.ts';
@@ -20,38 +22,25 @@ export interface RecordHandlerDeps {
   folderOfRun(run: string): DataFolder | null;
   /** Returns the main folder first, then the demo's. */
   folders(): readonly DataFolder[];
-  /** Reports progress while the audit log is being replicated. */
-  onReplication(progress: ReplicationProgress): void;
-  /** Aborted on shutdown. The engine then waits for work in progress. */
-  closing: AbortSignal;
-  underWay(work: Promise<unknown>): void;
+  tasks: LongTasks;
 }
 
 /** Allows one replication at a time. Only the main audit log is replicated, never the demo's. */
-function replicationHandlers({ real, onReplication, closing, underWay }: RecordHandlerDeps) {
-  let stop: AbortController | null = null;
+function replicationHandlers({ real, tasks }: RecordHandlerDeps) {
+  const isRunning = (): boolean => tasks.find('replicate') !== undefined;
   return {
-    'record.replications': () => ({ replications: real.record.replications(), running: stop !== null }),
+    'record.replications': () => ({ replications: real.record.replications(), running: isRunning() }),
     'record.replicate': async (request) => {
-      if (stop !== null)
+      if (isRunning())
         throw new EngineError('refused', 'Audit log replication is already in progress.', {
           hint: 'Wait for it to finish, or cancel it.',
         });
-      stop = new AbortController();
-      try {
-        const work = real.record.replicate(request, {
-          signal: AbortSignal.any([stop.signal, closing]),
-          onProgress: onReplication,
-        });
-        underWay(work);
-        return await work;
-      } finally {
-        stop = null;
-      }
-    },
-    'record.replicate.stop': () => {
-      stop?.abort();
-      return {};
+      return tasks.run({ kind: 'replicate', title: 'Replicating the audit log', stages: ['Connect'] }, (task) => {
+        const onProgress = ({ doing, done, total }: ReplicationProgress): void =>
+          task.report({ stage: capitalize(doing), doing: total === 0 ? '' : `${done} of ${total} objects` });
+        task.report({});
+        return real.record.replicate(request, { signal: task.signal, onProgress });
+      });
     },
   } satisfies Partial<Handlers>;
 }

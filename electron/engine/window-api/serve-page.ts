@@ -135,12 +135,8 @@ function keyOf(event: EngineEvent, place: number): string {
       return `run ${event.run}`;
     case 'run.output':
       return `output ${event.run} ${event.step}`;
-    case 'readiness.progress':
-      return `progress ${event.progress.runbook} ${event.progress.check}`;
     case 'readiness.changed':
       return `readiness ${event.report.runbook.id}`;
-    case 'system.refreshing':
-      return `refreshing ${event.system}`;
     case 'prove.changed':
     case 'add.changed':
     case 'sites.changed':
@@ -149,9 +145,7 @@ function keyOf(event: EngineEvent, place: number): string {
     case 'folder.changed':
     case 'clock.changed':
     case 'greeting':
-    case 'system.editing':
-    case 'kit.progress':
-    case 'replication.progress':
+    case 'tasks.changed':
     case 'escrow.changed':
       return event.event;
     case 'notice':

@@ -1,4 +1,7 @@
 /** IPC handlers for the settings of a system. The features are imported lazily, because they would slow down startup. */
+import type { LongTasks } from './long-tasks.ts';
+import type { RestoreTestProgress } from '../../contract/prove.ts';
+import { systemName } from '../../contract/wording.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { LocationEdit, SystemEdit } from '../../contract/system-settings.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
@@ -20,8 +23,7 @@ function resolvePaths(folder: DataFolder, { locations, assign, ...edit }: System
   };
 }
 
-export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, closing: AbortSignal) {
-  let stop = new AbortController();
+export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks) {
   const changed = (): void => publisher.emitWithHomeChange({ event: 'runbooks.changed' });
   return {
     'system.settings': async ({ system }) => {
@@ -31,29 +33,23 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
       return { settings: stored && viewSettings(stored) };
     },
     'system.edit': async ({ system, edit, by }) => {
-      const signal = AbortSignal.any([stop.signal, closing]);
       const { changeSystem } = await import('../features/system-settings/change-system.ts');
       const { BackupChoiceError } = await import('../features/system-settings/assign-backup.ts');
-      let last = '';
-      const onProgress = ({ doing }: { doing: string }): void => {
-        if (doing !== last) publisher.emit({ event: 'system.editing', doing });
-        last = doing;
-      };
-      try {
-        return await changeSystem(folder, system, resolvePaths(folder, edit), { by, signal, onProgress });
-      } catch (thrown) {
-        if (thrown instanceof BackupChoiceError) return { signed: false, warnings: [], choices: thrown.choices };
-        throw signal.aborted
-          ? new EngineError('refused', 'The change was cancelled.', { hint: 'Nothing was saved.' })
-          : thrown;
-      } finally {
-        changed();
-      }
-    },
-    'system.edit.stop': () => {
-      stop.abort();
-      stop = new AbortController();
-      return {};
+      const title = `Changing ${systemName(system)}`;
+      return tasks.run({ kind: 'edit', subject: system, title, stages: [] }, async (task) => {
+        const { signal } = task;
+        const onProgress = (progress: RestoreTestProgress): void => task.report(progress);
+        try {
+          return await changeSystem(folder, system, resolvePaths(folder, edit), { by, signal, onProgress });
+        } catch (thrown) {
+          if (thrown instanceof BackupChoiceError) return { signed: false, warnings: [], choices: thrown.choices };
+          throw signal.aborted
+            ? new EngineError('refused', 'The change was cancelled.', { hint: 'Nothing was saved.' })
+            : thrown;
+        } finally {
+          changed();
+        }
+      });
     },
     'system.choose-sandbox': async (choice) => {
       const { chooseSandbox } = await import('../features/editing/choose-sandbox.ts');

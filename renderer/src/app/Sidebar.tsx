@@ -1,11 +1,30 @@
-/** The sidebar, with the navigation entries and the open runs. */
+/** The sidebar, with the navigation entries, the open runs and long work. */
+import type { LongTask } from '../../../electron/contract/long-task.ts';
+import { Glyph } from '../components/Glyph.tsx';
+import { StageMeter, useTasks } from '../components/LongTask.tsx';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { StatusIcon } from '../components/StatusLabels.tsx';
-import { RUN_LABELS } from '../components/texts.ts';
+import { RUN_LABELS, TASK } from '../components/texts.ts';
 import { useNavigation } from './navigation.ts';
-import { routeToRun } from './route-to-work.ts';
+import { routeToRun, routeToTask } from './route-to-work.ts';
 import type { Entry } from './entries.ts';
 import { NAVIGATION } from './texts.ts';
+
+function TaskEntry({ task, home }: { task: LongTask; home: HomeView }) {
+  const { go } = useNavigation();
+  const hasEnded = task.state === 'ended';
+  const title = hasEnded ? TASK.ended(task.title) : task.title;
+  const stage = task.stages.find(({ state }) => state === 'running');
+  return (
+    <button type="button" className="rail-task" title={title} onClick={() => go(routeToTask(task, home))}>
+      <span className={hasEnded ? 'st' : 'st c-blue'}>
+        <Glyph tone={hasEnded ? 'grey' : 'blue'} shape={hasEnded ? 'confirmed' : undefined} />
+        <span className="cut">{title}</span>
+      </span>
+      {stage !== undefined && !hasEnded && <StageMeter stage={stage} />}
+    </button>
+  );
+}
 
 /** @param settled True once queries that the home screen does not need may start. */
 export function Sidebar({
@@ -24,6 +43,7 @@ export function Sidebar({
   onKeys(): void;
 }) {
   const { go } = useNavigation();
+  const tasks = useTasks(settled);
   const button = ({ name, title, icon: Icon, parts, badge: Badge }: Entry) => (
     <button
       key={name}
@@ -58,6 +78,7 @@ export function Sidebar({
         </>
       )}
       <div className="foot">
+        {home !== null && tasks.map((task) => <TaskEntry key={task.id} task={task} home={home} />)}
         <button type="button" className="row" onClick={onPalette}>
           <span>{NAVIGATION.search}</span>
           <kbd>Ctrl K</kbd>

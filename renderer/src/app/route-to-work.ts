@@ -1,4 +1,5 @@
 /** Pure functions that pick the route for open incidents, open runs, incident reports and findings. */
+import type { LongTask } from '../../../electron/contract/long-task.ts';
 import { mostUrgentWork, type HomeView } from '../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../electron/contract/incident-view.ts';
 import type { RunSummary } from '../../../electron/contract/run/summary.ts';
@@ -33,6 +34,26 @@ export function openingRoute(home: HomeView): Route {
   const busy = home.open_runs.filter((run) => run.state !== 'interrupted');
   const only = busy.length === 1 ? busy[0] : home.open_runs.length === 1 ? home.open_runs[0] : undefined;
   return only === undefined ? { screen: 'home' } : { screen: 'run', run: only.id };
+}
+
+/** Returns the screen that shows the task, and afterwards its result. */
+export function routeToTask({ kind, subject }: LongTask, { systems }: HomeView): Route {
+  switch (kind) {
+    case 'add':
+    case 'proposal':
+      return { screen: 'add-system', isResumed: true };
+    case 'restore':
+      return { screen: 'prove', progress: true };
+    case 'checks':
+      return { screen: 'system', runbook: subject };
+    case 'refresh':
+    case 'edit':
+      return { screen: 'system', runbook: systems.find(({ system }) => system === subject)?.main_runbook ?? '' };
+    case 'kit':
+      return { screen: 'kit' };
+    case 'replicate':
+      return { screen: 'laptop' };
+  }
 }
 
 /** An incident has no report until a run has started. */

@@ -22,6 +22,7 @@ export interface ScreenParams {
     template?: Example;
     runbooks?: string[]; // Adds runbooks instead of scanning a source, starting with these files or folders.
     login?: ServerStatus['login'];
+    isResumed?: true; // Shows the last scan or its result, whatever its source.
   };
   /** Opens the first path, reusing the settings of `source`. With `progress`, it follows the current test. */
   prove: { at?: string[]; source?: BackupSource; progress?: true };

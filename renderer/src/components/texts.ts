@@ -1,4 +1,5 @@
 /** UI strings for the shared components. */
+import type { TaskStage } from '../../../electron/contract/long-task.ts';
 import type { CheckResult } from '../../../electron/contract/readiness.ts';
 import type { StepView } from '../../../electron/contract/run.ts';
 import type { SignatureState } from '../../../electron/contract/runbook.ts';
@@ -6,7 +7,7 @@ import type { ReadinessState, RunStatus } from '../../../electron/contract/vocab
 import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
-import { systemName } from '../../../electron/contract/wording.ts';
+import { formatBytes, formatDuration, systemName } from '../../../electron/contract/wording.ts';
 import type { Fix, SystemVerdict } from '../../../electron/contract/prerequisites.ts';
 import {
   hasFailedComparison,
@@ -264,4 +265,19 @@ export const FINDINGS = {
 export const HOST_KEY_TRUST = {
   accept: 'Trust host key',
   accepted: 'The host key is trusted. Try again.',
+};
+
+export const TASK = {
+  continues: 'You can use the other screens meanwhile. Closing Blackstart cancels it.',
+  states: { pending: 'waiting', running: 'running', done: 'done' },
+  doing: ({ doing, done_bytes: done, total_bytes: total }: TaskStage) =>
+    [doing, done === null || total === null ? '' : `${formatBytes(Math.min(done, total))} of ${formatBytes(total)}`]
+      .filter((part) => part !== '')
+      .join(', '),
+  time: (spentMs: number, leftMs: number | null) =>
+    leftMs === null ? formatDuration(Math.round(spentMs / 1000)) : `${formatDuration(Math.ceil(leftMs / 1000))} left`,
+  count: (done: number, total: number) => `${done} of ${total} done`,
+  cancel: 'Cancel',
+  stopping: 'Stopping…',
+  ended: (title: string) => `Finished: ${title}`,
 };

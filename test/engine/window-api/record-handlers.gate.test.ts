@@ -1,4 +1,5 @@
 /** Tests the renderer's audit log calls before any run exists. Each call must report clearly what is missing. */
+import { LongTasks } from '../../../electron/engine/window-api/long-tasks.ts';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,9 +32,7 @@ function openAnswers() {
       clock,
       folderOfRun: () => null,
       folders: () => [real],
-      closing: new AbortController().signal,
-      onReplication: () => undefined,
-      underWay: () => undefined,
+      tasks: new LongTasks(clock, { emit: () => undefined }),
     }),
   };
 }

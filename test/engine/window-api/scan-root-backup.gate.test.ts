@@ -31,7 +31,7 @@ it("keeps the passphrase of a lost server's backup only until its host key is ac
   const view = () => callEngine(engine, 'add.view', {});
   const scan = async (more: Pick<MethodParams<'add.scan'>, 'passphrase' | 'trust'>) => {
     await callEngine(engine, 'add.scan', { request, by: 'Kim', ...more });
-    await vi.waitUntil(async () => (await view()).work === null, 60_000);
+    await vi.waitUntil(async () => !(await view()).is_working, 60_000);
     return view();
   };
 

@@ -20,7 +20,7 @@ import { expectView, oneOfEachCode } from '../../support/findings.ts';
 const VIEW: AddView = {
   request: null,
   by: 'Kim',
-  work: null,
+  is_working: false,
   error: null,
   host_key: null,
   candidates: [],

@@ -62,7 +62,7 @@ function openLaptop() {
   const call = <M extends MethodName>(method: M, params: MethodParams<M>) => callEngine(engine, method, params);
   const finish = async <M extends MethodName>(method: M, params: MethodParams<M>) => {
     await call(method, params);
-    await vi.waitUntil(async () => (await call('add.view', {})).work === null, { timeout: 120_000 });
+    await vi.waitUntil(async () => !(await call('add.view', {})).is_working, { timeout: 120_000 });
     const view = await call('add.view', {});
     expect(view.error).toBeNull();
     return view;

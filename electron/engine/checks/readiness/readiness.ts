@@ -82,7 +82,6 @@ export interface ReadinessDeps {
   calledBy?: (runbook: Runbook) => readonly Runbook[];
   /** Returns a runbook's open action items as messages. */
   warnings?: (runbook: Runbook) => readonly string[];
-  onProgress?: (progress: CheckProgress) => void;
   /** Called after every result, override and attestation. */
   onChanged?: (report: ReadinessReport) => void;
 }
@@ -109,6 +108,9 @@ export interface CheckOptions {
   ) => Promise<T>;
   redactor: Redactor;
   signal?: AbortSignal;
+  onProgress?: (progress: CheckProgress) => void;
+  /** Called when a check has its result. */
+  onChecked?: (check: string) => void;
   /**
    * The services that are down for a run. Defaults to those marked as down on this laptop. Checks that depend on one
    * are `unknown`.
@@ -127,7 +129,7 @@ export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
 
 export class ReadinessChecks {
   readonly #deps: ReadinessDeps;
-  readonly #running = new Map<string, AbortController>();
+  readonly #running = new Set<string>();
   #recorded = NOTHING_RECORDED;
   #outage: OutageStatus = ALL_SERVICES_UP;
   #pins: PinnedTools = new Map();
@@ -199,7 +201,7 @@ export class ReadinessChecks {
       .filter((check) => !this.#isStillAttested(plan, check))
       .toSorted((a, b) => Number(a.block.kind === 'snapshot') - Number(b.block.kind === 'snapshot'));
     const stop = new AbortController();
-    this.#running.set(id, stop);
+    this.#running.add(id);
     removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
     removeLeftoverScratchFolders(join(this.#deps.dataDir, 'scratch'));
     const signal = run.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, run.signal]);
@@ -230,11 +232,6 @@ export class ReadinessChecks {
         duration_ms: Math.max(0, Date.parse(proof.ended_at) - Date.parse(proof.started_at)),
       });
     return this.#changed(plan);
-  }
-
-  /** Cancels a runbook's running checks. Their result is `unknown` with the reason "cancelled". */
-  cancel(runbookId: string): void {
-    this.#running.get(runbookId)?.abort(new DOMException('cancelled', 'AbortError'));
   }
 
   override(
@@ -305,6 +302,7 @@ export class ReadinessChecks {
     });
     // Without a listener, no report is built.
     this.#deps.onChanged?.(this.#report(run.plan));
+    run.onChecked?.(check.id);
   }
 
   async #probe(check: PlannedCheck, run: CheckRun): Promise<ProbeResult> {
@@ -386,7 +384,7 @@ export class ReadinessChecks {
           ? path
           : ((block.kind === 'contacts' ? findContactsFile(runbook.front.system, path, dataDir) : null) ??
             resolve(dirname(runbook.path), path)),
-      progress: progressReporter(asked, id, this.#deps),
+      progress: progressReporter(id, this.#deps, run),
     };
   }
 
@@ -478,12 +476,12 @@ async function runInParallel<T>(
 }
 
 /** Adds an estimate of the remaining time, based on the throughput so far. */
-function progressReporter(runbook: string, check: string, deps: ReadinessDeps): ProbeContext['progress'] {
+function progressReporter(check: string, { clock }: ReadinessDeps, { onProgress }: CheckRun): ProbeContext['progress'] {
   let doingNow = '';
   let since = 0;
   let reportedAt = 0;
   return (doing, done, total, unit) => {
-    const now = deps.clock.uptime();
+    const now = clock.uptime();
     if (doing === doingNow && done !== total && now - reportedAt < PROGRESS_MS) return;
     if (doing !== doingNow) {
       doingNow = doing;
@@ -495,8 +493,7 @@ function progressReporter(runbook: string, check: string, deps: ReadinessDeps): 
       done === undefined || total === undefined || done <= 0 || passed < 1
         ? null
         : Math.round((passed / done) * (total - done));
-    deps.onProgress?.({
-      runbook,
+    onProgress?.({
       check,
       doing,
       ...(done === undefined ? {} : { done }),

@@ -2,7 +2,7 @@
 import type { CatchUp } from '../../rebuild/catch-up.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
+import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { CredentialsOptions } from '../../audit-log/credentials/credentials.ts';
@@ -29,7 +29,6 @@ export interface DataFolderOptions {
   base?: string;
   /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */
   isShared?: boolean;
-  onProgress?: (progress: CheckProgress) => void;
   onReadiness?: (report: ReadinessReport) => void;
   /** PID of the Electron main process. If only the engine crashes, a run's child processes keep running. */
   shellPid?: number;

@@ -140,7 +140,6 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
     runbooks: () => library.runbooks(),
     revise: currentResultsIn(dataDir, journal),
-    ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
   });
   const judge = (read: Runbook, given: Readonly<Record<string, string>>, down?: readonly string[]) => {

@@ -119,7 +119,7 @@ async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFil
   for (const backup of request.backups) {
     const own = parts.filter((part) => isPartOf(part, backup.proof));
     if (answers !== undefined && own.length === 0) continue;
-    report(request, `Running checks on the latest backup of ${backup.proof.backup.name}`);
+    report(request, 'check', `Running checks on the latest backup of ${backup.proof.backup.name}`);
     const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
     const restores = own.map(({ kind, only }) => ({ into: kind, only }));
     const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds, restores });
@@ -177,7 +177,7 @@ async function saveAndRehearse(
   const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
   await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
   if (reason !== null) return notRehearsed(reason);
-  report(request, 'Rehearsing the runbook');
+  report(request, 'rehearse', 'Rehearsing the runbook');
   const { signal = new AbortController().signal } = request;
   const rehearsed = await rehearseSaved(folder, {
     path: plan.path,

@@ -29,7 +29,7 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open
 import { otherSources, proveBackup } from '../test-and-restore/prove.ts';
 import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
-import { report } from './report-progress.ts';
+import { report, STAGES } from './report-progress.ts';
 import type { Scan, Work } from './scan-production.ts';
 import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
@@ -205,7 +205,7 @@ export class FoundBackups {
     for (const source of sources) {
       const seen: RecognisedBackup[] = [];
       try {
-        report(search, `Looking for backups in ${source.at}`);
+        report(search, 'test', `Looking for backups in ${source.at}`);
         const known = await this.#tryKeys(source, search);
         const opened = await unlock(known.source, known.passphrase ?? last, (backup) => {
           seen.push(backup);
@@ -303,7 +303,8 @@ export class FoundBackups {
       time: this.time,
       by: search.by,
       signal: search.signal,
-      onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
+      onProgress: (progress) =>
+        search.onProgress({ ...progress, stage: STAGES.test, doing: `Testing ${name}: ${progress.doing}` }),
       digestsFile: sampledIn(systems.map(({ measured }) => measured?.measurement.files ?? [])),
       onOpened: (opened) => collectContents(contents, opened, search.signal),
     });

@@ -93,7 +93,7 @@ function siteUrlOf({ reading }: Scan): string {
 /** Looks for a page that shows data of the backups. */
 export function findPage({ scan: { reading }, site, offers }: CheckEvidence, search: BackupSearch) {
   const known = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(offers) };
-  report(search, 'Looking for a health check');
+  report(search, 'health', 'Looking for a health check');
   const propose = (readPage: ReadPage | null) => proposeHealthCheck({ ...known, readPage });
   return offers.length === 0 ? propose(null) : withLiveSite(site, search.signal, propose);
 }
@@ -107,7 +107,7 @@ export async function findDoubt(
   const { check, url, text, auth } = settings;
   if (check !== 'page') return null;
   if (!URL.canParse(url)) return { text: `The address ${url} is not a valid URL.`, needsConsent: true };
-  report(search, 'Verifying the health check');
+  report(search, 'health', 'Verifying the health check');
   const live =
     auth === null ? await withLiveSite(evidence.site, search.signal, (readPage) => readLive(settings, readPage)) : {};
   if (live.failure !== undefined)

@@ -20,7 +20,7 @@ export async function scheduleNightly(
 ): Promise<AddedServer['nightly']> {
   const { at, is_scheduled } = proposeNightly(folder);
   if (is_scheduled) return { at, is_scheduled, problems: [] };
-  report(work, 'Scheduling the nightly test');
+  report(work, 'schedule', 'Scheduling the nightly test');
   try {
     const { warnings } = await setNightlyTimer(folder.options, { ...files, at, mail: [] });
     return { at, is_scheduled: true, problems: warnings };

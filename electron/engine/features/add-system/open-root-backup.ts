@@ -17,7 +17,7 @@ export interface LostServer {
 export async function openRootBackup(folder: DataFolder, root: RootBackup, search: BackupSearch): Promise<LostServer> {
   const { source, time, sandbox = null } = root;
   const { by, signal } = search;
-  report(search, `Looking for backups in ${source.at}`);
+  report(search, 'boot', `Looking for backups in ${source.at}`);
   const { backup, passphrase } = await unlockerOf(folder, search)(source, search.passphrase, () => {});
   if (backup.source.at !== backup.pattern) requireOneBackup(backup);
   if (source.stanza === undefined) requireOneSeries(backup);
@@ -28,7 +28,7 @@ export async function openRootBackup(folder: DataFolder, root: RootBackup, searc
     copy: point,
     sandbox,
     onProgress: (progress) => search.onProgress({ ...progress, doing: `Restoring ${point.name} into a sandbox` }),
-    onStage: (doing) => report(search, doing),
+    onStage: (doing) => report(search, 'boot', doing),
   });
   return { copy, source: { ...backup.source, at: backup.pattern }, passphrase };
 }

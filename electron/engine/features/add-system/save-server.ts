@@ -126,8 +126,8 @@ export async function rehearseTogether(
   const systems = [...saved.map(({ added }) => added.system), ...linked].filter((system) => !obstacles.has(system));
   const secrets = Object.fromEntries(saved.map(({ added, typed }) => [added.system, typed]));
   const onStep = (system: string, title: string): void =>
-    report(search, `Rehearsal of ${systemName(system)}: ${title}`);
-  report(search, 'Rehearsing the rebuild');
+    report(search, 'rehearse', `Rehearsal of ${systemName(system)}: ${title}`);
+  report(search, 'rehearse', 'Rehearsing the rebuild');
   const results =
     systems.length === 0 ? [] : await rehearseSystems(folder, { systems, by, signal, secrets, time, onStep });
   return saved.map(({ added, lacksSandbox }) => {

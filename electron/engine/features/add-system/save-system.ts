@@ -79,9 +79,9 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   await folder.exclusively(() => ensureSnapshotKey(folder, by));
   // The checks need the key too, and would otherwise prompt for the credential store's passphrase halfway.
   (await readSnapshotKey(folder))?.fill(0);
-  report(work, 'Storing the snapshot');
+  report(work, 'copy', 'Storing the snapshot');
   const onProgress = (bytes: { done: number; total: number }): void =>
-    report(work, `Copying the ${nameCopied(modelOf(reading.deployment).software)}`, bytes);
+    report(work, 'copy', `Copying the ${nameCopied(modelOf(reading.deployment).software)}`, bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, {
     system,
     source,
@@ -170,7 +170,7 @@ export async function checkSystem(
   const secrets = createSecretStore();
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
   const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
-  report(work, `Checking ${added.system}`);
+  report(work, 'check', `Checking ${added.system}`);
   try {
     for (const runbook of runbooks.toSorted(
       (a, b) => Number(b.front.id === added.runbook) - Number(a.front.id === added.runbook),

@@ -91,7 +91,7 @@ export async function findSystems(
     throw new EngineError('usage', 'No server, cluster or Compose file was specified.', {
       hint: 'Add --from with ssh://USER@HOST, kubernetes://CONTEXT/NAMESPACE or the path of a Compose file. For a lost server, use --all and --backups.',
     });
-  report(work, `Scanning ${typed || 'the backup'}`);
+  report(work, 'read', `Scanning ${typed || 'the backup'}`);
   const found = await discover(folder, from, work.signal);
   const subjectOf = ({ name: own, settings }: Pick<Candidate, 'name' | 'settings'>): ScanSubject => {
     const host = targetOf(from, settings);
@@ -109,13 +109,13 @@ export async function findSystems(
 }
 
 export async function readSystem(folder: DataFolder, scan: ScanSubject, work: Work): Promise<Scan> {
-  report(work, `Reading ${scan.name}`);
+  report(work, 'read', `Reading ${scan.name}`);
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
   // The read-only key of the nightly refresh may not reach new data, so the host's own login is used.
   const login = platformOf(reading.deployment).hostAccess(folder, scan.source);
   const access = login && { ...login, identity: undefined };
   const system = scan.existing?.definition.system ?? systemIdOf(scan.name);
-  if (!isFromLocalFile(scan.source.settings)) report(work, `Measuring ${scan.name}`);
+  if (!isFromLocalFile(scan.source.settings)) report(work, 'read', `Measuring ${scan.name}`);
   const measured = await measureProduction(folder, {
     system,
     request: scan.source,

@@ -191,7 +191,7 @@ export class ServerAddition {
 
   /** Reads a row that is not being added. If that fails, its items are still listed as not protected. */
   async #glanceAt(row: Row, search: BackupSearch): Promise<void> {
-    report(search, `Reading ${nameOfRow(row)}`);
+    report(search, 'read', `Reading ${nameOfRow(row)}`);
     try {
       row.reading = await openSource(this.#folder, row.subject.source).read(search.signal);
     } catch {

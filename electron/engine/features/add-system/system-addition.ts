@@ -237,7 +237,7 @@ export class SystemAddition {
   /** Call this first, then `update`. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
     const { existing, access, reading } = this.#scan;
-    report(search, 'Looking for TLS on the server');
+    report(search, 'read', 'Looking for TLS on the server');
     this.#survey = await surveyServer(access, reading, search.signal);
     if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
   }

@@ -115,7 +115,7 @@ export class KitDraft {
     this.#mark();
     this.#removeOutdated();
     const files = [...this.copied].map(([path, file]) => ({ ...file, path }));
-    const report = createProgressReporter(clock, { files }, onProgress);
+    const report = createProgressReporter(clock, { files }, onProgress, 'snapshots');
     let copied = 0;
     for (const file of files) {
       signal.throwIfAborted();

@@ -1,4 +1,5 @@
 /** Packs and signs a recovery kit. The folder has no manifest while it is incomplete. */
+import { KIT_STAGES } from '../../../contract/kit.ts';
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -286,26 +287,25 @@ async function writeKit(
   const announce = announceTo(onProgress);
   const copied_bytes = await draft.write({ clock, signal, onProgress });
   const expectedGaps = copies.gaps.length;
-  await copies.write(createProgressReporter(clock, copies, onProgress));
+  await copies.write(createProgressReporter(clock, copies, onProgress, 'backups'));
   if (copies.gaps.length > expectedGaps) {
     await addDescriptions();
     await draft.write({ clock, signal, onProgress });
   }
   await writeRunbooks(kit, groups);
   const people = packPeople(kit, journal);
-  announce('Packing the stock programs');
+  announce(KIT_STAGES.programs);
   const tools = await packStockTools(kit, programs, {
     env: withToolbox(toolEnvironment(env, []), dataDir),
     dataDir,
     signal,
   });
-  if (withProgram) announce('Packing Blackstart');
   const program = withProgram ? await packProgram(kit, findWindowContext(env), signal) : null;
   signal.throwIfAborted();
   draft.finish();
 
   const files = listKitPaths(kit).map((path) => ({ size: statSync(join(kit, path)).size }));
-  const onBytes = createProgressReporter(clock, { files }, onProgress, 'signing');
+  const onBytes = createProgressReporter(clock, { files }, onProgress, 'sign');
   const signed = canSign
     ? await signKit(kit, { signer: journal.deviceSigner(), number, now: clock.now(), signal, onBytes })
     : null;

@@ -2,6 +2,7 @@
  * Imports a signed recovery kit from a USB drive into the data folder. The previous kit stays active until every copied
  * file has been verified against the manifest, and is then replaced with a single rename.
  */
+import { KIT_STAGES } from '../../../contract/kit.ts';
 import { existsSync, mkdirSync } from 'node:fs';
 import { mkdir, open, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -150,7 +151,7 @@ async function installKit(
       createPrivateFolder(kitsFolder(dataDir));
       mkdirSync(root, { mode: 0o755 });
     });
-    await copyFiles(request, files, root, createProgressReporter(clock, { files }, request.onProgress));
+    await copyFiles(request, files, root, createProgressReporter(clock, { files }, request.onProgress, 'copy'));
     await requireFilesMatchList(request.folder, kit.files);
     await beforeActivation?.(root, request.signal);
     withDiskErrors('activating the kit', () => {
@@ -215,28 +216,32 @@ function syncFolders(root: string, files: readonly KitFile[]): void {
   syncFolder(dirname(root));
 }
 
+const RATE_SAMPLE_BYTES = 32 * 2 ** 20;
+
 /** Reports progress at most every 100 ms, and on completion. */
 export function createProgressReporter(
   clock: Pick<Clock, 'uptime'>,
   { files }: { files: readonly { size: number }[] },
   onProgress: KitImportRequest['onProgress'],
-  doing = 'copying',
+  stage: keyof typeof KIT_STAGES,
 ): (path: string, bytes: number) => void {
   const total = files.reduce((sum, { size }) => sum + size, 0);
   const began = clock.uptime();
   let done = 0;
   let reportedAt = began - PROGRESS_MS;
-  return (path, bytes) => {
+  return (_path, bytes) => {
     done += bytes;
     const now = clock.uptime();
     if (now - reportedAt < PROGRESS_MS && done < total) return;
     reportedAt = now;
     const passed = (now - began) / 1000;
+    // The first small files say nothing about the rate.
+    const isRateKnown = passed >= 1 && done >= Math.min(total / 10, RATE_SAMPLE_BYTES);
     onProgress?.({
-      doing: `${doing} ${path}`,
+      doing: KIT_STAGES[stage],
       done,
       total,
-      eta_s: passed < 1 ? null : Math.round((passed / done) * (total - done)),
+      eta_s: isRateKnown ? Math.round((passed / done) * (total - done)) : null,
     });
   };
 }

@@ -24,7 +24,7 @@ export async function verifyKit(
   const kit = openKitManifest(readKitManifestNote(folder), verifiers);
   await requireSignedFiles(folder, kit.files, {
     signal,
-    onBytes: createProgressReporter(clock, kit, onProgress, 'reading'),
+    onBytes: createProgressReporter(clock, kit, onProgress, 'read'),
   });
   return kit;
 }

@@ -1,4 +1,5 @@
 /** Adds the systems of a server, a cluster, a file or a restore test: the source, then the proposal, then the result. */
+import { TaskPage, useTask } from '../../components/LongTask.tsx';
 import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
@@ -17,6 +18,7 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   const query = useQuery('add.view', {});
   useEngineEvents(({ event }) => event === 'add.changed' && query.reload());
   const view = query.result;
+  const task = useTask('add');
   // What is left from another system is not shown, but work in progress always is.
   const [leftOver, setLeftOver] = useState<string | null>(null);
   if (route.runbooks !== undefined) return <AddRunbooks paths={route.runbooks} />;
@@ -29,23 +31,30 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   return (
     <Page className="add-system">
       <Breadcrumbs current={ADD_SYSTEM.title} />
-      {!isHidden && added !== null ? (
-        <AddedPage view={view} added={added} systems={home?.systems ?? []} />
-      ) : !isHidden && proposal !== null ? (
-        <ProposalForm view={view} proposal={proposal} onStarted={query.reload} />
-      ) : test != null ? (
-        <AnswersForm test={test} view={shown} onStarted={query.reload} />
-      ) : (
-        <SourceForm route={route} view={shown} onStarted={query.reload} />
-      )}
+      {task !== undefined && <TaskPage task={task} />}
+      {/* The form keeps its input, in case the task fails. */}
+      <div className={task === undefined ? 'add-form' : 'add-form is-away'}>
+        {!isHidden && added !== null ? (
+          !view.is_working && <AddedPage view={view} added={added} systems={home?.systems ?? []} />
+        ) : !isHidden && proposal !== null ? (
+          <ProposalForm view={view} proposal={proposal} onStarted={query.reload} />
+        ) : test != null ? (
+          <AnswersForm test={test} view={shown} onStarted={query.reload} />
+        ) : (
+          <SourceForm route={route} view={shown} onStarted={query.reload} />
+        )}
+      </div>
       {!isHidden && <ScanQuestions view={view} onStarted={query.reload} />}
     </Page>
   );
 }
 
-function isLeftOver({ work, added, request, test }: AddView, route: ScreenParams['add-system']): boolean {
+function isLeftOver(
+  { is_working: isWorking, added, request, test }: AddView,
+  route: ScreenParams['add-system'],
+): boolean {
   const { name = '', login, template } = route;
-  if (work !== null || (request ?? test) === null) return false;
+  if (isWorking || route.isResumed === true || (request ?? test) === null) return false;
   if (request === null || route.test !== undefined) return added !== null || route.test !== test;
   const isOtherServer = login !== undefined && login.from !== request.from;
   const isOtherTemplate = template !== undefined && template !== request.template;

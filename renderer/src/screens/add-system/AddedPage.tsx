@@ -15,7 +15,6 @@ import { Systems } from '../home/Systems.tsx';
 import { AddCredentialDialog } from '../laptop/AddCredentialDialog.tsx';
 import { NightlyNotice } from '../prove/NightlyNotice.tsx';
 import { ADDED, ROWS } from './texts.ts';
-import { WorkLine } from './WorkLine.tsx';
 import { SandboxButton } from '../system/settings/SandboxDialog.tsx';
 import { isOpen, mergeFindings } from '../../../../electron/contract/findings.ts';
 import { Card } from '../../components/Card.tsx';
@@ -29,7 +28,6 @@ interface Props {
 
 export function AddedPage({ view, added, systems }: Props & { systems: readonly SystemRow[] }) {
   const { go } = useNavigation();
-  const { work } = view;
   const rows = added.systems.flatMap(({ system }) => systems.filter((row) => row.system === system));
   const total = added.systems.length + added.failed.length;
   const only = total === 1 ? added.systems[0] : undefined;
@@ -38,25 +36,20 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
   const open = useCall('add.close', {}, () => go(next));
   const oversized = rows.flatMap(({ system, fix }) => (fix?.action === 'choose-sandbox' ? system : []));
   const findings = mergeFindings(rows.flatMap((row) => row.findings)).filter(isOpen);
-  const isJudged = work === null && rows.length === added.systems.length;
+  const isJudged = rows.length === added.systems.length;
   return (
     <>
       <PageHead {...(isJudged ? describeVerdicts(rows, total) : { title: ADDED.saved(added.systems.length) })}>
-        {view.test !== null && work === null && <Button to={{ screen: 'proof', id: view.test }}>{ADDED.test}</Button>}
+        {view.test !== null && <Button to={{ screen: 'proof', id: view.test }}>{ADDED.test}</Button>}
         {only?.rehearsal?.run != null && (
           <Button to={{ screen: 'run', run: only.rehearsal.run }}>{ADDED.report}</Button>
         )}
-        {work === null && oversized.length > 0 && (
-          <SandboxButton systems={oversized} current={null} onSaved={() => void open.run()} />
-        )}
-        {work === null && (
-          <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />
-        )}
+        {oversized.length > 0 && <SandboxButton systems={oversized} current={null} onSaved={() => void open.run()} />}
+        <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />
       </PageHead>
       {added.systems.length > 0 && (
         <div className="card">
           <div className="body stack">
-            {work !== null && <WorkLine work={work} />}
             <Files view={view} added={added} />
           </div>
         </div>
@@ -64,7 +57,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
       <ErrorMessage error={view.error} />
       <Outcomes view={view} added={added} />
       {/* Installing a read-only key changes the files that are waiting to be signed. */}
-      {work === null && view.is_signed && <NightlyNotice />}
+      {view.is_signed && <NightlyNotice />}
       {isJudged && total > 1 && findings.length > 0 && (
         <Card title={FINDINGS.title}>
           <FindingList findings={findings} isOverview />
@@ -118,7 +111,7 @@ function Files({ view: { by, is_signed }, added }: Props) {
   );
 }
 
-function Outcomes({ view: { request, work }, added: { systems, failed, linked, next_servers, nightly } }: Props) {
+function Outcomes({ view: { request }, added: { systems, failed, linked, next_servers, nightly } }: Props) {
   const { via = '', identity = '', sudo = false } = request ?? {};
   const unsaved = new Set(systems.flatMap(({ unsaved_credentials }) => unsaved_credentials));
   const notes = systems.flatMap((one) => one.notes ?? []);
@@ -154,14 +147,12 @@ function Outcomes({ view: { request, work }, added: { systems, failed, linked, n
       {next_servers.map(({ host, from, needed_by }) => (
         <Notice key={host} tone="amber">
           {ADDED.nextServer(host, needed_by)}{' '}
-          {work === null && (
-            <ScreenLink
-              className="link"
-              to={{ screen: 'add-system', source: 'ssh', login: { from, via, identity, sudo } }}
-            >
-              {ADDED.addServer(host)}
-            </ScreenLink>
-          )}
+          <ScreenLink
+            className="link"
+            to={{ screen: 'add-system', source: 'ssh', login: { from, via, identity, sudo } }}
+          >
+            {ADDED.addServer(host)}
+          </ScreenLink>
         </Notice>
       ))}
       {linked.map(({ system, depends_on }) => (

@@ -149,13 +149,13 @@ function LoadedForm({ tested, view, onStarted }: Props & { tested: RestoreTestVi
     data: { state: 'ok', text: DATA.existing(backup.name) },
     details: null,
   };
-  const { work } = view;
+  const isBusy = view.is_working;
   const label = !rehearse ? ADD_SYSTEM.save : isNew ? ADD_SYSTEM.add : ADD_SYSTEM.update;
   return (
     <>
       <PageHead title={ANSWERS.title} detail={ANSWERS.detail} />
-      <RowsCard proposal={{ rows: [row], needs_backups: false }} isBusy={work !== null} />
-      <fieldset className="stack" disabled={work !== null}>
+      <RowsCard proposal={{ rows: [row], needs_backups: false }} isBusy={isBusy} />
+      <fieldset className="stack" disabled={isBusy}>
         <NightlyCard nightly={tested.nightly} {...field('nightly')} />
         {tested.is_unisolated && <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>}
         {reopening.field}
@@ -202,7 +202,7 @@ function LoadedForm({ tested, view, onStarted }: Props & { tested: RestoreTestVi
         </div>
       </fieldset>
       <Confirmation
-        work={work}
+        isBusy={isBusy}
         error={confirm.error ?? view.error}
         summary={isNew ? ANSWERS.what : ANSWERS.whatIsAdded}
         cancelTo={{ screen: 'proof', id }}

@@ -24,7 +24,7 @@ export function useBackupSearch(view: AddView, proposal: ServerProposal, onStart
     onStarted();
   });
   // A failed search remains the next action, so that a wrong setting can be corrected.
-  if (searched !== null && searched.before !== view && view.work === null) {
+  if (searched !== null && searched.before !== view && !view.is_working) {
     setSearched(null);
     if (view.error === null) setCompleted(searched.at);
   }

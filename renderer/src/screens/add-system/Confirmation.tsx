@@ -6,22 +6,24 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useCall } from '../../engine-context.ts';
 import { ADD_SYSTEM } from './texts.ts';
-import { WorkLine } from './WorkLine.tsx';
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 
-interface Props extends Pick<AddView, 'work' | 'error'> {
+interface Props extends Pick<AddView, 'error'> {
+  isBusy: boolean;
   summary: ReactNode;
   cancelTo?: Route;
   /** The primary button. */
   children: ReactNode;
 }
 
-export function Confirmation({ work, error, summary, cancelTo = { screen: 'home' }, children }: Props) {
+export function Confirmation({ isBusy, error, summary, cancelTo = { screen: 'home' }, children }: Props) {
   const { go } = useNavigation();
+  const task = useTask('proposal');
   const close = useCall('add.close', {}, () => go(cancelTo));
   return (
     <div className="add-foot">
       <ErrorMessage error={error} />
-      {work === null ? (
+      {!isBusy ? (
         <div className="row">
           <div className="grow">{summary}</div>
           <Button tall look="quiet" onPress={close.run}>
@@ -30,7 +32,7 @@ export function Confirmation({ work, error, summary, cancelTo = { screen: 'home'
           {children}
         </div>
       ) : (
-        <WorkLine work={work} />
+        <TaskCard task={task} />
       )}
     </div>
   );

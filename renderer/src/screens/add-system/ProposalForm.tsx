@@ -34,7 +34,7 @@ interface Props {
 
 export function ProposalForm({ view, proposal, onStarted }: Props) {
   const { client } = useEngine();
-  const { work, request, by } = view;
+  const { is_working: isBusy, request, by } = view;
   const forms = useRowForms(proposal, onStarted);
   const { shown } = forms;
   const [question, setQuestion] = useState<DataQuestion | null>(null);
@@ -81,7 +81,6 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
   const { headline, detail } = describeServer(proposal);
   const { decisions, others } = viewProposal(proposal);
   const deciding = { proposal, ignore, onData: setQuestion, onSelect: select, onShow: forms.show.run };
-  const isBusy = work !== null;
   const doubt = view.error?.reason === 'unverified-text' && !isDoubtDismissed ? view.error : null;
   const shownForm = forms.formOf(shown);
   const askedForm = question && forms.formOf(question.row);
@@ -119,7 +118,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
         )}
       </fieldset>
       <Confirmation
-        work={work}
+        isBusy={isBusy}
         error={error ?? (doubt === null ? view.error : null)}
         summary={selected.length > 0 && <CopySummary proposal={proposal} />}
       >

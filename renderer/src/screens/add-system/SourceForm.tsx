@@ -29,7 +29,6 @@ import { parseClusterAddress } from '../../../../electron/contract/cluster-addre
 import { parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
 import { ClusterFields } from './ClusterFields.tsx';
 import { SOURCE, TEMPLATE, DATA, ROOT_BACKUP } from './texts.ts';
-import { WorkLine } from './WorkLine.tsx';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 
 interface Props {
@@ -149,7 +148,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
         {route.name === undefined && <Button to={{ screen: 'add-system', runbooks: [] }}>{SOURCE.fromRunbook}</Button>}
       </PageHead>
       <div className="card source-form">
-        <fieldset className="body stack loose" disabled={view.work !== null}>
+        <fieldset className="body stack loose" disabled={view.is_working}>
           <RadioField legend={SOURCE.legend} options={SOURCE.kinds} {...field('source')} />
           {kind === 'kubernetes' && (
             <ClusterFields
@@ -184,10 +183,8 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
           <ErrorMessage error={scan.error ?? view.error} />
         </fieldset>
         <div className="row body">
-          {view.work === null ? (
+          {!view.is_working && (
             <PrimaryButton id="scan" label={SOURCE.scan} missing={missing} busy={scan.busy} onPress={scan.run} />
-          ) : (
-            <WorkLine work={view.work} />
           )}
         </div>
       </div>
@@ -196,9 +193,9 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
 }
 
 export function ScanQuestions({ view, onStarted }: Props) {
-  const { request, host_key: key, candidates, work } = view;
+  const { request, host_key: key, candidates } = view;
   const [isDismissed, setDismissed] = useState(false);
-  const isAsked = work === null && (key !== null || candidates.length > 0);
+  const isAsked = !view.is_working && (key !== null || candidates.length > 0);
   if (isDismissed && !isAsked) setDismissed(false);
   if (request === null || !isAsked || isDismissed) return null;
   const shared = { view, request, onStarted, onClose: () => setDismissed(true) };

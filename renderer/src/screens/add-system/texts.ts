@@ -1,5 +1,5 @@
 import type { SystemProposal } from '../../../../electron/contract/add-system.ts';
-import { formatBytes, joinWithAnd, pluralize, systemName } from '../../../../electron/contract/wording.ts';
+import { joinWithAnd, pluralize, systemName } from '../../../../electron/contract/wording.ts';
 import { describeFreeSpace, describeSnapshotCopy } from '../../../../electron/contract/disk-space.ts';
 import type { TemplateValue } from '../../../../electron/contract/adopted-example.ts';
 import { Example } from '../../../../electron/contract/demo.ts';
@@ -15,8 +15,6 @@ export const ADD_SYSTEM = {
   copied: describeSnapshotCopy,
   free: (free: number, toCopy: number | null) => `(${describeFreeSpace(free, toCopy)})`,
   kept: 'Secrets are encrypted. The backups stay where they are.',
-  progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
-  working: 'You can leave this screen. The work continues.',
 };
 
 export const SOURCE = {

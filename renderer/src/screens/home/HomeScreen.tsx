@@ -1,12 +1,11 @@
 /** The home screen, which shows what there is to do, and the verdict for each system. */
-import { Suspense, useDeferredValue } from 'react';
+import { Suspense } from 'react';
 import { HardDriveDownload } from 'lucide-react';
 import type { ScreenProps } from '../../app/route.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useDroppedOrPastedBackup } from '../prove/DropZone.tsx';
 import { describeProgress, mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
@@ -63,7 +62,6 @@ function Head({ view, run }: { view: HomeView; run: RunSummary | undefined }) {
 }
 
 export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
-  const below = useDeferredValue(true, false); // Lets the header and its buttons render first.
   const { client } = useEngine();
   const { go } = useNavigation();
   const openDropped = useAction(async (paths: string[]) => {
@@ -91,7 +89,6 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
         <ErrorMessage error={openDropped.error} />
         <InvalidRunbooks count={view.invalid_runbooks} />
         {runs.length > 0 && <OpenRuns runs={runs} />}
-        {below && <ActivityLine />}
         <ImportKitOffer />
         <GetStarted />
         <ExampleSection all={view.examples.all} />
@@ -114,7 +111,6 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
       <MissingPaths paths={view.missing_paths} />
       <InvalidRunbooks count={view.invalid_runbooks} />
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
-      {below && <ActivityLine />}
       {rehearsals.map((rehearsal) => (
         <RehearsalLine key={rehearsal.id} rehearsal={rehearsal} />
       ))}

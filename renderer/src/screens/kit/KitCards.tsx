@@ -9,7 +9,6 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { VerifySheetButton } from '../escrow/sheet/VerifySheetButton.tsx';
 import { useEscrow } from '../escrow/use-escrow.ts';
 import { judgeDrive } from './describe-kit.ts';
-import { KitProgress } from './KitProgress.tsx';
 import { DRIVE, KIT, SHARES } from './texts.ts';
 
 interface SharesProps {
@@ -58,12 +57,9 @@ function VerifyDrive({ folder, isOnLaptop }: { folder: string; isOnLaptop: boole
   });
   return (
     <>
-      {verify.busy && <KitProgress />}
       <ErrorMessage error={verify.error} />
       <div className="row wrap">
-        <Button onPress={() => (verify.busy ? client.call('kit.cancel', {}) : verify.run(isOnLaptop))}>
-          {verify.busy ? KIT.cancel : DRIVE.verify}
-        </Button>
+        <Button onPress={() => verify.run(isOnLaptop)}>{DRIVE.verify}</Button>
         {verify.error?.code === 'not-found' && <Button onPress={() => verify.run(true)}>{DRIVE.select}</Button>}
       </div>
     </>

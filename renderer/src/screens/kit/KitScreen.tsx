@@ -1,4 +1,5 @@
 /** Shows what a colleague could recover with the drive, the key shares and the printed plan. */
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { useState } from 'react';
 import type { KitView } from '../../../../electron/contract/kit-view.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -38,6 +39,7 @@ export function KitScreen({ home }: ScreenProps<'kit'>) {
   useReloadOnHomeChange(query);
   useReloadOnReturn(query);
   const [packing, setPacking] = useState<{ include?: string } | null>(null);
+  const task = useTask('kit');
   const view = query.result;
   if (view === null || home === null)
     return (
@@ -59,6 +61,7 @@ export function KitScreen({ home }: ScreenProps<'kit'>) {
       </PageHead>
       <div className="stack loose">
         <ErrorMessage error={query.error} />
+        {packing === null && <TaskCard task={task} />}
         {packed !== null && imported !== null && <Notice tone="grey">{imported.summary}</Notice>}
         <div className="kit-cards">
           <SharesCard keyId={keyId} now={now} onVerified={query.reload} />

@@ -4,7 +4,6 @@ import { IMAGES_NOT_ENCRYPTED } from '../../../../electron/contract/kit.ts';
 import type { KitView } from '../../../../electron/contract/kit-view.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { useFocusOnMount } from '../../app/Page.tsx';
-import { Button } from '../../components/Buttons.tsx';
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
@@ -12,10 +11,10 @@ import { PathField } from '../../components/PathField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
-import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { useAction, useCall } from '../../engine-context.ts';
 import { Gaps } from './DriveContents.tsx';
 import { Fingerprint } from './Fingerprint.tsx';
-import { KitProgress } from './KitProgress.tsx';
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { FINGERPRINT, KIT, PACK, PACKED } from './texts.ts';
 
 /** Takes the focus when the previous field unmounts. Otherwise a second Enter would activate the first button. */
@@ -55,7 +54,7 @@ function Result({ packed: { kit, systems, program, has_images, gaps }, fingerpri
 
 /** @param include A system whose backups are selected in addition to the defaults. */
 export function PackKitDialog({ view, include, onClose }: { view: KitView; include?: string; onClose(): void }) {
-  const { client } = useEngine();
+  const task = useTask('kit');
   const [by, setBy] = useYourName();
   const store = useCredentialFile(by);
   const { form, field } = useForm(view.defaults);
@@ -87,7 +86,6 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
       {...stage}
       escape={pack.busy ? PACK.continue : CONTROLS.escapeCloses}
       missing={firstMissing([form.to, PACK.needFolder], [by, FORM.needName])}
-      more={pack.busy && <Button onPress={() => client.call('kit.cancel', {})}>{KIT.cancel}</Button>}
       error={pack.error}
       onClose={onClose}
     >
@@ -95,7 +93,7 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
         <Result {...result} />
       ) : pack.busy ? (
         <FocusedStatus>
-          <KitProgress />
+          <TaskCard task={task} />
           <p className="t2">{PACK.keepConnected}</p>
         </FocusedStatus>
       ) : (

@@ -11,14 +11,7 @@ import type {
 } from '../../../../electron/contract/kit.ts';
 import type { KitSystem } from '../../../../electron/contract/kit-view.ts';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
-import {
-  capitalize,
-  formatAgo,
-  formatBytes,
-  formatDuration,
-  pluralize,
-  systemName,
-} from '../../../../electron/contract/wording.ts';
+import { capitalize, formatAgo, formatBytes, pluralize, systemName } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 
 const amount = ({ files, bytes }: KitSummary): string => `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
@@ -31,7 +24,6 @@ export const KIT = {
   open: 'Open kit…',
   printShares: 'Print key shares…',
   chooseFolder: { title: 'Select the kit folder', kinds: [], folder: true },
-  cancel: 'Cancel',
   done: 'Done',
 };
 
@@ -136,12 +128,6 @@ export const CONTENTS = {
   include: (bytes: number | null) => `${withSize('Include latest', bytes)}…`,
   gaps: 'Not in the kit',
   command: (args: readonly string[]) => shellCommand(['blackstart', ...args]),
-};
-
-export const PROGRESS = {
-  preparing: 'Preparing…',
-  amount: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
-  timeLeft: (seconds: number) => `, about ${formatDuration(seconds)} left`,
 };
 
 export const PACK = {

@@ -15,7 +15,6 @@ import { useCall, useAction } from '../../engine-context.ts';
 import { FileButton } from '../../components/FileButton.tsx';
 import { readQrCode } from '../../read-qr.ts';
 import { AccessCard, isInBucket } from './AccessCard.tsx';
-import { ActivityLine } from './ActivityLine.tsx';
 import { Levels, pendingLevels } from './Levels.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
@@ -116,9 +115,8 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
         )}
       </PageHead>
       <ErrorMessage error={start.error ?? error} />
-      <ActivityLine />
       {backup !== null && backup.copies.length > 0 && (
-        <Levels title={CHOSEN.levels} levels={pendingLevels(COPIES.count(backup.copies.length), null)} />
+        <Levels title={CHOSEN.levels} levels={pendingLevels(COPIES.count(backup.copies.length))} />
       )}
       <div className="prove-halves">
         <div className="prove-column">

@@ -2,15 +2,13 @@ import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import { LevelList } from '../readiness/BackupLadder.tsx';
 import type { LadderLevel } from '../readiness/ladder.ts';
 import { BACKUP } from '../readiness/texts.ts';
-import { LEVEL_QUESTIONS, PROVING } from './texts.ts';
+import { LEVEL_TASKS } from '../../../../electron/contract/prove.ts';
 
-/** Returns the levels for an unfinished test. Only the existence of the backup is verified at this point. */
-export function pendingLevels(seen: string, running: ProofLevel | null): LadderLevel[] {
+/** Returns the levels before a test. Only the existence of the backup is verified at this point. */
+export function pendingLevels(seen: string): LadderLevel[] {
   return ProofLevel.options.map((level) => {
     if (level === 'seen') return { level, state: 'proven', detail: seen };
-    return level === running
-      ? { level, state: 'running', detail: PROVING.running }
-      : { level, state: 'open', detail: LEVEL_QUESTIONS[level] };
+    return { level, state: 'open', detail: LEVEL_TASKS[level] };
   });
 }
 

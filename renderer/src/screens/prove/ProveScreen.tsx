@@ -4,7 +4,6 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';
-import { ActivityLine } from './ActivityLine.tsx';
 import { ChosenBackup } from './ChosenBackup.tsx';
 import { DropZone, useDroppedOrPastedBackup } from './DropZone.tsx';
 import { CHOOSE } from './texts.ts';
@@ -17,7 +16,6 @@ function ChooseBackup() {
   return (
     <Page className="prove">
       <PageHead title={CHOOSE.title} detail={CHOOSE.detail} />
-      <ActivityLine />
       <DropZone />
       <div className="field-row">
         <TextField mono label={CHOOSE.address} placeholder={CHOOSE.example} value={address} onChange={setAddress} />

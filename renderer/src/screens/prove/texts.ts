@@ -1,6 +1,5 @@
 /** UI strings for restore tests. Backup descriptions and result summaries come from the engine. */
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
-import type { ProveActivity } from '../../../../electron/contract/prove-methods.ts';
 import {
   unitsOf,
   type BackupProof,
@@ -18,7 +17,7 @@ import {
 } from '../../../../electron/contract/wording.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import type { StatusLabel } from '../../components/texts.ts';
-import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
+import { formatHourMinute, formatShortDay } from '../../wording.ts';
 import { describeNodeOutcome, type RestoreTestNode } from '../../../../electron/contract/proof-tree.ts';
 import {
   type Comparison,
@@ -54,14 +53,6 @@ export const CHOOSE = {
   address: 'Backup path or URL',
   example: '/mnt/nas/backups or s3://bucket/folder/',
   open: 'Open backup',
-};
-
-export const LEVEL_QUESTIONS = {
-  listed: 'List the contents',
-  intact: 'Verify file integrity',
-  restored: 'Restore the backup',
-  asserted: 'Check the restored data',
-  'key-proven': 'Decrypt data with the app key',
 };
 
 export const ACCESS = {
@@ -144,25 +135,8 @@ export const PICK = {
   scan: 'Scan QR code…',
 };
 
-const TASKS = { restore: 'Restoring', search: 'Searching older restore points of' };
-
 export const PROVING = {
   loading: { title: CHOOSE.title, loading: 'Starting restore…' },
-  title: ({ task, name, state }: ProveActivity) =>
-    state === 'stopping' ? 'Stopping and deleting temporary data' : `${TASKS[task]} ${named(name)}`,
-  detail: 'The restore continues if you leave this page. Closing Blackstart stops it.',
-  ended: (name: string) => `The restore test of ${named(name)} has finished.`,
-  showResult: 'Show result',
-  showProgress: 'Show progress',
-  running: 'running; not verified yet',
-  elapsed: 'Elapsed',
-  left: 'Estimated time left',
-  soFar: (seconds: number) => `${formatStepClock(seconds)} elapsed`,
-  doing: (doing: string | null, done: number | null, total: number | null) =>
-    `${named(doing ?? 'starting')}${done === null || total === null ? '' : `, ${formatBytes(done)} of ${formatBytes(total)}`}`,
-  columns: (done: number) => ['Table', { numeric: 'Rows' }, `${done} done`],
-  done: 'done',
-  notDone: 'in progress',
   failed: { restore: 'The restore failed to start', search: 'The search could not be completed' },
   back: 'Back to backup',
   interrupted: {
@@ -173,11 +147,6 @@ export const PROVING = {
 };
 
 export const STOP = {
-  open: 'Stop restore…',
-  title: 'Stop the restore?',
-  consequence:
-    'The temporary data will be deleted and this test will not verify the backup. The backup is not modified.',
-  submit: 'Stop restore',
   stopped: { title: 'Restore stopped', detail: 'The temporary data was deleted. The backup was not modified.' },
 };
 

@@ -1,14 +1,14 @@
-import type { CheckProgress, CheckResult } from '../../../../electron/contract/readiness.ts';
+import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
-import { CHECKS, describeProgress, validFor } from './texts.ts';
+import { CHECKS, validFor } from './texts.ts';
 
 interface CheckTableProps {
   checks: readonly CheckResult[];
   selected: string | null;
-  running: ReadonlyMap<string, CheckProgress | null>;
+  running: ReadonlySet<string>;
   onSelect(check: CheckResult): void;
 }
 
@@ -18,8 +18,8 @@ export function CheckTable({ checks, selected, running, onSelect }: CheckTablePr
     <section className="card scroll-x" aria-label={CHECKS.checks}>
       <Table className="checks" columns={CHECKS.columns}>
         {checks.map((check) => {
-          const progress = running.get(check.id);
-          const state = progress === undefined ? checkStatusLabel(check) : CHECKS.checking;
+          const isRunning = running.has(check.id);
+          const state = isRunning ? CHECKS.checking : checkStatusLabel(check);
           return (
             <tr key={check.id} aria-selected={check.id === selected} onClick={() => onSelect(check)}>
               <td>
@@ -30,13 +30,7 @@ export function CheckTable({ checks, selected, running, onSelect }: CheckTablePr
                   {check.title}
                 </button>
               </td>
-              <td className="ev">
-                {progress === undefined
-                  ? check.summary
-                  : progress === null
-                    ? CHECKS.waiting
-                    : describeProgress(progress)}
-              </td>
+              <td className="ev">{isRunning ? CHECKS.checking.word : check.summary}</td>
               <td className={`num nw${check.expired && check.checked_at !== null ? ' tx c-amber' : ''}`}>
                 {validFor(check, now)}
               </td>

@@ -31,20 +31,20 @@ export function CheckAllButton({
   report: ReadinessReport;
   isPrimary: boolean;
 }) {
-  if (readiness.running.size > 0)
+  const isRunning = readiness.running.size > 0;
+  const label = READINESS.checkAll(expectedCheckSeconds(report.checks));
+  if (!isPrimary)
     return (
-      <Button look="danger" onPress={readiness.cancel.run}>
-        {READINESS.stopChecking}
+      <Button disabled={isRunning} onPress={() => readiness.start.run(null)}>
+        {label}
       </Button>
     );
-  const label = READINESS.checkAll(expectedCheckSeconds(report.checks));
-  if (!isPrimary) return <Button onPress={() => readiness.start.run(null)}>{label}</Button>;
   return (
     <PrimaryButton
       id={`check ${report.runbook.id}`}
       label={label}
       missing={report.checks.length + readiness.elsewhere.length === 0 ? READINESS.noChecks : undefined}
-      busy={readiness.start.busy}
+      busy={readiness.start.busy || isRunning}
       onPress={() => readiness.start.run(null)}
     />
   );

@@ -1,6 +1,6 @@
 /** UI strings for the readiness checks on the system screen. */
 import type { ReactNode } from 'react';
-import type { CheckProgress, CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
+import type { CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import type { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import {
   formatAgo,
@@ -20,7 +20,6 @@ import { timeSourceName } from '../../../../electron/contract/time-sources.ts';
 export const READINESS = {
   title: 'Checks',
   expiredShortcut: 'Run only expired and new checks',
-  stopChecking: 'Stop checks',
   changeValues: 'Parameters…',
   checkWhatExpired: 'Run expired checks',
   checkAll: (seconds: number | null) =>
@@ -33,28 +32,12 @@ export const READINESS = {
   cachedSecrets: (names: ReactNode, isOne: boolean) =>
     rich`Cached in memory for these checks: ${names}. ${isOne ? 'It is' : 'They are'} never written to disk and will be cleared when you close Blackstart.`,
   forget: (isOne: boolean) => (isOne ? 'Clear secret' : 'Clear secrets'),
-  running: (count: number) => pluralize(count, 'check running', 'checks running or queued'),
-  waiting: 'Waiting for the first result…',
   servicesDown: 'Services down',
   serviceNeeded: (because: string, count: number) =>
     `${because}; required by ${pluralize(count, 'step or check', 'steps or checks')}`,
   openServiceStatus: 'Open service status',
   noChecks: 'This runbook has no checks.',
 };
-
-/** Formats progress, for example `3.2 GB of 305 GB, about 14 min left`. */
-export function describeProgress(progress: CheckProgress): string {
-  const amount = (value: number): string =>
-    progress.unit === 'bytes' ? formatBytes(value) : value.toLocaleString('en');
-  const done =
-    progress.done === undefined
-      ? ''
-      : progress.total === undefined
-        ? `, ${amount(progress.done)}`
-        : `, ${amount(progress.done)} of ${amount(progress.total)}`;
-  const eta = progress.eta_s === undefined ? '' : `, about ${formatDuration(progress.eta_s)} left`;
-  return `${progress.doing}${done}${eta}`;
-}
 
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
 export const WHY_DOWN = {
@@ -67,7 +50,6 @@ export const CHECKS = {
   checks: 'Checks',
   columns: [{ hidden: 'Status' }, 'Check', 'Result', { numeric: 'Valid for' }],
   checking: { word: 'Checking', shape: 'running', tone: 'blue' },
-  waiting: 'queued',
   proveShortcut: 'Run a restore test of this backup',
   selectedCheck: 'Selected check',
   severity: (severity: string) => (severity === 'blocker' ? 'required for recovery' : 'warning only'),

@@ -1,20 +1,20 @@
 /** Lists the copies of the audit log in Object Lock buckets, and lets the user create another. */
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { CloudUpload } from 'lucide-react';
 import { useState } from 'react';
-import type { Replication, ReplicationProgress } from '../../../../electron/contract/replication.ts';
+import type { Replication } from '../../../../electron/contract/replication.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { DialogButton } from '../../components/DialogButton.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, useForm } from '../../components/FormDialog.tsx';
-import { Meter } from '../../components/Measures.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { FORM } from '../../components/texts.ts';
-import { type Query, useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
+import { type Query, useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, formatShortDay } from '../../wording.ts';
 import { COPIES, COPY, copyLabel } from './texts.ts';
@@ -101,13 +101,9 @@ function ReplicateDialog({
 }) {
   const { client } = useEngine();
   const { form: asked, field } = useForm({ to: last?.to ?? '', endpoint: last?.endpoint ?? '', retain: '1y', by: '' });
-  const [progress, setProgress] = useState<ReplicationProgress | null>(null);
+  const task = useTask('replicate');
   const [done, setDone] = useState<Replication | null>(null);
-  useEngineEvents((event) => {
-    if (event.event === 'replication.progress') setProgress(event.progress);
-  });
   const copy = useAction(async () => {
-    setProgress(null);
     try {
       setDone(
         await client.call('record.replicate', {
@@ -137,7 +133,6 @@ function ReplicateDialog({
       escape={done !== null ? COPY.close : COPY.escape(copy.busy)}
       actions={
         <>
-          {copy.busy && <Button onPress={() => client.call('record.replicate.stop', {})}>{COPY.stop}</Button>}
           {done === null ? (
             <PrimaryButton
               key="one"
@@ -156,7 +151,10 @@ function ReplicateDialog({
       {done !== null ? (
         <Result {...done} />
       ) : copy.busy ? (
-        <Copying progress={progress} />
+        <div className="stack loose">
+          <TaskCard task={task} />
+          <p className="t2">{COPY.stopHint}</p>
+        </div>
       ) : (
         <div className="stack loose">
           <TextField {...COPY.bucketAndPrefix} mono {...field('to')} autoFocus />
@@ -167,17 +165,6 @@ function ReplicateDialog({
         </div>
       )}
     </DialogBox>
-  );
-}
-
-function Copying({ progress }: { progress: ReplicationProgress | null }) {
-  const { doing, done, total } = progress ?? COPY.connecting;
-  return (
-    <div className="stack loose" role="status">
-      <p>{COPY.progress(doing, total, done)}</p>
-      <Meter value={done} target={total === 0 ? null : total} tone="blue" />
-      <p className="t2">{COPY.stopHint}</p>
-    </div>
   );
 }
 

@@ -150,7 +150,6 @@ export const COPY = {
   resultTitle: (isDone: boolean) => (isDone ? 'Audit log copied' : 'The copy is invalid'),
   title: (busy: boolean) => (busy ? 'Copying audit log…' : 'Copy audit log to an Object Lock bucket'),
   close: 'close',
-  stop: 'Stop',
   done: 'Done',
   bucketAndPrefix: {
     label: 'Bucket and prefix',
@@ -168,9 +167,6 @@ export const COPY = {
   },
   accessKeys: (credential: ReactNode) =>
     rich`Access keys are read from the environment or from the credential ${credential}.`,
-  connecting: { doing: 'connecting to the object store', done: 0, total: 0 },
-  progress: (doing: string, total: number, done: number) =>
-    `${doing}${total === 0 ? '' : `: ${done} of ${pluralize(total, 'file', 'files')}`}`,
   stopHint: 'If you stop now, the next copy resumes from this point.',
   copied: (entries: number, objects: number) =>
     `The bucket contains ${pluralize(entries, 'audit log entry', 'audit log entries')} in ${pluralize(objects, 'file', 'files')}. All files are verified and locked.`,

@@ -8,7 +8,7 @@ import { NameField } from '../../components/NameField.tsx';
 import { NewPassphraseFields } from '../../components/NewPassphrase.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { SheetQuorum } from '../escrow/sheet/SheetQuorum.tsx';
-import { KitProgress } from '../kit/KitProgress.tsx';
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import type { StartPreset } from '../start/start-preset.ts';
 import { ImportPreview, ImportResult, OpenResult } from './KitFacts.tsx';
 import { Signer } from './Signer.tsx';
@@ -88,12 +88,14 @@ function Actions({ form, lock, onReady }: Omit<KitFormProps, 'label'> & { form: 
     const lead = <OpenResult opened={opened} overridden={imported?.overridden ?? []} />;
     onReady({ systems: opened.systems, lead, takeLogin });
   });
+  const task = useTask('kit');
   const isCopying = submit.busy && needsImport;
   return (
     <footer className="start-actions">
       <ErrorMessage error={submit.error} />
-      <div className="grow">{isCopying ? <KitProgress /> : <p className="t2">{FROM_KIT.harmless}</p>}</div>
-      {isCopying && <Button onPress={() => client.call('kit.cancel', {})}>{FROM_KIT.cancel}</Button>}
+      <div className="grow">
+        {task !== undefined ? <TaskCard task={task} /> : <p className="t2">{FROM_KIT.harmless}</p>}
+      </div>
       {!needsImport && !submit.busy && <Button to={{ screen: 'home' }}>{FROM_KIT.leave}</Button>}
       {needsImport && next === 'open' && (
         <Button disabled={submit.busy || form.missingToImport !== undefined} onPress={() => submit.run('import')}>

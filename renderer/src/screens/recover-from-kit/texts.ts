@@ -38,7 +38,6 @@ export const FROM_KIT = {
     'It signs your actions and unlocks this laptop. If you are already enrolled, enter your existing one.',
   harmless: 'No server is changed until you start the recovery.',
   importOnly: 'Import only',
-  cancel: 'Cancel',
   leave: 'Show systems',
   submit: { open: 'Open kit', import: 'Import kit', recover: 'Recover…' },
   busy: (isCopying: boolean) => (isCopying ? 'Importing…' : 'Opening…'),

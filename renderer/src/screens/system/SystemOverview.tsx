@@ -2,8 +2,6 @@
 import { useState } from 'react';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
-import { Glyph } from '../../components/Glyph.tsx';
-import { Meter } from '../../components/Measures.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
@@ -24,20 +22,7 @@ import { RequirementsCard } from './RequirementsCard.tsx';
 import { toSentence } from '../../../../electron/contract/wording.ts';
 import { StorageCards } from './storage/StorageCards.tsx';
 
-function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: PrerequisiteActions) {
-  if (refresh.busy)
-    return (
-      <div className="card row refreshing">
-        <Glyph tone="blue" percent={25} />
-        <span className="grow tn">{SNAPSHOT.refreshing(progress)}</span>
-        {progress !== null && (
-          <Meter value={Math.min(progress.done, progress.total)} target={progress.total} tone="blue" />
-        )}
-        <Button look="danger" onPress={stopRefresh.run}>
-          {SNAPSHOT.stop}
-        </Button>
-      </div>
-    );
+function RefreshStatus({ refreshed }: PrerequisiteActions) {
   if (refreshed?.baseline_error !== undefined)
     return (
       <Notice tone="amber">

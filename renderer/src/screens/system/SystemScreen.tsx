@@ -11,7 +11,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
+import { TaskCard, useTasks } from '../../components/LongTask.tsx';
 import { useReadiness } from '../readiness/use-readiness.ts';
 import { RunbooksTab } from '../runbooks/RunbooksTab.tsx';
 import { useRunbookList } from '../runbooks/use-runbook-list.ts';
@@ -101,7 +101,7 @@ function System({ route, home, all, owner }: SystemProps) {
   useReloadOnHomeChange(query);
   const view = query.result;
   const readiness = useReadiness(isUsable ? runbook : null, params, listOpenChecks(row, view));
-  const { report, running } = readiness;
+  const { report } = readiness;
   const actions = usePrerequisites(view, runbook, readiness);
   const rehearse = (): void => start({ runbook: row?.main_runbook ?? runbook, mode: 'rehearsal' });
   const reload = (): void => {
@@ -131,17 +131,24 @@ function System({ route, home, all, owner }: SystemProps) {
     history: view && <HistoryTab view={view} runbooks={runbooks} />,
     settings: view && <SettingsTab view={view} systems={home.systems} fix={wanted.fix} onChanged={reload} />,
   };
-  const calls = [query, readiness.query, readiness.start, readiness.cancel, actions.refresh, actions.check];
+  const calls = [query, readiness.query, readiness.start, actions.refresh, actions.check];
   return (
     <Page className="systempage">
       <Breadcrumbs current={name} />
       {heads[tab]}
       <SystemTabs tabs={tabs} current={tab} onSelect={setTab} />
       <ErrorMessage error={calls.find(({ error }) => error !== null)?.error ?? null} />
-      {running.size > 0 && report !== null && <CheckProgressLine running={running} report={report} />}
+      <SystemTasks system={system} runbooks={runbooks} />
       {bodies[tab]}
     </Page>
   );
+}
+
+function SystemTasks({ system, runbooks }: { system: string; runbooks: readonly RunbookRow[] }) {
+  const own = useTasks().filter(({ kind, subject }) =>
+    kind === 'checks' ? findRunbookRow(runbooks, subject) !== undefined : kind === 'refresh' && subject === system,
+  );
+  return own.map((task) => <TaskCard key={task.id} task={task} />);
 }
 
 function SystemTabs({

@@ -3,13 +3,7 @@ import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { NightlyRunState, type BackupHistory, type SnapshotView } from '../../../../electron/contract/system-view.ts';
 import { PAPER_ALONE, PAPER_ANSWERS, type PaperAnswer } from '../../../../electron/contract/paper-alone.ts';
-import {
-  capitalize,
-  formatAgo,
-  formatBytes,
-  formatDuration,
-  pluralize,
-} from '../../../../electron/contract/wording.ts';
+import { capitalize, formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatDayTime, formatShortDay, systemName } from '../../wording.ts';
 import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
@@ -19,7 +13,6 @@ import { summarizeComparisons } from '../../../../electron/contract/comparison-v
 import { effectOf, type ProductionComparison } from '../../../../electron/contract/production-comparison.ts';
 import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
-import { nameCopied, type SoftwareKind } from '../../../../electron/contract/software.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -111,11 +104,6 @@ export const SNAPSHOT = {
   age: ({ taken_at, confirmed_at }: SnapshotView, now: number) =>
     `Taken ${formatAgo(taken_at, now)}. ${confirmed_at === null ? 'Read from a file, so drift is not checked' : `Matched production ${formatAgo(confirmed_at, now)}`}.`,
   refresh: 'Refresh snapshot',
-  stop: 'Stop refresh',
-  refreshing: (progress: { software: SoftwareKind; done: number; total: number } | null) =>
-    progress === null
-      ? 'Reading production…'
-      : `Copying ${nameCopied(progress.software)}: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
   viewChanges: 'View changes',
   titles: {
     certificates: 'Certificates in snapshot',

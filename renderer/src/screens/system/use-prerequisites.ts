@@ -3,22 +3,18 @@ import { useState } from 'react';
 import type { Fix, Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { RefreshResult } from '../../../../electron/contract/snapshot.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
-import { type Action, useAction, useEngine, useEngineEvents } from '../../engine-context.ts';
+import { type Action, useAction, useEngine } from '../../engine-context.ts';
 import type { ReadinessQuery } from '../readiness/use-readiness.ts';
-import type { SoftwareKind } from '../../../../electron/contract/software.ts';
 
 export interface PrerequisiteActions {
   check: Action<[prerequisite: Prerequisite]>;
   refresh: Action<[]>;
-  stopRefresh: Action<[]>;
   /** The actions of findings that run on this page. */
   fixes: Partial<Record<Fix['action'], () => void>>;
-  /** Bytes of images, once the refresh has started to copy them. */
-  progress: { software: SoftwareKind; done: number; total: number } | null;
   refreshed: RefreshResult | null;
 }
 
-/** @param shown The runbook whose checks the page shows. Only their progress is tracked. */
+/** @param shown The runbook whose checks the page shows. */
 export function usePrerequisites(
   view: SystemView | null,
   shown: string,
@@ -26,11 +22,7 @@ export function usePrerequisites(
 ): PrerequisiteActions {
   const { client } = useEngine();
   const system = view?.row.system ?? '';
-  const [progress, setProgress] = useState<PrerequisiteActions['progress']>(null);
   const [refreshed, setRefreshed] = useState<RefreshResult | null>(null);
-  useEngineEvents((event) => {
-    if (event.event === 'system.refreshing' && event.system === system) setProgress(event);
-  });
   const start = async (isWanted: (check: SystemView['checks'][number]) => boolean): Promise<void> => {
     for (const [id, checks] of Map.groupBy(view?.checks.filter(isWanted) ?? [], ({ runbook }) => runbook)) {
       const only = checks.map((check) => check.id);
@@ -41,18 +33,14 @@ export function usePrerequisites(
   };
   const check = useAction((wanted: Prerequisite) => start(({ prerequisite }) => prerequisite === wanted));
   const refresh = useAction(async () => {
-    setProgress(null);
     setRefreshed(null);
     const { result } = await client.call('system.refresh', { system });
     setRefreshed(result);
     if (result !== null) await start(({ kind }) => kind === 'snapshot');
   });
-  const stopRefresh = useAction(async () => {
-    await client.call('system.refresh.stop', { system });
-  });
   const checkAll = (): void => {
     if (readiness.running.size === 0) void readiness.start.run(null);
   };
   const fixes = { check: checkAll, refresh: () => void refresh.run() };
-  return { check, refresh, stopRefresh, fixes, progress, refreshed };
+  return { check, refresh, fixes, refreshed };
 }

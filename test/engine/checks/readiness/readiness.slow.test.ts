@@ -45,7 +45,6 @@ let clock: SetClock;
 let journal: Journal;
 let readiness: ReadinessChecks;
 let runbook: Runbook;
-let progress: CheckProgress[];
 let changes: ReadinessReport[];
 
 function write(checks: string, more = ''): Runbook {
@@ -67,7 +66,6 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'readiness-'));
   clock = setClock();
   journal = openJournal({ dataDir: join(folder, 'data'), clock });
-  progress = [];
   changes = [];
   readiness = createReadinessChecks({
     clock,
@@ -75,7 +73,6 @@ beforeEach(() => {
     journal,
     dataDir: join(folder, 'data'),
     env: toolEnvironment(process.env, []),
-    onProgress: (one) => progress.push(one),
     onChanged: (report) => changes.push(report),
   });
   writeFileSync(join(folder, 'kit.txt'), 'a rope and a lamp');
@@ -312,7 +309,7 @@ describe('running checks', () => {
     const stop = new AbortController();
     const whole = readiness.check(slow, run({ signal: stop.signal }));
     await expect(readiness.check(slow, run())).rejects.toThrow('already running');
-    readiness.cancel('lanterns');
+    stop.abort();
     expect((await whole).checks[0]).toMatchObject({
       outcome: 'unknown',
       summary: 'The check was cancelled.',
@@ -378,9 +375,11 @@ describe('running checks', () => {
       journal,
       dataDir: join(folder, 'data'),
       env: {},
-      onProgress: (one) => progress.push(one),
     });
-    expect((await ticking.check(large, run())).checks[0]?.outcome).toBe('fail');
+    const progress: CheckProgress[] = [];
+    expect((await ticking.check(large, run({ onProgress: (one) => progress.push(one) }))).checks[0]?.outcome).toBe(
+      'fail',
+    );
     expect(progress.map(({ doing, total, unit }) => [doing, total, unit])).toContainEqual([
       'reading large',
       300 * 2 ** 20,

@@ -9,7 +9,7 @@ import { evidenceRows } from '../../../../renderer/src/screens/readiness/CheckDe
 import { ladderLevels } from '../../../../renderer/src/screens/readiness/ladder.ts';
 import { restoreRate } from '../../../../renderer/src/screens/readiness/restore-rate.ts';
 import { sortedSecretNames } from '../../../../renderer/src/screens/readiness/ReadinessDialogs.tsx';
-import { BACKUP, describeProgress, summariseChecks } from '../../../../renderer/src/screens/readiness/texts.ts';
+import { BACKUP, summariseChecks } from '../../../../renderer/src/screens/readiness/texts.ts';
 import { orderChecks } from '../../../../renderer/src/screens/readiness/Checks.tsx';
 
 const check = (part: Partial<CheckResult>): CheckResult => ({
@@ -120,23 +120,6 @@ describe('the readiness summary', () => {
       { label: 'Encrypted', value: 'yes', mono: false },
       { label: 'Parts', value: '1, 2', mono: false },
     ]);
-  });
-
-  it('shows the amount done, the total and the time remaining', () => {
-    expect(
-      describeProgress({
-        runbook: 'a',
-        check: 'x',
-        doing: 'reading ampora.dump',
-        done: 3_200_000_000,
-        total: 305_000_000_000,
-        unit: 'bytes',
-        eta_s: 840,
-      }),
-    ).toBe('reading ampora.dump, 3.2 GB of 305 GB, about 14 min left');
-    expect(describeProgress({ runbook: 'a', check: 'x', doing: 'counting', done: 12, unit: 'items' })).toBe(
-      'counting, 12',
-    );
   });
 
   it('does not show an untestable level as verified, even if a higher one is', () => {

@@ -1,12 +1,13 @@
 /** The one dialog in which a setting is edited. It saves the edit, and records who made it. */
-import { type ReactNode, useState } from 'react';
+import { TaskCard, useTask } from '../../../components/LongTask.tsx';
+import { type ReactNode } from 'react';
 import type { BackupChoice } from '../../../../../electron/contract/add-system.ts';
 import type { SavedEdit, SystemEdit, SystemSettings } from '../../../../../electron/contract/system-settings.ts';
 import { firstMissing, FormDialog } from '../../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useCredentialFile } from '../../../components/use-credential-file.tsx';
-import { useAction, useEngine, useEngineEvents } from '../../../engine-context.ts';
+import { useAction, useEngine } from '../../../engine-context.ts';
 import { EDIT } from './texts.ts';
 
 export interface EditProps {
@@ -41,10 +42,8 @@ export function SettingDialog(props: Props) {
   const { client } = useEngine();
   const author = useAuthor();
   const store = useCredentialFile();
-  const [doing, setDoing] = useState('');
-  useEngineEvents((event) => event.event === 'system.editing' && setDoing(event.doing));
+  const task = useTask('edit');
   const save = useAction(async () => {
-    setDoing('');
     if (needsStore && !(await store.open())) return;
     const edit = toEdit();
     const results: SavedEdit[] = [];
@@ -61,7 +60,7 @@ export function SettingDialog(props: Props) {
     onSaved({ signed: results.every(({ signed }) => signed), warnings: results.flatMap(({ warnings }) => warnings) });
   });
   const cancel = (): void => {
-    if (save.busy) void client.call('system.edit.stop', {});
+    if (task !== undefined) void client.call('task.cancel', { task: task.id });
     onClose();
   };
   return (
@@ -77,11 +76,7 @@ export function SettingDialog(props: Props) {
       >
         {props.children}
         <NameField {...author} />
-        {save.busy && (
-          <p className="t2 cut" role="status">
-            {doing || EDIT.saving}…
-          </p>
-        )}
+        {task !== undefined && task.stages.length > 0 && <TaskCard task={task} />}
       </FormDialog>
       {store.dialog}
     </>
