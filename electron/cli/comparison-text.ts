@@ -26,9 +26,11 @@ const SIGNS: Readonly<Record<RowStatus, readonly [Colour, string]>> = {
   fine: ['green', '✓'],
 };
 
+export const paintSign = (terminal: Terminal, row: ComparisonRow): string => terminal.paint(...SIGNS[statusOfRow(row)]);
+
 function formatRow(terminal: Terminal, row: ComparisonRow, subject: ProductionComparison['subject']): string[] {
   const { item, production, found, result, reason, difference } = row;
-  const sign = terminal.paint(...SIGNS[statusOfRow(row)]);
+  const sign = paintSign(terminal, row);
   if (result === 'matches' && production === found) return [`  ${sign} ${escapeInvisible(`${item}: ${found}`)}`];
   const details = [`Production: ${production}`, `${`${SUBJECT_LABELS[subject]}:`.padEnd(11)} ${found}`];
   if (reason !== undefined || difference?.accepted !== undefined) details.push(describeRowResult(row));

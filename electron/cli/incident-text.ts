@@ -3,7 +3,7 @@ import { hasEnded, type IncidentMember, type IncidentView } from '../contract/in
 import { formatDuration, formatUtcDateTime, formatUtcTime, pluralize } from '../contract/wording.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { judgeIncident } from '../contract/incident-outcome.ts';
-import type { Assessment } from '../contract/incident-summary.ts';
+import type { Assessment, IncidentSummary } from '../contract/incident-summary.ts';
 import { describeFigures, describeOutage } from '../contract/outage-words.ts';
 import type { ReportReader } from '../engine/data-folder/open/read-reports.ts';
 import type { ListSource } from '../engine/features/return-to-normal/list-preparation.ts';
@@ -23,10 +23,7 @@ export function printIncident(
   terminal.document({ incident, outcome });
   terminal.line(terminal.paint('bold', title));
   terminal.line(`${id}, ${mode}, ${state}, started ${formatUtcDateTime(outage_at)}`);
-  for (const member of members) {
-    const result = summary.systems.find(({ system }) => system === member.system);
-    terminal.line(memberLine(terminal, member, result?.assessment));
-  }
+  terminal.line(...formatMembers(terminal, incident, summary));
   if (members.length === 0) terminal.line('This incident has no systems yet. To add one, run: blackstart incident add');
   else if (outcome === undefined) terminal.line(totalLine(total));
   for (const { system, from, to, measured, why } of critical)
@@ -35,10 +32,20 @@ export function printIncident(
     );
   if (outcome !== undefined) {
     terminal.line('');
-    printOutcome(terminal, outcome);
-    terminal.line(...describeFigures({ figures: describeOutage(summary).figures, systems: [] }));
+    printIncidentResult(terminal, summary);
   }
   printRemainingWork(output, { journal, dataDir }, incident);
+}
+
+export function formatMembers(terminal: Terminal, { members }: IncidentView, { systems }: IncidentSummary): string[] {
+  return members.map((member) =>
+    memberLine(terminal, member, systems.find(({ system }) => system === member.system)?.assessment),
+  );
+}
+
+export function printIncidentResult(terminal: Terminal, summary: IncidentSummary): void {
+  printOutcome(terminal, judgeIncident(summary));
+  terminal.line(...describeFigures({ figures: describeOutage(summary).figures, systems: [] }));
 }
 
 const STATE_STYLES: Readonly<

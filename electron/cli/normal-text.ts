@@ -1,10 +1,14 @@
 /** Prints the list "Return to normal", with the command for each open item. */
+import { joinWithAnd } from '../contract/wording.ts';
 import { escapeInvisible } from '../contract/escape-invisible.ts';
 import { describeProgress } from '../contract/home.ts';
 import { formatStolenSecrets } from './secrets-text.ts';
 import { listStolenSecrets } from '../engine/audit-log/action-items/listed-secrets.ts';
 import {
   describePreparation,
+  findNextItem,
+  isRoutineJob,
+  listBackupJobs,
   type NormalItem,
   type NormalState,
   type ReturnToNormal,
@@ -68,9 +72,30 @@ function listDetails(journal: SiteJournal, incident: string, item: NormalItem): 
   return formatStolenSecrets(listStolenSecrets({ journal }, incident));
 }
 
+/** Returns the items as the terminal lists them: the routine jobs as one, and the first backup with its job. */
+function listShownItems(output: Output, list: ReturnToNormal) {
+  const { items } = withCommands(output, list);
+  const normal = (...args: string[]): string => output.command(['normal', ...args, '--incident', list.incident]);
+  const routine = items.filter((item) => isRoutineJob(item) && item.state === 'open');
+  return items.flatMap((item) => {
+    if (item.kind === 'backup' && item.state === 'open' && listBackupJobs(list).length > 0)
+      return { ...item, command: normal('verify', '--back-up') };
+    if (routine.length < 2 || !routine.includes(item)) return item;
+    if (item !== routine[0]) return [];
+    const detail = `${joinWithAnd(routine.map(({ id }) => id))}. They may repeat work that was done after the backup.`;
+    return {
+      ...item,
+      title: `Release ${routine.length} routine jobs`,
+      detail,
+      command: normal('release', '--routine'),
+    };
+  });
+}
+
 export function printNormalList(output: Output, journal: SiteJournal, list: ReturnToNormal): void {
   const { terminal } = output;
-  const { items, preparation } = withCommands(output, list);
+  const { preparation } = withCommands(output, list);
+  const items = listShownItems(output, list);
   const print = (heading: string, part: typeof items): void => {
     if (part.length > 0) terminal.line('', terminal.paint('bold', heading));
     for (const item of part) {
@@ -84,6 +109,13 @@ export function printNormalList(output: Output, journal: SiteJournal, list: Retu
   const findings = items.flatMap((item) => item.findings ?? []);
   printFindings(output, findingsFor('return-to-normal', findings));
   print(describePreparation(preparation), preparation);
+}
+
+export function formatNextStep(output: Output, list: ReturnToNormal): string[] {
+  const next = listShownItems(output, list).find(({ id }) => id === findNextItem(list)?.id);
+  if (next?.command == null) return [`${describeProgress(list)}.`];
+  const heading = `${describeProgress(list)}; “${output.command(['normal'])}” lists the rest. Next: ${next.title}`;
+  return [escapeInvisible(heading), `  ${escapeInvisible(next.command)}`];
 }
 
 /** Until the cutover, it prints only the DNS records to change instead of the list. */

@@ -1,4 +1,5 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
+import { findSetupStep, printNextStep } from './setup-step.ts';
 import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-times.ts';
@@ -12,7 +13,6 @@ import type { JudgedHome } from '../engine/features/status/home-view.ts';
 import { type NamedSystem, validRunbooksOf } from '../engine/data-folder/open/find-system.ts';
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
-import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import {
   Prerequisite,
@@ -248,11 +248,8 @@ function printFirstSteps({ terminal, command }: Output, { missing_paths = [], in
   terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
 }
 
-export function printSystems(
-  { terminal, command }: Output,
-  home: JudgedHome,
-  { dataDir, library }: Pick<DataFolder, 'dataDir' | 'library'>,
-): ExitStatus {
+export function printSystems({ terminal, command }: Output, home: JudgedHome, folder: SystemsReader): ExitStatus {
+  const { dataDir, library } = folder;
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
   const namespaces = systems.flatMap(({ system, source }) => (source === 'kubernetes' ? system : []));
   const clusters = findClusterRequirements(
@@ -308,5 +305,7 @@ export function printSystems(
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
   if (systems.length === 0) printFirstSteps({ terminal, command }, home);
+  if (open.length + incidents.length + alarms.length === 0)
+    printNextStep({ terminal, command }, findSetupStep(folder, home));
   return alarms.length === 0 ? EXIT.good : EXIT.bad;
 }

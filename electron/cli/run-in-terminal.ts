@@ -2,6 +2,7 @@
  * Executes a run from the command line. Shows live progress, takes answers from a file or from prompts, and prints the
  * result.
  */
+import { captureLines, printBriefResult } from './recover/brief-result.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { RunDocument, RunView } from '../contract/run.ts';
 import type { RunPace } from '../contract/run/events.ts';
@@ -123,6 +124,13 @@ function printOutcome(
   { jsonLines, verbose }: RunInTerminalOptions,
 ): void {
   const run: RunDocument = toRunDocument(view);
+  const isBrief = verbose !== true && jsonLines !== true && !terminal.json;
+  if (isBrief && view.mode === 'live' && view.state === 'succeeded' && view.incident !== undefined) {
+    const systems = [formatRunHeading(view), ...captureLines(terminal, (lines) => printResult(lines, view))];
+    const result = captureLines(terminal, (lines) => printVerdict(lines, view));
+    printBriefResult({ terminal, command }, folder, { incident: view.incident.id, runs: [view] }, { systems, result });
+    return;
+  }
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
   else if (run.finished_at !== null) {

@@ -104,6 +104,9 @@ const Attempt = z.object({
   untested_steps: z.int().optional(),
   comparison: ProductionComparison.optional(),
   findings: z.array(Finding).optional(),
+  /** When a rebuild had been compared with production, and when its cutover was confirmed. Since 0.4.0. */
+  rebuilt_at: z.string().optional(),
+  cutover_at: z.string().optional(),
   /** What a rebuild left to be done. */
   dns: SiteHandover.shape.dns.optional(),
   action_items: z.array(z.string()).optional(),

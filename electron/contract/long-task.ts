@@ -20,8 +20,8 @@ export type TaskStage = z.infer<typeof TaskStage>;
 export const LongTask = z.object({
   id: z.int(),
   /** `proposal` updates what a scan has proposed. */
-  kind: z.enum(['add', 'proposal', 'restore', 'checks', 'refresh', 'edit', 'kit', 'replicate']),
-  /** The runbook of `checks`, or the system of `refresh` and `edit`. */
+  kind: z.enum(['add', 'proposal', 'restore', 'checks', 'refresh', 'edit', 'kit', 'replicate', 'normal']),
+  /** The runbook of `checks`, the system of `refresh` and `edit`, or the incident of `normal`. */
   subject: z.string(),
   title: z.string(),
   /** An `ended` task has a result that waits on its screen. */

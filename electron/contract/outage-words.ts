@@ -1,4 +1,5 @@
 /** Builds the incident summary for readers who were not involved. The report and the closing dialog both show it. */
+import { describeTimeline, type TimelineEntry } from './outage-timeline.ts';
 import { type ChosenRestorePoint, describeLateBackup } from './copies.ts';
 import {
   areNewerBackupsSuspect,
@@ -57,10 +58,10 @@ export interface IncidentPage {
   figures: OutageFigure[];
   /** Empty if the incident has only one system. */
   systems: OutageRow[];
-  sections: { title: string; paragraphs: string[]; isList?: true }[];
+  sections: { title: string; paragraphs: string[]; isList?: true; timeline?: TimelineEntry[] }[];
 }
 
-/** Page one lists this many entries of a kind. The annex has all of them. */
+/** The summary lists this many entries of a kind. The annex has all of them. */
 const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, findings: 3, overrides: 3, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
@@ -71,6 +72,7 @@ function withRest(texts: readonly string[], most: number, one: string, many: str
 export function describeOutage(outage: IncidentSummary): IncidentPage {
   const { systems, closing, since } = outage;
   const only = systems.length === 1 ? systems[0] : undefined;
+  const timeline = describeTimeline(outage);
   const kept = withRest(closing?.kept ?? [], MAX_COUNT.kept, 'change', 'changes');
   return {
     headline: [headlineOf(outage), ...describeDoubts(outage)].join(' '),
@@ -78,6 +80,7 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
     systems: only === undefined ? systems.map((system) => rowOf(system, outage)) : [],
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
+      { title: 'Timeline', paragraphs: timeline.map(({ time, text }) => `${time}: ${text}`), isList: true, timeline },
       {
         title: 'Data loss',
         paragraphs: [
@@ -278,19 +281,9 @@ function whatHappened(outage: IncidentSummary): string[] {
   return [
     began.join(' '),
     [...(incident === undefined ? [] : describeRestorePoint(incident, outage)), ...describeSites(outage)].join(' '),
-    (incident?.share_uses ?? []).map(describeShareUse).join(' '),
     ...describeAttempts(outage),
     [...describeEnds(outage), ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`])].join(' '),
   ].filter((text) => text !== '');
-}
-
-function describeShareUse({ use, what, at, by, holders }: NonNullable<IncidentFacts['share_uses']>[number]): string {
-  const when = `on ${formatUtcDateTime(at).slice(0, 16).replace(' ', ' at ')} UTC`;
-  const shares = holders.length === 0 ? '' : `, with the shares of ${joinWithAnd(holders)}`;
-  if (use === 'kit') return `Recovery kit ${what} was opened by ${by} ${when}${shares}.`;
-  return use === 'run'
-    ? `Key ${what} was reconstructed ${when}${shares}.`
-    : `${by} wrote the ${what} to a file ${when}${shares}.`;
 }
 
 function describeSigns({ is_attack, tampering, failed_tests: failed }: IncidentFacts, since: string): string[] {
@@ -522,7 +515,7 @@ function describeLoss(
 const TEST_RESULTS = {
   proven: 'had been verified',
   outdated: 'had been verified, but the result was outdated',
-  none: 'had not been verified',
+  none: 'had not been tested before the restore',
   failed: 'had failed its restore test',
 };
 

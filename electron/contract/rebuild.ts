@@ -228,7 +228,13 @@ export const PausedJob = z.object({
   effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
   backup: z
-    .object({ destination: z.string().nullable(), may_prune: z.boolean().optional(), is_wal: z.boolean().optional() })
+    .object({
+      destination: z.string().nullable(),
+      may_prune: z.boolean().optional(),
+      is_wal: z.boolean().optional(),
+      /** Runs the released job once, and waits for it. */
+      run: z.string().optional(),
+    })
     .optional(),
 });
 export type PausedJob = z.infer<typeof PausedJob>;

@@ -32,6 +32,17 @@ export const NormalItem = z.object({
 });
 export type NormalItem = z.infer<typeof NormalItem>;
 
+/** A routine job writes no backup, and changes nothing about the site itself, such as its login or its DNS records. */
+export const isRoutineJob = ({ job }: NormalItem): boolean =>
+  job !== undefined && job.backup === undefined && job.effect === undefined;
+
+/** Returns the backup jobs that Blackstart can run on request. */
+export const listBackupJobs = ({ items }: Pick<ReturnToNormal, 'items'>): NormalItem[] =>
+  items.filter(({ job }) => job?.backup?.run !== undefined);
+
+export const findNextItem = (list: ReturnToNormal | null): NormalItem | undefined =>
+  list?.items.find(({ state }) => state !== 'done');
+
 export const ReturnToNormal = z.object({
   incident: z.string(),
   done: z.int(),
@@ -68,4 +79,6 @@ export const NORMAL_METHODS = {
   'normal.refresh': { params: Request, result: Nothing },
   'normal.reboot': { params: Request.extend({ server: z.string() }), result: Nothing },
   'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },
+  /** Runs the released backup jobs, and then verifies. */
+  'normal.back-up': { params: Request, result: Nothing },
 } as const;

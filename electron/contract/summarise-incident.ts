@@ -1,4 +1,5 @@
 /** Derives the result of an incident from its runs and the answers given at its closing. */
+import { CUTOVER_STEP } from './cutover.ts';
 import type { Closing } from './closing.ts';
 import { assessSystem } from './incident-outcome.ts';
 import {
@@ -239,7 +240,17 @@ function toAttempt(run: RunView, since: string): Attempt {
     ...(run.findings === undefined ? {} : { findings: run.findings }),
     commands: run.commands.map(({ output: _, ...command }) => command),
     ...toAttemptDetails(run),
+    ...toMilestones(run),
   };
+}
+
+function toMilestones({ rebuild, steps }: RunView): Pick<Attempt, 'rebuilt_at' | 'cutover_at'> {
+  if (rebuild === undefined) return {};
+  const endOf = (id: string) =>
+    steps.find((step) => step.id === id && step.state === 'succeeded' && !step.simulated)?.finished_at;
+  const rebuilt = endOf('compare');
+  const cutover = endOf(CUTOVER_STEP);
+  return { ...(rebuilt != null && { rebuilt_at: rebuilt }), ...(cutover != null && { cutover_at: cutover }) };
 }
 
 type AttemptDetails = Pick<

@@ -237,9 +237,7 @@ describe('a system whose backup has its password in Vault', () => {
     expect(status, stdout + stderr).toBe(0);
     expect(readFileSync(at('site/index.html'), 'utf8')).toBe('Lanterns');
     await here.run('incident', 'report', '--output', 'report.html');
-    expect(readFileSync(at('report.html'), 'utf8')).toMatch(
-      /Key unseal was reconstructed on [^<]*, with the shares of share/u,
-    );
+    expect(readFileSync(at('report.html'), 'utf8')).toMatch(/Key unseal was reconstructed, with the shares of share/u);
     for (const secret of [TOKEN, 'für restic', ...shares.first]) expect(filesWith(here.data, secret)).toEqual([]);
   });
 

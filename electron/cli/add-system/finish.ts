@@ -1,4 +1,5 @@
 /** Signs and rehearses the systems that were added, schedules the nightly test, and prints their status. */
+import { findSetupStep, printNextStep } from '../setup-step.ts';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type AddedServer, listChanged } from '../../contract/add-server.ts';
@@ -20,7 +21,7 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import type { FinishContext } from './context.ts';
 import type { ServerDraft } from './draft.ts';
-import { hasStopped, printNextSteps } from './next-steps.ts';
+import { hasStopped, findStepAfterAdding, printNightlyResult } from './next-steps.ts';
 import { offerSandbox } from './ask-sandbox.ts';
 import { sandboxServerOf } from './options.ts';
 
@@ -140,7 +141,11 @@ export async function finishAdding(
   printResults(context, added, rows);
   const ofServer = home.all_findings.filter(({ server }) => server !== undefined && server === site);
   printFindings(session, findingsFor('proposal', [...rows.flatMap((row) => row.findings), ...ofServer]), home);
-  printNextSteps(context, draft?.selected ?? [], added, signed);
+  printNightlyResult(session, added);
+  printNextStep(
+    session,
+    findStepAfterAdding(context, draft?.selected ?? [], added, signed) ?? findSetupStep(session.reader(), home),
+  );
   const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
   const status: ExitStatus = isBad || !isPlaced || added.failed.length > 0 ? EXIT.bad : EXIT.good;
   return { json: { ...added, ...results, signed, servers }, status };

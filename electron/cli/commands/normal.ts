@@ -1,7 +1,8 @@
+import { requireBackupJobs, runBackupJobs } from '../../engine/features/return-to-normal/run-backup-jobs.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { nameSystems } from '../../contract/outage-open-items.ts';
-import { describeReboot, type ReturnToNormal } from '../../contract/return-to-normal.ts';
+import { describeReboot, isRoutineJob, type ReturnToNormal } from '../../contract/return-to-normal.ts';
 import { confirmItem } from '../../engine/features/return-to-normal/confirm-item.ts';
 import {
   findItem,
@@ -39,6 +40,11 @@ interface Options {
   yes?: boolean;
 }
 
+interface ReleaseOptions extends Options {
+  all?: boolean;
+  routine?: boolean;
+}
+
 export function normalCommand(): CliCommand {
   return new CliCommand('normal')
     .description('return to normal after a recovery: release paused jobs, and protect the new site')
@@ -63,6 +69,7 @@ function releaseCommand(): CliCommand {
   return new CliCommand('release')
     .description('start paused jobs on the new site')
     .argument('[job...]', 'jobs, as SYSTEM/NAME')
+    .option('--routine', 'release every job that writes no backup and does not change logins, mail or DNS')
     .option('--all', 'release every paused job, the backup jobs last')
     .option(...YES_OPTION)
     .option(...INCIDENT_OPTION)
@@ -71,24 +78,31 @@ function releaseCommand(): CliCommand {
     .handle(release);
 }
 
-async function release(session: Session, ids: string[], options: Options & { all?: boolean }): Promise<ExitStatus> {
+async function release(session: Session, ids: string[], options: ReleaseOptions): Promise<ExitStatus> {
   const { terminal } = session;
-  const { all = false } = options;
-  if (all === ids.length > 0)
-    throw new EngineError('usage', all ? '--all takes no job names.' : 'No job is named.', {
-      hint: 'Name the jobs to release, or use --all. To list them, run: blackstart normal',
-    });
+  const { all = false, routine = false } = options;
+  const selections = [all, routine, ids.length > 0].filter(Boolean).length;
+  if (selections !== 1)
+    throw new EngineError(
+      'usage',
+      selections > 1 ? 'The jobs are selected in more than one way.' : 'No job is named.',
+      {
+        hint: 'Name the jobs to release, or use --routine or --all. To list them, run: blackstart normal',
+      },
+    );
   const folder = session.writer();
   const { incident, items } = requireList(folder.journal, options);
-  const wanted = all ? items.filter(({ kind }) => kind === 'job').map(({ id }) => id) : ids;
+  const selected = items.filter((item) => (all ? item.kind === 'job' : routine && isRoutineJob(item)));
+  const wanted = [...ids, ...selected.map(({ id }) => id)];
   const jobs = wanted.map((id) => findJob(folder, incident, id));
   const paused = jobs.filter(({ rebuild }) => rebuild !== undefined);
   const agreed: string[] = [];
   for (const { id, job } of paused) {
     terminal.progress(`${id} on ${job.site}. ${job.caution}`);
     // The release of a held job fails with the reason, so nobody is asked.
-    if (job.hold !== undefined || (await agrees(session, options, 'Release it?'))) agreed.push(id);
+    if (job.hold !== undefined || routine || (await agrees(session, options, 'Release it?'))) agreed.push(id);
   }
+  if (routine && agreed.length > 0 && !(await agrees(session, options, 'Release them?'))) throw needsConsent();
   if (agreed.length < paused.length && !isInteractiveSession(session)) throw needsConsent();
   await untilInterrupted(async (signal) => {
     for (const item of agreed) {
@@ -155,16 +169,30 @@ function refreshCommand(): CliCommand {
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('test the latest backups; the exit status is 1 until those of the new site are verified')
+    .option('--back-up', 'first run the released backup jobs of the new site')
+    .option(...YES_OPTION)
     .option(...INCIDENT_OPTION)
-    .example('blackstart normal verify')
-    .handle(async (session, options: Options) => {
+    .option(...BY_OPTION)
+    .example('blackstart normal verify --back-up')
+    .handle(async (session, options: Options & { backUp?: boolean }) => {
       session.shareFolder();
       const folder = session.writer();
       const { incident } = requireList(folder.journal, options);
+      if (options.backUp === true) await backUp(session, incident, options);
       const onSystem = (system: string): void => session.terminal.progress(`Testing the backups of ${system}…`);
       await untilInterrupted((signal) => verifyNewBackups(folder, { incident, signal, onSystem }));
       return report(session, folder, incident, ['backup']);
     });
+}
+
+async function backUp(session: Session, incident: string, options: Options): Promise<void> {
+  const { terminal } = session;
+  const folder = session.writer();
+  for (const { id, job } of requireBackupJobs(folder.journal, incident))
+    terminal.progress(`${id}: ${job?.caution ?? ''}`);
+  if (!(await agrees(session, options, 'Run now?'))) throw needsConsent();
+  const onJob = (name: string): void => terminal.progress(`Running ${name}…`);
+  await untilInterrupted((signal) => runBackupJobs(folder, { incident, by: actorName(options.by), signal, onJob }));
 }
 
 function rebootCommand(): CliCommand {

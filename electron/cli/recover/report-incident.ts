@@ -1,14 +1,15 @@
 /** Prints where the systems of an incident stand when no run can continue, and how to resume. */
+import { captureLines, printBriefResult } from './brief-result.ts';
 import { stringify } from 'yaml';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import type { IncidentView } from '../../contract/incident-view.ts';
+import { hasEnded, type IncidentView } from '../../contract/incident-view.ts';
 import type { RunView } from '../../contract/run.ts';
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { listPendingInputs, mergeAnswers } from '../../engine/recovery/run/manager/pending-inputs.ts';
 import { printCommand, resumeArgs } from '../how-to-resume.ts';
-import { printIncident } from '../incident-text.ts';
+import { formatMembers, printIncident, printIncidentResult } from '../incident-text.ts';
 import { toJsonLine } from '../printable.ts';
 import type { DrivenRun } from '../run-in-terminal.ts';
 import type { AttendOptions } from '../run-in-terminal/attend-runs.ts';
@@ -45,6 +46,13 @@ function printResults(
   if (jsonLines === true) {
     for (const run of runs) io.stdout.write(toJsonLine({ type: 'run.summary', run: toRunDocument(run) }));
     io.stdout.write(toJsonLine({ type: 'incident.summary', incident }));
+    return;
+  }
+  if (verbose !== true && !terminal.json && incident.mode === 'live' && hasEnded(incident)) {
+    const summary = folder.reports.summaryOfIncident(incident.id);
+    const result = captureLines(terminal, (lines) => printIncidentResult(lines, summary));
+    const systems = formatMembers(terminal, incident, summary);
+    printBriefResult({ terminal, command }, folder, { incident: incident.id, runs }, { systems, result });
     return;
   }
   for (const run of runs) {

@@ -47,7 +47,8 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
   ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),
   ...(['incident.list', 'incident.view', 'incident.runs', 'incident.summary', 'incident.resolve-record'] as const),
-  ...(['normal.view', 'normal.secrets', 'normal.verify', 'images.view', 'images.start', 'images.stop'] as const),
+  ...(['normal.view', 'normal.secrets', 'normal.verify', 'normal.back-up'] as const),
+  ...(['images.view', 'images.start', 'images.stop'] as const),
 ]);
 
 /**

@@ -1,4 +1,7 @@
 /** IPC handlers for the list "Return to normal". */
+import type { LongTasks, Task } from './long-tasks.ts';
+import { systemName } from '../../contract/wording.ts';
+import { runBackupJobs } from '../features/return-to-normal/run-backup-jobs.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { confirmItem } from '../features/return-to-normal/confirm-item.ts';
 import { viewNormalList } from '../features/return-to-normal/find-item.ts';
@@ -9,7 +12,7 @@ import { moveServedImages } from '../features/return-to-normal/move-served-image
 import { listStolenSecrets } from '../audit-log/action-items/listed-secrets.ts';
 import { testReboot } from '../features/return-to-normal/test-reboot.ts';
 
-export function normalHandlers(folder: DataFolder, publisher: EventPublisher, signal: AbortSignal) {
+export function normalHandlers(folder: DataFolder, publisher: EventPublisher, tasks: LongTasks, signal: AbortSignal) {
   const changing = async (work: () => Promise<void> | void) => {
     try {
       await work();
@@ -18,14 +21,32 @@ export function normalHandlers(folder: DataFolder, publisher: EventPublisher, si
       publisher.emitWithHomeChange({ event: 'folder.changed' });
     }
   };
+  const asTask = (subject: string, title: string, work: (task: Task) => Promise<void>) =>
+    changing(() => tasks.run({ kind: 'normal', subject, title, stages: [] }, work));
+  const verify = (incident: string, task: Task): Promise<void> => {
+    const onSystem = (system: string): void => task.report({ stage: `Test the backups of ${systemName(system)}` });
+    return verifyNewBackups(folder, { incident, signal: task.signal, onSystem });
+  };
   return {
     'normal.secrets': ({ incident, systems }) => listStolenSecrets(folder, incident, systems),
     'normal.view': ({ incident }) => ({ normal: viewNormalList(folder, incident) }),
     'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
     'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
     'normal.move-images': (request) => changing(() => moveServedImages(folder, { ...request, signal })),
-    'normal.refresh': (request) => changing(() => refreshNewSite(folder, { ...request, signal })),
+    'normal.refresh': (request) =>
+      asTask(request.incident, 'Refreshing from the new site', (task) => {
+        const onSystem = (system: string): void => task.report({ stage: `Read ${systemName(system)}` });
+        const onCheck = (system: string): void =>
+          task.report({ stage: 'Check the snapshots', doing: systemName(system) });
+        return refreshNewSite(folder, { ...request, signal: task.signal, onSystem, onCheck });
+      }),
     'normal.reboot': (request) => changing(() => testReboot(folder, { ...request, signal })),
-    'normal.verify': (request) => changing(() => verifyNewBackups(folder, { ...request, signal })),
+    'normal.verify': ({ incident }) => asTask(incident, 'Verifying the new backups', (task) => verify(incident, task)),
+    'normal.back-up': (request) =>
+      asTask(request.incident, 'Backing up the new site', async (task) => {
+        const onJob = (name: string): void => task.report({ stage: `Run ${name}` });
+        await runBackupJobs(folder, { ...request, signal: task.signal, onJob });
+        await verify(request.incident, task);
+      }),
   } satisfies Partial<Handlers>;
 }

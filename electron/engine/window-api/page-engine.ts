@@ -224,7 +224,7 @@ export class ConsoleEngine implements PageEngine {
       ...scenarioHandlers(real),
       ...recoveryPlanHandlers(real, changedHome),
       ...imageServerHandlers(real, this.#publisher),
-      ...normalHandlers(real, this.#publisher, this.#closing.signal),
+      ...normalHandlers(real, this.#publisher, this.#tasks, this.#closing.signal),
       ...refreshHandlers(real, this.#publisher, this.#tasks),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,

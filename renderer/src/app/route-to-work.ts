@@ -45,12 +45,14 @@ export function routeToTask({ kind, subject }: LongTask, { systems }: HomeView):
     case 'restore':
       return { screen: 'prove', progress: true };
     case 'checks':
-      return { screen: 'system', runbook: subject };
+      return { screen: 'system', runbook: subject, tab: 'overview' };
     case 'refresh':
     case 'edit':
       return { screen: 'system', runbook: systems.find(({ system }) => system === subject)?.main_runbook ?? '' };
     case 'kit':
       return { screen: 'kit' };
+    case 'normal':
+      return { screen: 'incident', id: subject };
     case 'replicate':
       return { screen: 'laptop' };
   }

@@ -32,18 +32,27 @@ interface PrimaryProps {
    */
   id: string;
   label: string;
+  /** The accessible name, if the label needs its row to be understood. */
+  name?: string;
   /** Validation message shown next to the button. The button is disabled while this is set. */
   missing?: string | undefined;
   busy?: boolean;
 }
 
-export function PrimaryButton({ id, label, missing, busy = false, ...does }: PrimaryProps & Press) {
+export function PrimaryButton({ id, label, name, missing, busy = false, ...does }: PrimaryProps & Press) {
   const disabled = missing !== undefined || busy;
   const press = usePress(does, disabled);
   usePrimaryShortcut(id, label, disabled, press);
   return (
     <>
-      <button type="button" className="btn btn-primary" data-primary="" aria-disabled={disabled} onClick={press}>
+      <button
+        type="button"
+        className="btn btn-primary"
+        data-primary=""
+        aria-label={name}
+        aria-disabled={disabled}
+        onClick={press}
+      >
         {label} <EnterKey />
       </button>
       {/* Secret fields are cleared on submit, so showing the message while busy would look like a rejection. */}

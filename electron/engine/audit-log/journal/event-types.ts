@@ -57,7 +57,7 @@ const BY_TOPIC = {
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],
-  normal: ['opened', 'moved', 'releasing', 'moving-images', 'rebooting', 'result'],
+  normal: ['opened', 'moved', 'releasing', 'backing-up', 'moving-images', 'rebooting', 'result'],
   images: ['serving', 'starting', 'waiting', 'stopping'],
   difference: ['accepted', 'reopened'],
   escrow: [

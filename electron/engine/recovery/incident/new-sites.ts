@@ -45,6 +45,7 @@ const SiteEvent = z.discriminatedUnion('type', [
   /** The system file names the new site. `needs_key` means that it has lost its read-only key. */
   defineEvent('normal.moved', { rebuild: z.string(), cutover_at: z.string().nullable(), needs_key: z.boolean() }),
   defineEvent('normal.releasing', { rebuild: z.string(), item: z.string() }),
+  defineEvent('normal.backing-up', { rebuild: z.string(), item: z.string() }),
   defineEvent('normal.moving-images', { rebuild: z.string(), registry: z.string() }),
   defineEvent('normal.result', { rebuild: z.string(), item: z.string(), ...ItemResult.shape }),
 ]);
@@ -154,6 +155,8 @@ function apply(site: NewSite, { type, data }: Exclude<SiteEvent, { type: 'normal
       });
       // An earlier snapshot has the old image names.
       site.refresh = null;
+      return;
+    case 'normal.backing-up':
       return;
     case 'normal.result':
       site.results.set(data.item, ItemResult.parse(data));

@@ -148,7 +148,7 @@ const EFFECTS: Readonly<Record<NonNullable<PausedJob['effect']>, string>> = {
 
 function describeCaution({ schedule, backup, effect }: PausedJob): string {
   if (effect !== undefined && backup === undefined) return EFFECTS[effect];
-  const when = schedule === undefined ? '' : `${toSentence(`Schedule: ${schedule}`)} `;
+  const when = schedule === undefined ? '' : `${toSentence(`Runs ${schedule}`)} `;
   if (backup === undefined) return `${when}It may repeat work that was done after the backup, such as sending mail.`;
   const where = backup.destination ?? 'the same location as on the old site';
   if (backup.may_prune === false) return `${when}It writes to ${where}. No command that prunes was found in it.`;

@@ -37,6 +37,12 @@ const LINE_STATE: Readonly<Record<ReportLine['state'], StatusMark>> = {
   open: VERDICT.open,
 };
 
+const OWN_COMMANDS: ReportBlock = {
+  kind: 'text',
+  text: 'The commands that Blackstart generated are in the evidence bundle.',
+  quiet: true,
+};
+
 export function executionPart(report: Report): ReportBlock[] {
   const { execution, deviations, notes } = report;
   return [
@@ -56,6 +62,7 @@ export function executionPart(report: Report): ReportBlock[] {
     { kind: 'title', text: 'Steps not executed' },
     notExecuted(shownSteps(execution), report),
     { kind: 'title', text: 'Step details' },
+    ...(execution.some(({ actions }) => actions !== undefined) ? [OWN_COMMANDS] : []),
     ...shownSteps(execution).filter(hasDetail).flatMap(stepDetail),
     { kind: 'title', text: 'Notes' },
     {
@@ -175,11 +182,10 @@ function rowTable({ rows }: ReportStep): ReportBlock[] {
   ];
 }
 
+/** Blackstart writes the commands of a step with actions. Their scripts would fill many pages. */
 function actionBlocks({ actions = [] }: ReportStep): ReportBlock[] {
-  return actions.flatMap(({ title, commands, done }): ReportBlock[] => [
-    { kind: 'text', text: `${title}: ${done ? 'done' : 'not finished'}.`, quiet: true },
-    ...(commands.length === 0 ? [] : [{ kind: 'command' as const, stages: commands }]),
-  ]);
+  const text = actions.map(({ title, done }) => `${title}: ${done ? 'done' : 'not finished'}.`).join(' ');
+  return text === '' ? [] : [{ kind: 'text', text, quiet: true }];
 }
 
 function stepDetail(step: ReportStep): ReportBlock[] {

@@ -54,7 +54,7 @@ export function firstPage(report: Report): Element[] {
   return [
     ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
     sheetHeader(
-      report.outage === undefined ? identity.title : `Annex: ${identity.title}`,
+      identity.title,
       `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
     ),
     verdictLine(headlineOf(report)),

@@ -1,4 +1,5 @@
 /** Lays out a run report or incident report as a page, with the report data embedded for verification. */
+import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { IncidentSummary } from '../../../contract/incident-summary.ts';
@@ -43,11 +44,10 @@ type Pages = Pick<Paper, 'body' | 'appendix' | 'classes'>;
 function runPages(report: Report): Pages {
   const parts = reportParts(report).flatMap(renderPart);
   if (report.outage === undefined) return { body: firstPage(report), appendix: parts };
-  return incidentPages(report.outage, report.identity.run, [
-    h('div.page.sheet', firstPage(report)),
-    h('div.page', parts),
-  ]);
+  return incidentPages(report.outage, report.identity.run, [h('div.page', [annexHeader(report), ...parts])]);
 }
+
+const annexHeader = ({ identity }: Report): Element => sheetHeader(`Annex: ${identity.title}`, `Run ${identity.run}`);
 
 function incidentPages(outage: IncidentSummary, run: string | null, runPart: Element[]): Pages {
   return { ...incidentPage(outage), appendix: [...outageParts(outage, run).flatMap(renderPart), ...runPart] };

@@ -1,10 +1,12 @@
-/** Renders page one of an incident's report: a plain-language summary of the incident. */
+/** Renders the summary of an incident's report: at most two pages in plain language, with one timeline. */
+import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { IncidentSummary } from '../../../contract/incident-summary.ts';
 import {
   describeFigures,
   describeOutage,
   OUTAGE_COLUMNS,
+  type IncidentPage,
   type OutageFigure,
   type OutageRow,
 } from '../../../contract/outage-words.ts';
@@ -19,7 +21,7 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 const ANNEX = 'All times are UTC. The annex lists every attempt.';
 const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
 
-/** A longer table follows the text, so that it cannot push the open items off the first page. */
+/** A longer table follows the text, so that it cannot push the open items off the first pages. */
 const MAX_ROWS_ON_TOP = 6;
 
 const signedBy = (signatures: readonly ReportSignature[]): string =>
@@ -38,6 +40,24 @@ function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow
     loss.value,
     markOf(loss),
   ];
+}
+
+function renderSection({ paragraphs, isList, timeline }: IncidentPage['sections'][number]): Element[] {
+  if (timeline !== undefined)
+    return [
+      h(
+        'ol.course',
+        timeline.map(({ time, text }) => h('li', [h('b', time), h('span', text)])),
+      ),
+    ];
+  return isList === true
+    ? [
+        h(
+          'ul',
+          paragraphs.map((text) => h('li', text)),
+        ),
+      ]
+    : paragraphs.map((text) => h('p', text));
 }
 
 export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'classes'> {
@@ -60,19 +80,8 @@ export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'cla
       ),
     ),
     ...(isTableLong ? [] : table),
-    ...sections.map(({ title, paragraphs, isList }, index) =>
-      h(
-        'section',
-        [
-          h('h2', { id: `outage-${index + 1}` }, title),
-          isList === true
-            ? h(
-                'ul',
-                paragraphs.map((text) => h('li', text)),
-              )
-            : paragraphs.map((text) => h('p', text)),
-        ].flat(),
-      ),
+    ...sections.map((section, index) =>
+      h('section', [h('h2', { id: `outage-${index + 1}` }, section.title), ...renderSection(section)]),
     ),
     ...(isTableLong ? [h('h2', { id: 'outage-systems' }, 'Systems'), ...table] : []),
   ];

@@ -1,4 +1,5 @@
 /** The end of every recovery and rehearsal, for one system or many. It shows the result, and judges nothing itself. */
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { Fragment, type ReactNode, useState } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
 import {
@@ -20,9 +21,7 @@ import { findingsFor } from '../../../../electron/contract/findings.ts';
 import { Card } from '../../components/Card.tsx';
 import { FindingList } from '../../components/FindingList.tsx';
 import { describeProgress } from '../../../../electron/contract/home.ts';
-import { Button } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useCall } from '../../engine-context.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { NightlyDialog } from '../laptop/NightlyDialog.tsx';
 import { Figures } from './Figures.tsx';
 import { OpenActionItems } from './OpenActionItems.tsx';
@@ -66,9 +65,11 @@ export interface Result {
   /** Oldest first. */
   attempts: readonly RunView[];
   normal: ReturnToNormal | null;
+  /** The item of `normal` that Enter opens. */
+  next?: NormalItem | undefined;
 }
 
-export function Completion({ summary, outcome, attempts, normal, children }: Result & { children?: ReactNode }) {
+export function Completion({ summary, outcome, attempts, normal, next, children }: Result & { children?: ReactNode }) {
   const runs = summary.systems.flatMap(({ system }) => attempts.findLast((run) => run.system === system) ?? []);
   const [only] = runs.length === 1 ? runs : [];
   const items = normal?.items ?? [];
@@ -85,7 +86,7 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
           <FindingList findings={listed} />
         </Card>
       )}
-      {normal !== null && <NormalList list={normal} summary={summary} runs={runs} />}
+      {normal !== null && <NormalList list={normal} next={next} summary={summary} runs={runs} />}
       {summary.systems.length > 0 && <Figures summary={summary} runs={runs} />}
       {compared.map((view) => (
         <RunComparison key={view.id} view={view} name={only === undefined ? systemName(view.system) : undefined} />
@@ -109,16 +110,15 @@ export function Completion({ summary, outcome, attempts, normal, children }: Res
 }
 
 /** The list "Return to normal", with a button for each item. */
-function NormalList(props: NormalListProps) {
+function NormalList({ next, ...props }: NormalListProps & Pick<Result, 'next'>) {
   const { list } = props;
   const [opened, setOpened] = useState<NormalItem | null>(null);
-  const test = useCall('normal.verify', { incident: list.incident }, () => undefined);
+  const task = useTask('normal');
   const { preparation = [] } = list;
   const close = (): void => setOpened(null);
   const row = (item: NormalItem) => {
     const due = item.state === 'done' ? null : item.kind;
-    const isBusy = due === 'backup' && test.busy;
-    const button = isBusy ? NORMAL.testing : NORMAL.button(item);
+    const button = NORMAL.button(item);
     const label = NORMAL.buttonFor(button, item.title);
     return (
       <li key={item.id}>
@@ -129,8 +129,10 @@ function NormalList(props: NormalListProps) {
           <Button label={label} to={{ screen: 'kit' }}>
             {button}
           </Button>
+        ) : item === next ? (
+          <PrimaryButton id={`next ${item.id}`} label={button} name={label} onPress={() => setOpened(item)} />
         ) : (
-          <Button label={label} disabled={isBusy} onPress={due === 'backup' ? test.run : () => setOpened(item)}>
+          <Button label={label} onPress={() => setOpened(item)}>
             {button}
           </Button>
         )}
@@ -139,9 +141,9 @@ function NormalList(props: NormalListProps) {
   };
   return (
     <>
+      {opened === null && <TaskCard task={task} />}
       <Card title={describeProgress(list)} label={NORMAL.title}>
         <ul className="normal-items">{list.items.map(row)}</ul>
-        <ErrorMessage error={test.error} />
       </Card>
       {preparation.length > 0 && (
         <Card title={describePreparation(preparation)} label={NORMAL.preparation}>

@@ -1,4 +1,5 @@
 /** Loads the result of an incident for the completion screen, and adds the incident's actions. */
+import { findNextItem } from '../../../../electron/contract/return-to-normal.ts';
 import { judgeIncident } from '../../../../electron/contract/incident-outcome.ts';
 import { orderAttempts } from '../../../../electron/contract/incident-summary.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -26,7 +27,7 @@ interface IncidentCompletionProps {
   onDialog(dialog: IncidentDialog): void;
 }
 
-function Actions({ incident, runs, onDialog }: IncidentCompletionProps) {
+function Actions({ incident, runs, onDialog, result }: IncidentCompletionProps & { result: Result }) {
   const { begin } = useStartMember(incident, onDialog);
   const { id, state, members } = incident;
   const aborted = members.find((member) => member.state === 'ended');
@@ -37,7 +38,18 @@ function Actions({ incident, runs, onDialog }: IncidentCompletionProps) {
   return (
     <>
       {subject !== undefined && <SiteButton view={subject.view} />}
-      {state === 'closed' ? (
+      {result.next !== undefined ? (
+        <>
+          <Button tall to={routeToReport(incident)}>
+            {END.report}
+          </Button>
+          {state !== 'closed' && (
+            <Button tall onPress={close}>
+              {END.close}
+            </Button>
+          )}
+        </>
+      ) : state === 'closed' ? (
         incident.report_run !== undefined && (
           <PrimaryButton id={`report ${id}`} label={END.report} to={routeToReport(incident)} />
         )
@@ -72,7 +84,7 @@ function WithSteps({ known, result, ...props }: IncidentCompletionProps & { know
     <>
       <OutcomeBanner outcome={result.outcome}>
         <ReviewButtons controls={controls} />
-        <Actions {...props} />
+        <Actions {...props} result={result} />
       </OutcomeBanner>
       <RunPanes controls={controls} result={result} isCovered={props.isCovered} hasActions={false} />
     </>
@@ -88,7 +100,12 @@ export function IncidentCompletion(props: IncidentCompletionProps) {
   useReloadOnHomeChange(list);
   const summary = query.result;
   const attempts = orderAttempts([...runs.values()].map(({ view }) => view));
-  const result = summary && { summary, outcome: judgeIncident(summary), attempts, normal: list.result?.normal ?? null };
+  const normal = list.result?.normal ?? null;
+  // A system that is still down comes before the return to normal.
+  const next = incident.members.some(({ state }) => state === 'ended') ? undefined : findNextItem(normal);
+  const isLoaded = list.result !== null || list.error !== null;
+  const result =
+    summary === null || !isLoaded ? null : { summary, outcome: judgeIncident(summary), attempts, normal, next };
   const error = query.error ?? list.error;
   const only = runs.get(soleRunOf(incident) ?? '');
   if (result !== null && error === null && only?.view.finished_at != null)
@@ -99,7 +116,7 @@ export function IncidentCompletion(props: IncidentCompletionProps) {
       {result !== null && (
         <>
           <OutcomeBanner outcome={result.outcome}>
-            <Actions {...props} />
+            <Actions {...props} result={result} />
           </OutcomeBanner>
           <Completion {...result} />
         </>

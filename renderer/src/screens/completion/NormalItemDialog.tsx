@@ -1,8 +1,10 @@
 /** Shows an item of the list "Return to normal", and carries it out or marks it as done. */
+import { TaskCard, useTask } from '../../components/LongTask.tsx';
 import { useState, use } from 'react';
 import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
 import {
   describeReboot,
+  listBackupJobs,
   type NormalItem,
   type ReturnToNormal,
 } from '../../../../electron/contract/return-to-normal.ts';
@@ -85,12 +87,23 @@ function Details({ item, summary, runs }: ItemProps) {
   );
 }
 
-const isWide = ({ kind }: NormalItem): boolean => ['differences', 'dns', 'rotation', 'images'].includes(kind);
+const isWide = ({ kind }: NormalItem): boolean =>
+  ['differences', 'dns', 'rotation', 'images', 'backup', 'refresh'].includes(kind);
+
+type ItemAction = 'job' | 'images' | 'refresh' | 'reboot' | 'back-up' | 'verify' | 'confirm';
+
+function firstActionOf(kind: NormalItem['kind'], backupJobs: readonly NormalItem[]): ItemAction {
+  if (kind === 'backup')
+    return backupJobs.length > 0 && backupJobs.every(({ state }) => state === 'done') ? 'back-up' : 'verify';
+  return kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot' ? kind : 'confirm';
+}
 
 function OpenItemDialog(props: ItemProps) {
   const { list, runs, item, onClose } = props;
   const { id, kind, title, server = '' } = item;
-  const [isManual, setManual] = useState(false);
+  const backupJobs = listBackupJobs(list);
+  const [action, setAction] = useState(() => firstActionOf(kind, backupJobs));
+  const task = useTask('normal');
   const [reason, setReason] = useState('');
   const [registry, setRegistry] = useState('');
   const [by, setName] = useYourName(runs.at(-1)?.operator?.name);
@@ -100,15 +113,22 @@ function OpenItemDialog(props: ItemProps) {
     images: useCall('normal.move-images', { ...request, registry: registry.trim() }, onClose),
     refresh: useCall('normal.refresh', request, onClose),
     reboot: useCall('normal.reboot', { ...request, server }, onClose),
+    'back-up': useCall('normal.back-up', request, onClose),
+    verify: useCall('normal.verify', { incident: list.incident }, onClose),
     confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),
   };
-  const action =
-    !isManual && (kind === 'job' || kind === 'images' || kind === 'refresh' || kind === 'reboot') ? kind : 'confirm';
   const submit = calls[action];
   const manually = (
-    <Button look="quiet" disabled={submit.busy} onPress={() => setManual(true)}>
-      {NORMAL.manually}
-    </Button>
+    <>
+      <Button look="quiet" disabled={submit.busy} onPress={() => setAction('confirm')}>
+        {NORMAL.manually}
+      </Button>
+      {action === 'back-up' && (
+        <Button look="quiet" disabled={submit.busy} onPress={() => setAction('verify')}>
+          {NORMAL.verifyOnly}
+        </Button>
+      )}
+    </>
   );
   return (
     <FormDialog
@@ -127,13 +147,25 @@ function OpenItemDialog(props: ItemProps) {
       onClose={onClose}
     >
       <Details {...props} />
+      {action === 'back-up' &&
+        backupJobs.map(({ id: job, job: about }) => (
+          <Notice key={job} tone="amber">
+            <b className="med">{about?.name}.</b> {about?.caution}
+          </Notice>
+        ))}
+      {submit.busy && <TaskCard task={task} />}
       {action === 'reboot' && <Notice tone="amber">{describeReboot(server)}</Notice>}
       {action === 'images' && <Notice tone="amber">{MOVE_CAUTION}</Notice>}
       {action === 'images' && (
         <TextField mono autoFocus required {...NORMAL.registry} value={registry} onChange={setRegistry} />
       )}
       {action === 'confirm' && (
-        <TextField {...NORMAL.reason} autoFocus={isManual} value={reason} onChange={setReason} />
+        <TextField
+          {...NORMAL.reason}
+          autoFocus={action !== firstActionOf(kind, backupJobs)}
+          value={reason}
+          onChange={setReason}
+        />
       )}
       <NameField value={by} onChange={setName} />
     </FormDialog>

@@ -1,4 +1,4 @@
-/** The built-in examples, each with its demo and a link to its runbooks. */
+/** The built-in examples, each with its demo. */
 import { Example } from '../../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
@@ -10,7 +10,7 @@ function ExampleCard({ example, runbooks }: { example: Example; runbooks: readon
   return (
     <li className="card tile">
       <h3>
-        <ScreenLink className="name" title={EXAMPLES.open(name)} to={{ screen: 'system', runbook: runbooks[0] ?? '' }}>
+        <ScreenLink className="name" to={{ screen: 'demo', example }}>
           {name}
         </ScreenLink>
       </h3>

@@ -102,7 +102,6 @@ export const EXAMPLES = {
   detail: 'Built-in runbooks with sample data',
   about: (system: string) => ABOUT_EXAMPLES.get(system) ?? '',
   runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
-  open: (name: string) => `View the runbooks of ${name}`,
   try: 'Try it',
   tryNamed: (name: string) => `Try it: ${name}`,
   systems: 'Example systems',

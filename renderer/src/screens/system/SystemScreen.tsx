@@ -50,7 +50,7 @@ function useSelection(route: ScreenParams['system']) {
   const [changed, setChanged] = useState({ route, selection: route });
   const selection = changed.route === route ? changed.selection : route;
   return {
-    wanted: { runbook: selection.runbook, tab: selection.tab ?? 'overview', fix: selection.fix },
+    wanted: { runbook: selection.runbook, tab: selection.tab, fix: selection.fix },
     setTab: (tab: SystemTab) => setChanged({ route, selection: { runbook: selection.runbook, tab } }),
     setRunbook: (runbook: string) => setChanged({ route, selection: { ...selection, runbook } }),
   };
@@ -59,7 +59,8 @@ function useSelection(route: ScreenParams['system']) {
 /** @param row Undefined for the demo and for a hidden example, which have no verdict. */
 function listTabs(row: SystemRow | undefined, isUsable: boolean): SystemTab[] {
   if (!isUsable) return ['runbooks'];
-  if (row === undefined) return ['overview', 'runbooks'];
+  // Its checks are about a production that this laptop does not have.
+  if (row === undefined) return ['runbooks', 'overview'];
   // Without a snapshot, there is no production to compare with.
   return SYSTEM_TABS.filter((tab) => tab !== 'comparison' || row.source !== null);
 }
@@ -95,7 +96,7 @@ function System({ route, home, all, owner }: SystemProps) {
   const { files, runbooks, runbook } = selectRunbooks(all, owner, wanted.runbook);
   const isUsable = runbooks.length > 0;
   const tabs = listTabs(row, isUsable);
-  const tab = tabs.includes(wanted.tab) ? wanted.tab : (tabs[0] ?? 'overview');
+  const tab = tabs.find((one) => one === wanted.tab) ?? tabs[0] ?? 'overview';
   const { typed: params, setTyped: onParams } = useTypedParams('live').of(runbook);
   const query = useQuery('system.view', isUsable ? { system } : null);
   useReloadOnHomeChange(query);

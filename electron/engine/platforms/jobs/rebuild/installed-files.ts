@@ -68,6 +68,7 @@ function releaseScript(job: HostJob, deployment: Deployment, isShared: IsShared)
     unit: job.unit ?? '',
     // A job whose account was missing in production too is not a fault of the rebuild.
     account: accounts.some(({ name }) => name === job.user) ? job.user : '',
+    user: job.user,
     owner: isUserCrontab(job.file) ? job.user : '',
     mark: PAUSED_LINE + job.name,
     saved_line: savedLineOf(job.name),

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Releases one paused job. With --verify, it only tests that the job's account and files are installed.
 # With --check, it tests all that the job needs to start.
+# With --run, it runs the released job once, as its scheduler would.
 # With --force, it releases the job although the server lacks something.
 # shellcheck disable=SC2154 # installed-files.ts sets the variables. Each list has one item on a line.
 set -ef
@@ -89,6 +90,49 @@ release_line() {
   fi
   rm "$draft"
 }
+
+# Prints a script that runs the job's line with the variables above it, and with cron's defaults.
+print_cron_script() {
+  print_crontab | LC_ALL=C awk -v saved="$saved_line" -v owner="$owner" '
+    function quoted(text) { gsub(/\047/, "\047\"\047\"\047", text); return "\047" text "\047" }
+    BEGIN { getline wanted <saved; print "cd; export PATH=/usr/bin:/bin SHELL=/bin/sh" }
+    /^[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=/ {
+      name = value = $0
+      gsub(/^[ \t]+|[ \t]*=.*/, "", name)
+      sub(/^[^=]*=[ \t]*/, "", value)
+      sub(/[ \t]+$/, "", value)
+      if (value ~ /^(".*"|\047.*\047)$/) value = substr(value, 2, length(value) - 2)
+      print "export " name "=" quoted(value)
+    }
+    # A bare percent sign starts the input of the command, which only cron provides.
+    $0 == wanted && !/[^\\]%/ {
+      for (fields = ($1 ~ /^@/ ? 1 : 5) + (owner == ""); fields > 0; fields--) sub(/^[ \t]*[^ \t]+[ \t]+/, "")
+      gsub(/\\%/, "%")
+      print "exec \"$SHELL\" -c " quoted($0) " </dev/null"
+      found = 1
+      exit
+    }
+    END { exit !found }'
+}
+
+run_job() {
+  case $kind in
+    crontab)
+      script=$(print_cron_script) || {
+        tell "The line of $job is paused, has changed or has a bare %. Run it yourself."
+        exit 1
+      }
+      printf '%s\n' "$script" | env -i PATH="$PATH" su -s /bin/sh -- "$user"
+      ;;
+    periodic) (cd / && "$file" </dev/null) ;;
+    timer) systemctl start --wait -- "$(systemctl show --property=Unit --value -- "$unit")" ;;
+  esac
+}
+
+if [ "$1" = --run ]; then
+  run_job
+  exit
+fi
 
 [ -z "$account" ] || id -- "$account" >/dev/null 2>&1 || lacks "The account $account does not exist."
 exists "$file" || exists "$paused_file" || lacks "$file is missing."

@@ -54,7 +54,8 @@ function withOwnPrograms(task: RebuildTask): RebuildTask {
 function toPausedJob({ name, schedule, backup }: HostJob): PausedJob {
   const paused = { name, schedule, release: `sh ${releaseScriptOf(name)}` };
   if (backup === null) return paused;
-  return { ...paused, backup: { destination: backup.destinations.join(', ') || null, may_prune: backup.may_prune } };
+  const destination = backup.destinations.join(', ') || null;
+  return { ...paused, backup: { destination, may_prune: backup.may_prune, run: `${paused.release} --run` } };
 }
 
 export const JOBS: HostPlatform = {

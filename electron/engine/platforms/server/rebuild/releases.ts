@@ -33,7 +33,7 @@ export function listPaused(context: TaskContext): PausedJob[] {
   const snapshot = context.snapshot();
   const paused = [...SYSTEMD.paused(context), ...JOBS.paused(context)];
   for (const { name, unit } of listSchedulers(snapshot))
-    paused.push({ name, schedule: 'overdue jobs start with the release', release: releaseScheduler(unit) });
+    paused.push({ name, schedule: 'its overdue jobs at the release', release: releaseScheduler(unit) });
   const { cron_files: cronFiles } = serverOf(snapshot);
   if (cronFiles.length > 0) paused.push(toPaused('package-cron-jobs', cronFiles));
   if (mayHaveUserJobs(snapshot.files)) paused.push(toPaused('user-jobs'));

@@ -1,0 +1,66 @@
+/** Prints the end of a live recovery in few lines: the differences, the result and the next step. */
+import { describeComparisons, describeRowResult, listDifferences } from '../../contract/comparison-view.ts';
+import { escapeInvisible } from '../../contract/escape-invisible.ts';
+import type { RunView } from '../../contract/run.ts';
+import { systemName } from '../../contract/wording.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { viewNormalList } from '../../engine/features/return-to-normal/find-item.ts';
+import { describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
+import { paintSign } from '../comparison-text.ts';
+import { formatHandover } from '../handover-text.ts';
+import { formatNextStep } from '../normal-text.ts';
+import { toOneLine } from '../printable.ts';
+import type { Session } from '../session.ts';
+import type { Terminal } from '../terminal.ts';
+import { fitSections } from './fit-sections.ts';
+
+/** Leaves room for the two lines that say how to close the incident. */
+const MAX_LINES = 23;
+
+export function captureLines(terminal: Terminal, print: (terminal: Terminal) => void): string[] {
+  const lines: string[] = [];
+  print({ ...terminal, line: (...more) => void lines.push(...more) });
+  return lines;
+}
+
+function formatDifferences(terminal: Terminal, runs: readonly RunView[]): string[] {
+  const compared = runs.flatMap(({ system, rebuild }) =>
+    rebuild?.comparison === undefined ? [] : { system, comparisons: [rebuild.comparison] },
+  );
+  const byResult = Map.groupBy(compared, ({ comparisons }) => describeComparisons(comparisons));
+  const groups = [...byResult].map(([result, same]) => {
+    const rows = listDifferences(same.flatMap(({ comparisons }) => comparisons)).map((row) => {
+      const text = `${row.item}: ${row.found}. Production: ${row.production}. ${describeRowResult(row)}`;
+      return `  ${paintSign(terminal, row)} ${escapeInvisible(toOneLine(text))} (ID ${row.difference.id})`;
+    });
+    return [`${same.map(({ system }) => systemName(system)).join(', ')}: ${result}`, ...rows];
+  });
+  return groups.toSorted((a, b) => b.length - a.length).flat();
+}
+
+export function printBriefResult(
+  session: Pick<Session, 'terminal' | 'command'>,
+  folder: DataFolder,
+  { incident, runs }: { incident: string; runs: readonly RunView[] },
+  { systems, result }: { systems: readonly string[]; result: readonly string[] },
+): void {
+  const { terminal, command } = session;
+  const list = viewNormalList(folder, incident);
+  const dns = describeDnsChanges({ dns: list?.items.flatMap((item) => item.dns ?? []) ?? [] });
+  const handover = runs.flatMap((run) => {
+    const [heading, ...rest] = formatHandover(folder, run);
+    return heading === undefined
+      ? []
+      : [runs.length === 1 ? heading : `${systemName(run.system)}. ${heading}`, ...rest];
+  });
+  const next = list === null ? [] : formatNextStep(session, list);
+  const sections = [
+    systems,
+    handover,
+    formatDifferences(terminal, runs),
+    result,
+    dns.map((line) => escapeInvisible(line)),
+  ];
+  const whole = `The report has the rest: ${command(['incident', 'report', incident, '-o', 'incident.html'])}`;
+  terminal.line('', ...fitSections(sections, MAX_LINES - next.length - 1, whole), ...next);
+}

@@ -1,0 +1,50 @@
+/** Runs the released backup jobs of the new site once, so that its first backup need not wait for the night. */
+import { EngineError } from '../../../contract/errors.ts';
+import { listBackupJobs, type NormalItem } from '../../../contract/return-to-normal.ts';
+import { DAY_MS, joinWithAnd, toSentence } from '../../../contract/wording.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { readNewSites, recordSiteEvent, type SiteJournal } from '../../recovery/incident/new-sites.ts';
+import { findNormalList } from './find-item.ts';
+import { createRequest, readOwnMessages } from './release-job.ts';
+
+interface Request {
+  incident: string;
+  by: string;
+  signal: AbortSignal;
+  onJob(name: string): void;
+}
+
+/** @throws EngineError `refused` if there is no such job, or one is still paused */
+export function requireBackupJobs(journal: SiteJournal, incident: string): NormalItem[] {
+  const jobs = listBackupJobs(findNormalList(journal, incident) ?? { items: [] });
+  if (jobs.length === 0)
+    throw new EngineError('refused', 'The new site has no cron job or timer that is known to write backups.', {
+      hint: 'Start the backup yourself, then verify it.',
+    });
+  const paused = jobs.filter(({ state }) => state !== 'done').map(({ id }) => id);
+  if (paused.length > 0)
+    throw new EngineError('refused', `No backup was made, because of the paused ${joinWithAnd(paused)}.`, {
+      hint: 'Release the backup jobs first.',
+    });
+  return jobs;
+}
+
+/** @throws EngineError as `requireBackupJobs`, or `bad` at the first job that fails */
+export async function runBackupJobs(folder: DataFolder, { incident, by, signal, onJob }: Request): Promise<void> {
+  const { journal } = folder;
+  const sites = readNewSites(journal);
+  for (const { id, job, systems } of requireBackupJobs(journal, incident)) {
+    const rebuild = sites.find(({ system }) => systems.includes(system))?.rebuild;
+    const command = job?.backup?.run;
+    if (rebuild === undefined || job === undefined || command === undefined) continue;
+    onJob(job.name);
+    const request = createRequest(folder, rebuild, command);
+    recordSiteEvent(journal, { type: 'normal.backing-up', data: { rebuild, item: id } }, by);
+    const { ok, reason, stderr } = await folder.runTool({ ...request, timeoutMs: DAY_MS, signal });
+    signal.throwIfAborted();
+    if (!ok)
+      throw new EngineError('bad', `${job.name} failed on ${job.site}. ${toSentence(reason ?? 'It was stopped')}`, {
+        hint: readOwnMessages(stderr.text).trim() || `To see the cause, run this there as root: ${command}`,
+      });
+  }
+}
