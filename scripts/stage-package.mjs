@@ -62,7 +62,14 @@ export function stagePackage(folder, shell) {
   copy(join(BUILD, 'engine'), join(unpacked, 'build', 'engine'), noStamp);
   const launcher = process.platform === 'win32' ? 'blackstart.cmd' : 'blackstart';
   copy(join(ROOT, 'electron', 'cli', launcher), join(unpacked, 'electron', 'cli', launcher));
-  for (const part of ['runbooks', 'assets/fonts', 'assets/report-drawings', 'assets/icon.svg', 'LICENSE'])
+  for (const part of [
+    'runbooks',
+    'assets/demo-shop',
+    'assets/fonts',
+    'assets/report-drawings',
+    'assets/icon.svg',
+    'LICENSE',
+  ])
     copy(join(ROOT, part), join(unpacked, part));
   stageModules(unpacked);
   const about = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));

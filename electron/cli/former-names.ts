@@ -52,7 +52,6 @@ export const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
 
 /** Maps the path of a command or option to what replaces it. Everything listed here is hidden. */
 export const REPLACEMENTS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['exercises first', ['demo']],
   ['exercises prepare', ['demo prepare']],
   ['recover --sudo', ['recover']],
   ['run', ['recover', 'rehearse', 'tabletop']],

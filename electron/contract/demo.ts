@@ -2,8 +2,10 @@
 import { z } from 'zod';
 import { Prerequisite, Prerequisites } from './prerequisites.ts';
 
-/** The id of the demo runbook, which is also the name of the demo's data folder. */
+/** The id of the practice runbook, which is also the name of the data folder of all demos. */
 export const DEMO_ID = 'first-drill';
+/** The runbook that rebuilds the demo's shop. */
+export const SHOP_DEMO_ID = 'blackstart-demo-shop';
 
 /** The examples that have a demo, starting with the simplest. */
 export const Example = z.enum(['kravn', 'akko', 'kredete', 'ampora', 'veza']);
@@ -20,10 +22,10 @@ export function exampleOfDemo(id: string): Example | undefined {
 
 /** Returns true for every runbook that runs in the demo's data folder. */
 export function isDemoId(id: string): boolean {
-  return id === DEMO_ID || exampleOfDemo(id) !== undefined;
+  return id === DEMO_ID || id === SHOP_DEMO_ID || exampleOfDemo(id) !== undefined;
 }
 
-/** The interactive demo starts with this wrong value to teach the user how to change a parameter. */
+/** The interactive practice run starts with this wrong value to teach the user how to change a parameter. */
 export const DEMO_MISTAKE = { backup_folder: 'old-disk' } as const;
 
 export const DEMO_OPERATOR = { id: 'demo-operator', name: 'Demo Operator', roles: ['operator'] } as const;

@@ -119,8 +119,8 @@ export const HomeView = z.object({
   /** Whether the printed recovery plan is current. */
   plan: PlanStatus.optional(),
   ...UnloadedRunbooks.partial().shape,
-  /** The demo is not a system. `result` is that of its last completed run. */
-  demo: z.object({ stages: z.array(z.object({ title: z.string(), steps: z.int() })), result: DrillResult.nullable() }),
+  /** The demo is not a system. `run` is its last completed one. Windows has no shell for its restore. */
+  demo: z.object({ run: z.string().nullable(), is_supported: z.boolean() }),
   examples: z.object({
     hidden: z.boolean(),
     all: z.array(z.object({ system: z.string(), runbooks: z.array(z.string()) })),

@@ -1,6 +1,7 @@
 /**
  * All RPC methods that the renderer can call, with their parameters and results, and all events that it can receive.
  */
+import { SHOP_DEMO_METHODS } from './shop-demo.ts';
 import { LongTask, TASK_METHODS } from './long-task.ts';
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
@@ -197,6 +198,7 @@ export const METHODS = {
   ...IMPORT_METHODS,
   ...TASK_METHODS,
   ...DEMO_METHODS,
+  ...SHOP_DEMO_METHODS,
   ...ESCROW_METHODS,
   ...SHEET_METHODS,
   ...KIT_METHODS,

@@ -25,6 +25,7 @@ const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
     'sheets.programs',
     'sheets.sample',
     'demo.open',
+    'shop.open',
   ] as const),
 ]);
 

@@ -1,4 +1,4 @@
-/** Runs the demo in a terminal and unattended, under its current and its released name. */
+/** Runs the demo and the practice run, in a terminal and unattended. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -40,9 +40,27 @@ it('prepares the sample data once, and again with --fresh', { timeout: 120_000 }
   ]);
 });
 
-it.each(['demo', 'drill first'])('%s shows the card in a terminal, and creates nothing if cancelled', async (name) => {
+it('tells the story of the shop in a terminal, and again in the same data folder', { timeout: 240_000 }, async () => {
   const cli = newFolder();
-  const demo = inTerminal(cli, ...name.split(' '));
+  const demo = inTerminal(cli, 'demo');
+  for (const prompt of ['Place an order (', 'Back up and compare (', 'to the backup job (', 'Destroy the server ('])
+    await demo.at(prompt, '');
+  await demo.at('Type the number of a sheet', '3');
+  await demo.at('Type the number of a sheet', '');
+  const { status, shown } = await demo.end();
+  expect(status, shown).toBe(0);
+  expect(shown).toMatch(
+    /(receipt \w{6})\s+\| Order 12[^]*receipts[^]*Missing[^]*Nothing answers[^]*Your order[^\n]*\1/u,
+  );
+  const again = await cli.run('demo', '--json');
+  expect(again.status, again.stderr).toBe(0);
+  expect(RunAnswer.parse(again.json()).run.state).toBe('succeeded');
+  expect(again.stderr).toMatch(/lacks a folder[^]*Key shares, 2 of 3 +Verified/u);
+});
+
+it('shows the card of the practice run in a terminal, and creates nothing if cancelled', async () => {
+  const cli = newFolder();
+  const demo = inTerminal(cli, 'drill', 'first');
   await demo.at('One step fails on purpose');
   await demo.at('Press Enter to start the demo', '\u0003');
   expect((await demo.end()).status).toBe(5);
@@ -50,7 +68,7 @@ it.each(['demo', 'drill first'])('%s shows the card in a terminal, and creates n
 });
 
 it('has one step that fails and is fixed by changing a parameter', { timeout: 240_000 }, async () => {
-  const demo = inTerminal(newFolder(), 'demo');
+  const demo = inTerminal(newFolder(), 'exercises', 'first');
   await demo.at('Press Enter to start the demo', '');
   await demo.at('Type yes to confirm', 'yes');
   await demo.at('Person contacted', 'Support desk');
@@ -70,7 +88,7 @@ it('has one step that fails and is fixed by changing a parameter', { timeout: 24
   await demo.at('Type yes to confirm', 'yes');
   const { status, shown } = await demo.end();
   expect(status, shown).toBe(0);
-  expect(shown).toMatch(/10 min: met[^]*Report: \S+first-drill-report\.html[^]*prove PATH/u);
+  expect(shown).toMatch(/10 min: met[^]*Report: \S+first-drill-report\.html[^]*system add/u);
   expect(shown).not.toMatch(/drill tool|"integrity"/u);
 });
 
@@ -78,7 +96,7 @@ it.runIf(isLongRun)(
   'says that its answers are scripted, and shows commands with --verbose',
   { timeout: 240_000 },
   async () => {
-    const { status, stderr } = await newFolder().run('demo', '--verbose');
+    const { status, stderr } = await newFolder().run('drill', 'first', '--verbose');
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/answers are scripted[^]*✓ The backup is intact[^]*drill tool restore[^]*"integrity":"ok"/u);
   },

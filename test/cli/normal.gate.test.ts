@@ -160,6 +160,28 @@ it('leaves the status when all is done, and starts again after another rebuild',
   expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
 });
 
+it('releases the routine jobs with one command, and makes the first backup only after its job is released', async () => {
+  const run = `tar -cf ${at('files-3.tar')} -C ${cli.folder} note.txt`;
+  const paused = [
+    ...['digest', 'index'].map((name) => ({ name, release: `touch ${at(name)}` })),
+    { name: 'outgoing-mail', release: 'false', effect: 'mail' as const },
+    { name: 'save', release: 'true', backup: { destination: null, run: `sleep 1; ${run}` } },
+  ];
+  await record((journal) => recordNewSite(journal, site, { dns: [], paused, comparison: null }));
+  const { stdout } = await cli.run('normal');
+  expect(stdout).toMatch(/Release 2 routine jobs.*release --routine.*Release outgoing-mail.*verify --back-up/su);
+  expect(await cli.run('normal', 'release', '--routine')).toMatchObject({ status: EXIT.waiting });
+  expect(existsSync(at('digest'))).toBe(false);
+  expect(await cli.run('normal', 'release', '--routine', '--yes')).toMatchObject({ status: 0 });
+  expect(await states()).toMatchObject({ 'notes/index': 'done', 'notes/outgoing-mail': 'open', 'notes/save': 'open' });
+
+  const backUpNow = () => cli.run('normal', 'verify', '--back-up', '--yes', '--runbooks', at('books'));
+  expect((await backUpNow()).stderr).toContain('the paused notes/save');
+  await cli.run('normal', 'release', 'notes/save', '--yes');
+  expect(await backUpNow()).toMatchObject({ status: 0 });
+  expect(await states()).toMatchObject({ backup: 'done' });
+});
+
 const asServer = { address: 'new', is_server: true };
 const NO_WORK = { dns: [], paused: [], comparison: null };
 

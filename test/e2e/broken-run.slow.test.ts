@@ -11,7 +11,7 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
-import { startDemo } from '../support/start-run.ts';
+import { startPractice } from '../support/start-run.ts';
 import { more } from '../support/fill-in.ts';
 import { TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 import { awaitEnterReady, pressEnter } from '../support/press-once.ts';
@@ -34,7 +34,7 @@ afterAll(async () => {
 
 describe('a corrupt backup', () => {
   it('halts the run at the failed check, and shows the likely cause and its fix', async () => {
-    await startDemo(page);
+    await startPractice(page);
     const backup = join(dataDir, 'first-drill', 'shop', 'backup', 'shop-latest.sqlite.age');
     const bytes = readFileSync(backup);
     const at = bytes.length - 100;

@@ -6,21 +6,16 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  countFailuresOnTimeline,
-  driveRun,
-  DEMO_DRIVE_OPTIONS,
-  primaryLabel,
-  tabTo,
-} from '../support/drive-console.ts';
+import { primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
-import { startDemo } from '../support/start-run.ts';
+import { driveDemo } from '../support/drive-demo.ts';
+import { SHOP } from '../../renderer/src/screens/demo/texts.ts';
 import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
-import { takePictures, wantsPictures } from '../support/look.ts';
-import { enterToHide, enterToShow } from '../support/press-once.ts';
+import { expectAccessible, takePictures, wantsPictures } from '../support/look.ts';
+import { enterToHide } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
 const pictures = join(ROOT, 'screenshots', 'demo');
@@ -47,37 +42,33 @@ describe('the demo in the window', () => {
     await picture('home');
   });
 
-  it('starts as a rehearsal on Enter', async () => {
+  it('loses the shop and brings it back with the order, in eight inputs', async () => {
     const { page } = opened;
-    expect(existsSync(join(dataDir, 'first-drill'))).toBe(false);
-    await startDemo(page);
-    expect(await page.locator('body').getAttribute('data-mode')).toBe('rehearsal');
-  });
-
-  it('completes by keyboard, with one step that is fixed by changing a parameter', async () => {
-    const { page } = opened;
-    const seen = await driveRun(
-      page,
-      {
-        ...DEMO_DRIVE_OPTIONS,
-        onStep: (heading) => picture(`step-${heading.trim().replace(/\W+/gu, '-').slice(0, 24)}`),
-      },
-      150_000,
-    );
-    await takePictures(opened, pictures, 'end');
-    expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
-    expect(seen.join('\n')).toContain('Get approval');
-    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('target 10 min');
-    expect(await page.locator('.bar').textContent()).not.toContain('Down:');
-    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('RTO met');
-    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
+    const shop = page.frameLocator('.shop-page iframe');
+    const order = () => shop.locator('.yours').innerText();
+    const server = join(dataDir, 'first-drill', 'tea-shop', 'server');
+    let placed = '';
+    const inputs = await driveDemo(page, async (screen) => {
+      if (screen === 'ordered') placed = await order();
+      if (screen === 'gap-found')
+        expect(await page.getByRole('row', { name: /receipts/u }).innerText()).toMatch(/13 files.*Missing/su);
+      if (screen === 'destroyed') expect([server, `${server}.key`].filter((path) => existsSync(path))).toEqual([]);
+      if (screen === 'rebuilt')
+        await page.frameLocator('.shop-report iframe').getByText('Recovery time').first().waitFor();
+      if (wantsPictures) await takePictures(opened, pictures, screen);
+    });
+    expect(inputs).toBeLessThanOrEqual(8);
+    expect(placed).toMatch(/Your order 13.*receipt \w{6}/su);
+    expect(await order()).toBe(placed);
+    await page.getByRole('button', { name: /^Key shares, 2 of 3/u }).waitFor();
+    await expectAccessible(page, 'rebuilt', { iframes: false });
   });
 
   it('shows the report in a sandboxed frame', async () => {
     const { page } = opened;
-    await enterToShow(page, page.locator('iframe.sheet'));
+    await page.getByRole('button', { name: SHOP.openReport }).press('Enter');
     const frame = page.frameLocator('iframe.sheet');
-    await frame.getByText('Demo: recover a web shop').first().waitFor();
+    await frame.getByText('Demo: rebuild the tea shop').first().waitFor();
     expect(await frame.locator('body').innerText()).toMatch(/Operator\s+Demo Operator/u);
     expect(await page.locator('iframe.sheet').getAttribute('sandbox')).toBe('');
     await picture('report');
@@ -125,9 +116,6 @@ describe('the demo in the window', () => {
     const { page } = opened;
     await page.keyboard.press('Control+h');
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    expect(await page.getByRole('list', { name: DEMO.lastResult }).innerText()).toMatch(
-      /recovery time \d.*RTO \(recovery time objective\) \d.*\nData loss \d.*RPO \(recovery point objective\) \d/u,
-    );
     expect(await primaryLabel(page)).toBe(DEMO.run);
     await page.getByRole('button', { name: GET_STARTED.server.title }).waitFor();
     await picture('home-after');

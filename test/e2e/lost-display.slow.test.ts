@@ -13,7 +13,7 @@ import { driveRun, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../supp
 import { launchConsole } from '../support/electron.ts';
 import { startScreen } from '../support/screen.ts';
 import { TEXTS } from '../support/texts.ts';
-import { startDemo } from '../support/start-run.ts';
+import { startPractice } from '../support/start-run.ts';
 import { pressEnter } from '../support/press-once.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-display-'));
@@ -36,7 +36,7 @@ it.runIf(process.platform === 'linux')(
     const opened = await launchConsole({ dataDir, env: { DISPLAY: screen.display } });
     const { page } = opened;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await startDemo(page);
+    await startPractice(page);
     const heading = await stepHeading(page);
     const ended = once(opened.app.process(), 'exit');
     await screen.stop();

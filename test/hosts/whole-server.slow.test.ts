@@ -89,7 +89,7 @@ it('releases the jobs, and is then ordinary production with a green nightly run'
   expect(await second.run(REDIS_BUILD)).toBe('patched\n');
 
   await admin.run('normal', 'refresh', '--yes', '--by', 'Kim');
-  await runCronJob(second, 'backup');
+  await admin.run('normal', 'verify', '--back-up', '--yes', '--by', 'Kim');
   const night = NightlyResult.parse(await admin.run('prove', '--all'));
   expect(night.outcome, night.summary).toBe('pass');
   // The pulled image makes a new snapshot, so this is a rebuild of the rebuilt server.

@@ -71,11 +71,11 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
     });
 
     it('runs the demo through to its report offline', () => {
-      expect(runDemo(root)).toContain('Demo: recover a web shop');
+      expect(runDemo(root)).toContain('Demo: rebuild the tea shop');
     });
 
     it('opens its window in the sandbox offline', () => {
-      expect(root.driveWindow()).toContain('Demo: recover a web shop');
+      expect(root.driveWindow()).toContain('A small shop is running');
     });
 
     it('has a manual page, a menu entry, and completions for three shells', () => {
@@ -122,10 +122,10 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       expect(fresh.must('blackstart --version')).toBe(first.must('blackstart --version'));
       expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
       expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
-      expect(runDemo(fresh)).toContain('Demo: recover a web shop');
+      expect(runDemo(fresh)).toContain('Demo: rebuild the tea shop');
       expect(fresh.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('libgtk-3') });
       installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
-      expect(fresh.driveWindow()).toContain('Demo: recover a web shop');
+      expect(fresh.driveWindow()).toContain('A small shop is running');
     });
 
     it('tests and installs a newer version, and rolls back with one command', () => {
@@ -137,7 +137,7 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
       expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} ran the demo successfully`);
       expect(first.must('blackstart --version')).toMatch(`${NEWER}\nBuild: `);
-      expect(first.driveWindow()).toContain('Demo: recover a web shop');
+      expect(first.driveWindow()).toContain('A small shop is running');
       first.must('blackstart kit rollback "It was only a test"');
       expect(first.run('blackstart --version').stdout).toBe(`${VERSION}\n`);
       first.must('blackstart record verify');

@@ -71,7 +71,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     });
 
     it('runs the demo through to its report offline, without Electron', () => {
-      expect(runDemo(root)).toContain('Demo: recover a web shop');
+      expect(runDemo(root)).toContain('Demo: rebuild the tea shop');
     });
 
     it('says that it has no window yet, and how to get one', () => {
@@ -87,7 +87,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
         { env },
       );
       expect(existsSync(root.path('/home/kim/by-window/journal.sqlite'))).toBe(true);
-      expect(root.driveWindow(ELECTRON)).toContain('Demo: recover a web shop');
+      expect(root.driveWindow(ELECTRON)).toContain('A small shop is running');
       expect(root.run('blackstart kit status', { env }).stdout).not.toContain('window is not installed yet');
     });
   });
@@ -96,6 +96,6 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     root.must('blackstart kit pack kit && blackstart kit sign kit', { env: ELECTRON });
     root.must('rm -r /usr/local/bin/node /opt/electron /home/kim/.local', { asRoot: true });
     root.must('sh kit/install-linux.sh --trust kit/signer.vkey');
-    expect(root.driveWindow()).toContain('Demo: recover a web shop');
+    expect(root.driveWindow()).toContain('A small shop is running');
   });
 });

@@ -9,7 +9,7 @@ const HOME: HomeView = {
   detail: '',
   setup: {},
   all_findings: [],
-  demo: { stages: [], result: null },
+  demo: { run: null, is_supported: true },
   examples: { hidden: true, all: [], systems: [] },
   systems: [],
   dead: [],

@@ -26,11 +26,11 @@ it.runIf(process.platform === 'linux')(
       stderr: expect.stringContaining('no display available, so the demo runs in this terminal'),
     });
     expect(`${stderr}${stdout}`).toMatch(
-      /answers are scripted[^]+✓ Restore the latest backup +succeeded[^]+Recovery time:.+: met/u,
+      /lacks a folder[^]+The shop is back[^]+Your order 13[^]+Recovery time:.+: met/u,
     );
     const [report] = globSync(join(folder, '**', '*.html'));
     expect(report !== undefined && existsSync(report)).toBe(true);
-    expect(readFileSync(report ?? '', 'utf8')).toContain('Demo: recover a web shop');
+    expect(readFileSync(report ?? '', 'utf8')).toContain('Demo: rebuild the tea shop');
   },
   180_000,
 );

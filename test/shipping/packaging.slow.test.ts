@@ -28,10 +28,9 @@ import { appLayout } from '../../electron/engine/base/platform/app-layout.ts';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
-import { countFailuresOnTimeline, driveRun, DEMO_DRIVE_OPTIONS } from '../support/drive-console.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { openPackagedWindow } from '../support/packaged-window.ts';
-import { startDemo } from '../support/start-run.ts';
+import { driveDemo } from '../support/drive-demo.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const isLinux = process.platform === 'linux';
@@ -166,7 +165,7 @@ describe('the packaged app', () => {
   });
 
   it('completes the demo on the command line offline', () => {
-    const { status, stdout, stderr } = runPackaged(['drill', 'first', '--data-dir', join(home, 'drill')]);
+    const { status, stdout, stderr } = runPackaged(['demo', '--data-dir', join(home, 'demo')]);
     expect({ status, said: `${stdout}\n${stderr}` }).toMatchObject({
       status: 0,
       said: expect.stringContaining('Recovery time'),
@@ -182,14 +181,11 @@ describe('the packaged app', () => {
     const [page] = (await chromium.connectOverCDP(window.address)).contexts().flatMap((context) => context.pages());
     if (page === undefined) throw new Error(`The app has no page. It said:\n${window.said()}`);
 
-    await startDemo(page);
+    await driveDemo(page);
     expect(await page.evaluate('[location.origin, typeof require, typeof process].join()')).toBe(
       'app://blackstart,undefined,undefined',
     );
     expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
-    await driveRun(page, DEMO_DRIVE_OPTIONS, 240_000);
-    expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
-    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('RTO met');
-    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
+    expect(await page.frameLocator('.shop-page iframe').locator('.yours').innerText()).toContain('Paid');
   }, 300_000);
 });

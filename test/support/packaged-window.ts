@@ -128,7 +128,7 @@ export async function startDemo(window: PackagedWindow): Promise<void> {
     async () => {
       const isRunning = await window.evaluate(`(() => {
       [...document.querySelectorAll('button')].find((button) => /^Run the demo/.test(button.textContent.trim()))?.click();
-      return document.querySelector('.clocks') !== null;
+      return document.querySelector('.shop-page iframe') !== null;
     })()`);
       return isRunning === true;
     },

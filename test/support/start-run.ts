@@ -82,9 +82,10 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
   await submitStart(page);
 }
 
-/** Starts the demo from Home on a fresh installation, and waits for the run screen. */
-export async function startDemo(page: Page): Promise<void> {
-  const button = page.getByRole('button', { name: /^Run the demo/u });
+/** Starts the practice run, which needs nothing on the laptop, and waits for the run screen. */
+export async function startPractice(page: Page): Promise<void> {
+  await goAnywhere(page, 'Exercises');
+  const button = page.getByRole('button', { name: PRACTISE.startPractice });
   await tabTo(page, button);
   await enterToHide(page, button);
   await page.locator('.clocks, .outcome').waitFor({ timeout: 60_000 });

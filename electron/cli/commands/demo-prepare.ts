@@ -5,7 +5,7 @@ import { CliCommand } from '../cli-command.ts';
 /** @param isReleased Set for `drill prepare`, which scripts use together with answers files from earlier releases. */
 export function demoPrepareCommand({ isReleased }: { isReleased: boolean }): CliCommand {
   return new CliCommand('prepare')
-    .description('create the sample data without running the demo')
+    .description('create the sample data of the practice run (exercises first) without running it')
     .option('--fresh', 'recreate the sample data')
     .example('blackstart demo prepare --fresh')
     .handle(async ({ terminal, folderOptions }, _options: unknown, command: Command) => {

@@ -43,7 +43,7 @@ interface Options {
 }
 
 interface DemoRequest extends Options {
-  /** Without an example, the demo is the web shop's. */
+  /** Without an example, it runs the practice runbook. */
   example?: Example | undefined;
   isInteractive: boolean;
   /** Set for an unattended `drill first`, which existing scripts depend on. */
@@ -52,7 +52,7 @@ interface DemoRequest extends Options {
 
 export function demoCommand(): CliCommand {
   return withDemoOptions(new CliCommand('demo'))
-    .description('recover a sample web shop in about 3 minutes, or try an example on sample data')
+    .description('back up, destroy and rebuild a sample web shop in 2 minutes, or try an example on sample data')
     .argument('[example]', `example to try: ${Example.options.join(', ')}`)
     .choiceOption(
       '--break <what>',
@@ -69,16 +69,18 @@ export function demoCommand(): CliCommand {
           hint: `For example, run: blackstart demo kravn --break ${options.break}`,
         });
       const isInteractive = isInteractiveSession(session) && options.jsonLines !== true;
+      // Windows has no shell for the shop's restore step.
+      if (example === undefined && process.platform !== 'win32') return showShop(session, options, isInteractive);
       return runDemo(session, { ...options, example, isInteractive });
     });
 }
 
-/** `drill first`, the released name of `demo`. */
+/** `drill first` runs the practice runbook, which was the demo up to 0.3.0. */
 export function drillFirstCommand(): CliCommand {
   return withDemoOptions(new CliCommand('first'))
-    .description('run the demo; the same as blackstart demo')
+    .description('practise a recovery with an approval and a failed step')
     .option('--by-hand', 'fail instead of running unattended if there is no terminal')
-    .example('blackstart demo')
+    .example('blackstart exercises first')
     .handle(async (session, { byHand = false, ...options }: Options & { byHand?: boolean }) => {
       if (byHand && !isInteractiveSession(session))
         throw new EngineError('usage', '--by-hand requires an interactive terminal.', {
@@ -94,6 +96,25 @@ function withDemoOptions(command: CliCommand): CliCommand {
     .option('--fresh', 'recreate the sample data')
     .option('--verbose', 'show every check, command and command output')
     .option('--json-lines', 'run unattended, and stream events as JSON lines followed by a run summary');
+}
+
+async function showShop(session: Session, options: Options, isInteractive: boolean): Promise<ExitStatus> {
+  const { jsonLines = false, verbose = false } = options;
+  const { runShopDemo } = await import('../shop-demo.ts');
+  const folder = openDataFolder(demoFolderOptions(session.folderOptions));
+  try {
+    const status = await runShopDemo(session, folder, {
+      isInteractive,
+      startAgain: ['demo'],
+      jsonLines,
+      isBrief: !verbose,
+      verbose,
+    });
+    if (status === EXIT.good && !session.terminal.json && !jsonLines) printNextSteps(session);
+    return status;
+  } finally {
+    await folder.close();
+  }
 }
 
 async function runDemo(session: Session, request: DemoRequest): Promise<ExitStatus> {
@@ -113,11 +134,7 @@ async function runDemo(session: Session, request: DemoRequest): Promise<ExitStat
       { ...session, io: { ...session.io, env: { ...session.io.env, ...DEMO_ENVIRONMENT } } },
       folder,
       {
-        startAgain: [
-          ...(isReleased ? ['drill', 'first'] : ['demo']),
-          ...(example === undefined ? [] : [example]),
-          '--fresh',
-        ],
+        startAgain: [...(example === undefined ? ['drill', 'first'] : ['demo', example]), '--fresh'],
         jsonLines,
         isBrief,
         verbose: isVerbose,
@@ -173,9 +190,12 @@ async function prepareShop(
 }
 
 function printNextSteps(session: Session): void {
-  printCommand(session, '\nNext, test one of your own backups (replace PATH with its file or folder):', [
-    'prove',
-    'PATH',
+  printCommand(session, '\nNext, add your own server. That only reads it:', [
+    'system',
+    'add',
+    '--all',
+    '--from',
+    'ssh://USER@HOST',
   ]);
   printCommand(session, `Or try an example (${Example.options.join(', ')}):`, ['demo', 'kravn']);
 }

@@ -13,7 +13,7 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
  */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['app.echo', 'home.view', 'drill.calendar', 'task.list', 'task.cancel'] as const),
-  ...(['demo.open', 'demo.break'] as const), // These lock the demo's folder themselves.
+  ...(['demo.open', 'demo.break', 'shop.open', 'shop.continue'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
   ...(['runbook.templates', 'runbook.targets', 'import.propose'] as const),

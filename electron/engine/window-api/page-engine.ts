@@ -105,6 +105,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #pointTests: PointTests;
   readonly #sites: SiteHandlers;
   readonly #conductor: IncidentConductor;
+  readonly #demo: ReturnType<typeof demoHandlers>;
   readonly #tasks: LongTasks;
   readonly #closing = new AbortController();
 
@@ -145,6 +146,7 @@ export class ConsoleEngine implements PageEngine {
       onChange: () => this.#publisher.emit({ event: 'home.changed' }),
       onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
     });
+    this.#demo = demoHandlers(this.#folders);
     this.#pointTests = createPointTests(this.#folders);
     this.#sites = new SiteHandlers(this.#folders.real, this.#publisher, this.#conductor);
     this.handlers = this.#createHandlers();
@@ -197,6 +199,7 @@ export class ConsoleEngine implements PageEngine {
     const sitesRemoved = this.#sites.close();
     await this.#conductor.close();
     await tasksEnded;
+    await this.#demo.close();
     await this.#pointTests.close();
     await this.#addSystem.close();
     await sitesRemoved;
@@ -220,7 +223,7 @@ export class ConsoleEngine implements PageEngine {
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
       ...this.#pointTests.handlers,
-      ...demoHandlers(folders),
+      ...this.#demo.handlers,
       ...scenarioHandlers(real),
       ...recoveryPlanHandlers(real, changedHome),
       ...imageServerHandlers(real, this.#publisher),

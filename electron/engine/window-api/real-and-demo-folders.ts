@@ -11,7 +11,7 @@ import type { RunSummary } from '../../contract/run/summary.ts';
 import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open/open-data-folder.ts';
 import { demoDataDir, needsSampleData, sampleDataDir } from '../features/demo/sample-data.ts';
-import { DEMO_ID, exampleOfDemo, isDemoId } from '../../contract/demo.ts';
+import { DEMO_ID, isDemoId } from '../../contract/demo.ts';
 import { demoFolderOptions, prepareDemo } from '../features/demo/open-demo.ts';
 import type { LiveRun } from '../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../runbooks/format/library.ts';
@@ -80,7 +80,7 @@ export class RealAndDemoFolders {
 
   /** @throws EngineError `not-found` or `refused` */
   findRunbook(id: string): LibraryEntry & { runbook: Runbook } {
-    return (exampleOfDemo(id) === undefined ? this.real : this.ofRunbook(id)).library.find(id);
+    return (id === DEMO_ID ? this.real : this.ofRunbook(id)).library.find(id);
   }
 
   listRunbooks(): Runbook[] {

@@ -60,7 +60,7 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
     ),
     ...runbooks.flatMap(({ id, title }) => [
       to(`read ${id}`, title, SEARCH.runbook, { screen: 'system', runbook: id, tab: 'runbooks' }),
-      to(`ready ${id}`, title, SEARCH.checks, { screen: 'system', runbook: id }),
+      to(`ready ${id}`, title, SEARCH.checks, { screen: 'system', runbook: id, tab: 'overview' }),
     ]),
   ];
 }

@@ -13,6 +13,7 @@ export type SystemTab = (typeof SYSTEM_TABS)[number];
 export interface ScreenParams {
   home: { show?: 'nightly' | 'examples' };
   demo: { example: Example };
+  'shop-demo': { again?: true }; // Without `again`, it shows the demo that is running.
   /** Shows the system that owns this runbook, with that runbook selected. `fix` is started on arrival. */
   system: { runbook: string; tab?: SystemTab; fix?: Fix['action'] | undefined };
   'add-system': {

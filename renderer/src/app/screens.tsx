@@ -20,6 +20,10 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/demo/DemoScreen.tsx')).DemoScreen),
     entry: 'systems',
   },
+  'shop-demo': {
+    component: lazyScreen(async () => (await import('../screens/demo/ShopDemoScreen.tsx')).ShopDemoScreen),
+    entry: 'systems',
+  },
   system: {
     component: lazyScreen(async () => (await import('../screens/system/SystemScreen.tsx')).SystemScreen),
     entry: 'systems',

@@ -78,7 +78,7 @@ it('lists the runbooks of a hidden example in title order, and does not list the
   await here.run('examples', 'show');
   const shown = await call('home.view', {});
   expect(shown.examples.systems.map(({ system }) => system).sort()).toEqual(five);
-  expect(shown.demo.stages.length).toBeGreaterThan(2);
+  expect(shown.demo.run).toBeNull();
   await here.run('examples', 'hide');
   const { all } = (await call('home.view', {})).examples;
   expect(all.map(({ system }) => system)).toEqual(five);

@@ -487,7 +487,7 @@ const HOME: HomeView = {
   dead: [],
   setup: {},
   all_findings: [],
-  demo: { stages: [], result: null },
+  demo: { run: null, is_supported: true },
   examples: { hidden: true, all: [], systems: [] },
   open_runs: [],
   systems: SYSTEM_ROWS,

@@ -1,4 +1,5 @@
 /** Prepares the demo: generates its sample data, enrolls its users and opens its data folder. */
+import { findShopRunbook } from './shop/shop-files.ts';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts';
@@ -25,7 +26,7 @@ export function demoFolderOptions(real: DataFolderOptions): DataFolderOptions {
   // A server that was added with `kit add` is stored in the real data folder.
   const { PATH } = withToolbox(toolEnvironment(real.env, []), real.dataDir);
   const options = { ...real, dataDir: demoDataDir(real.dataDir), env: { ...real.env, PATH } };
-  return { ...options, findGenerated: (id) => findDemoRunbook(options, id) };
+  return { ...options, findGenerated: (id) => findShopRunbook(options.dataDir, id) ?? findDemoRunbook(options, id) };
 }
 
 /** @param real Options for the real data folder. */

@@ -5,11 +5,10 @@
 import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
-import { DEMO_ID, isDemoId } from '../../../contract/demo.ts';
+import { DEMO_ID, isDemoId, SHOP_DEMO_ID } from '../../../contract/demo.ts';
 import { mostUrgentWork, type HomeView, type SystemRow, type UnloadedRunbooks } from '../../../contract/home.ts';
 import { type IncidentView, isOutage } from '../../../contract/incident-view.ts';
 import { SystemVerdict } from '../../../contract/prerequisites.ts';
-import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
@@ -20,7 +19,6 @@ import {
   chainOf,
   idsByTitle,
   type JudgedSystem,
-  lastExercise,
   runbooksOf,
   type SystemFacts,
   systemRow,
@@ -136,12 +134,9 @@ function systemsOf(runbooks: readonly Runbook[]): string[] {
   return [...new Set(runbooks.map(({ front }) => front.system))];
 }
 
-function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
-  const demo = examples.runbooks.filter(({ front }) => front.id === DEMO_ID);
-  return {
-    stages: demo.flatMap(linesOfRunbook).map(({ title, steps }) => ({ title, steps: steps.length })),
-    result: lastExercise(demo, runs),
-  };
+function viewDemo({ runs }: HomeFacts): HomeView['demo'] {
+  const last = runs.find(({ runbook, state }) => runbook.id === SHOP_DEMO_ID && state === 'succeeded');
+  return { run: last?.id ?? null, is_supported: process.platform !== 'win32' };
 }
 
 function systemRows(facts: HomeFacts): JudgedSystem[] {

@@ -1,9 +1,11 @@
 /** Puts the completion screen beside the steps of a finished run, and adds the run's actions. */
+import { SHOP_DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { SHOP } from '../demo/texts.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { countedSteps, deviationOf, type RunOutcome } from '../../../../electron/contract/run/outcome.ts';
 import { summariseAttempt } from '../../../../electron/contract/summarise-incident.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { Button } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { OpenRebuiltSite } from '../../components/RebuiltSite.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../components/texts.ts';
@@ -38,6 +40,8 @@ export function ReviewButtons({ controls: { view, showDetails } }: { controls: R
 
 export function RunActions({ controls }: { controls: RunControls }) {
   const { run, view, action, press } = controls;
+  if (view.runbook.id === SHOP_DEMO_ID && view.state === 'succeeded')
+    return <PrimaryButton id={`shop ${view.id}`} label={SHOP.open} to={{ screen: 'shop-demo' }} />;
   return (
     <>
       <SiteButton view={view} />

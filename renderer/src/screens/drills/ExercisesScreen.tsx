@@ -1,4 +1,6 @@
 /** The Exercises screen: tabletop planning, the exercise schedule, runbooks to practise and past results. */
+import { use } from 'react';
+import { HomeContext } from '../../app/home-context.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
 import type { TriggeredExercise, ScheduledExercise, DrillResult } from '../../../../electron/contract/drill.ts';
@@ -13,7 +15,7 @@ import { movesDueDate } from '../../../../electron/contract/tabletop/result.ts';
 import { Card } from '../../components/Card.tsx';
 import { OUTCOME_LABELS } from '../reports/texts.ts';
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
-import { startDemo } from '../home/first-steps.ts';
+import { startDemo, startPractice } from '../home/first-steps.ts';
 import { Results } from './Results.tsx';
 import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays, RESULTS, TABLETOPS, PRACTISE } from './texts.ts';
 import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
@@ -196,6 +198,7 @@ function EarlierTabletops({ results, now }: { results: readonly DrillResult[]; n
 
 /** Lists what can be practised outside the schedule: the user's runbooks and the demo. */
 function Practise() {
+  const demo = use(HomeContext)?.demo;
   const navigation = useNavigation();
   const own = (useQuery('runbook.list', {}).result?.runbooks ?? []).filter(
     ({ id, error, example }) => error === null && example !== true && id !== DEMO_ID,
@@ -226,7 +229,8 @@ function Practise() {
           <span className="grow">
             <b className="med">{PRACTISE.demo}</b> <span className="t2">{PRACTISE.aboutDemo}</span>
           </span>
-          <Button onPress={() => startDemo(navigation)}>{PRACTISE.startDemo}</Button>
+          <Button onPress={() => startDemo(navigation, demo)}>{PRACTISE.startDemo}</Button>
+          <Button onPress={() => startPractice(navigation)}>{PRACTISE.startPractice}</Button>
         </li>
         <li>
           <span className="grow">

@@ -1,4 +1,5 @@
-/** The main card of the first-launch page: the demo, its stages and its last result. */
+/** The main card of the first-launch page: the demo, its steps and its last report. */
+import { DemoSteps } from '../demo/DemoSteps.tsx';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -6,29 +7,10 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { startDemo } from './first-steps.ts';
 import { DEMO, HOME } from './texts.ts';
 
-type Demo = HomeView['demo'];
-
-/** The length of a bar is the stage's share of the steps. */
-function Stages({ stages }: Pick<Demo, 'stages'>) {
-  const countSteps = (some: Demo['stages']): number => some.reduce((sum, { steps }) => sum + steps, 0);
-  const share = (steps: number): string => `${(100 * steps) / countSteps(stages)}%`;
-  return (
-    <ol className="demo-stages" aria-label={DEMO.stages}>
-      {stages.map(({ title, steps }, index) => (
-        <li key={title}>
-          <span className="t3 tn">{index + 1}</span>
-          <span>{title}</span>
-          <i style={{ marginLeft: share(countSteps(stages.slice(0, index))), width: share(steps) }} />
-        </li>
-      ))}
-    </ol>
-  );
-}
-
 /** @param openRun An unfinished exercise. Enter returns to it instead of starting another run. */
-export function DemoCard({ demo: { stages, result }, openRun }: { demo: Demo; openRun: RunSummary | undefined }) {
+export function DemoCard({ demo, openRun }: { demo: HomeView['demo']; openRun: RunSummary | undefined }) {
   const navigation = useNavigation();
-  const run = (): void => startDemo(navigation);
+  const run = (): void => startDemo(navigation, demo);
   return (
     <section className="card demo-card">
       <div>
@@ -45,20 +27,14 @@ export function DemoCard({ demo: { stages, result }, openRun }: { demo: Demo; op
               </Button>
             </>
           )}
-          {result?.run != null && (
-            <Button tall to={{ screen: 'report', run: result.run }}>
+          {demo.run !== null && (
+            <Button tall to={{ screen: 'report', run: demo.run }}>
               {DEMO.report}
             </Button>
           )}
         </div>
-        {result !== null && (
-          <ul className="demo-result s13 t2" aria-label={DEMO.lastResult}>
-            <li>{DEMO.recoveryTime(result.rto_s, result.rto_target_s)}</li>
-            <li>{DEMO.dataLoss(result.rpo_s, result.rpo_target_s)}</li>
-          </ul>
-        )}
       </div>
-      <Stages stages={stages} />
+      <DemoSteps />
     </section>
   );
 }

@@ -7,7 +7,7 @@ import {
   STATE_LABELS,
 } from '../../../../electron/contract/prerequisites.ts';
 import { describeInvalidRunbooks, describeMissingPaths } from '../../../../electron/contract/unloaded-words.ts';
-import { formatAgo, formatDuration, formatMeasured, pluralize } from '../../../../electron/contract/wording.ts';
+import { formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -59,21 +59,22 @@ export const CHECKLIST = {
   },
 };
 
-const against = (measured: number | null, objective: string, target: number | null): string =>
-  `${measured === null ? 'not measured' : formatMeasured(measured, target)}${target === null ? '' : `, ${objective} ${formatDuration(target)}`}`;
-
 export const DEMO = {
-  title: 'See a full recovery, end to end',
+  title: 'Lose a server, and get it back',
   detail:
-    'Restore a sample web shop from its backup and keys, as if the server were gone. One step fails on purpose, and you fix it. The demo runs offline on this laptop and never touches your systems.',
-  run: 'Run the demo (3 min)',
-  stages: 'Stages of the demo',
+    'Order from a sample shop, find what its backup lacks, destroy its server and rebuild it. Every step is real. The demo runs offline on this laptop and never touches your systems.',
+  run: 'Run the demo (2 min)',
+  stages: 'Steps of the demo',
+  /** By the stage from which the step is taken. */
+  steps: {
+    running: 'Place an order',
+    ordered: 'Compare the backup with production',
+    'gap-found': 'Fix the backup job',
+    fixed: 'Destroy the server',
+    destroyed: 'Open the key with two sheets',
+    rebuilding: 'Rebuild the shop',
+  },
   report: 'View report',
-  lastResult: 'Result of the last demo',
-  recoveryTime: (measured: number | null, target: number | null) =>
-    `Last demo: recovery time ${against(measured, 'RTO (recovery time objective)', target)}`,
-  dataLoss: (measured: number | null, target: number | null) =>
-    `Data loss ${against(measured, 'RPO (recovery point objective)', target)}`,
 };
 
 export const GET_STARTED = {

@@ -111,6 +111,24 @@ describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
     expect(await host.run('crontab -u clerk -l | grep ^0')).toBe('0 6 30 2 * cd /opt/tally && perl tally.pl\n');
   });
 
+  it('run once on request, as their scheduler would run them', async () => {
+    const run = (job: string): Promise<string> => host.run(`sh ${releaseScriptOf(job)} --run`);
+    const saved = '/var/lib/blackstart-jobs/tally.line';
+    const line = String.raw`0 6 30 2 *	printf '\%s|' "$USER" "$PWD" "$NOTE" "$PATH" >/tmp/ran`;
+    await host.run(`crontab -u clerk -l >/run/listed; cp ${saved} /run/line`);
+    await host.run('crontab -u clerk -', { input: `NOTE = "it's late"\n${line}\nNOTE=later\n` });
+    await expect(run('tally')).rejects.toThrow('has changed');
+    await host.run(`cat >${saved}`, { input: `${line}\n` });
+    await run('tally');
+    expect(await host.run('cat /tmp/ran')).toBe(
+      await host.run(`printf %s clerk\\| ~clerk "|it's late|/usr/bin:/bin|"`),
+    );
+    await host.run(`crontab -u clerk /run/listed; cp /run/line ${saved}`);
+    await run('stamp.timer');
+    expect(await host.run('systemctl show -P ExecMainStartTimestamp stamp.service')).toMatch(/\d/u);
+    await expect(run('tar')).rejects.toThrow('is paused');
+  });
+
   it('need a review after a new job, another schedule or an edited script', async () => {
     await host.run(`echo '@reboot root true' >/etc/cron.d/update; sed -i s/05:30/23:45/ /etc/systemd/system/stamp.timer
       systemctl daemon-reload; sed -i 's/last 3/last 1/' /opt/chores/save.sh; date >/var/backups/ledger/export.sql`);

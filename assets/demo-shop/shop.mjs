@@ -1,0 +1,60 @@
+/**
+ * The demo's web shop. It keeps its orders and their receipts in the folders beside it.
+ * `shop.mjs PORT` serves them on loopback until its input ends, and with `--detached` until `shop.mjs PORT --stop`.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+
+const [port, mode] = process.argv.slice(2);
+const at = (...parts) => join(import.meta.dirname, ...parts);
+
+function readReceipt(id) {
+  try {
+    return readFileSync(at('receipts', `${id}.txt`), 'utf8').trim();
+  } catch {
+    return 'The receipt is missing';
+  }
+}
+
+function listOrders() {
+  const orders = readdirSync(at('orders')).map((name) => JSON.parse(readFileSync(at('orders', name), 'utf8')));
+  return orders.toSorted((a, b) => b.id - a.id).map((order) => ({ ...order, receipt: readReceipt(order.id) }));
+}
+
+function placeOrder() {
+  const id = listOrders()[0].id + 1;
+  const code = crypto.randomUUID().slice(0, 6).toUpperCase();
+  writeFileSync(at('orders', `${id}.json`), JSON.stringify({ id, product: 'Teapot', is_yours: true }));
+  writeFileSync(at('receipts', `${id}.txt`), `Paid €24.00, receipt ${code}\n`);
+}
+
+const titleOf = ({ id, product, is_yours }) => `${is_yours ? 'Your order' : 'Order'} ${id}: ${product}`;
+const escape = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+
+const STYLE = `body{margin:0;font:15px/1.4 system-ui,sans-serif;background:#fffaf2;color:#2b2118}
+h1{margin:0;padding:1rem 1.25rem;font-size:1.3rem;background:#7a3b12;color:#fff}h2{margin:1rem 1.25rem .5rem;font-size:1rem}
+ul{margin:0 1.25rem;padding:0;list-style:none}li{padding:.5rem .75rem;border-top:1px solid #e8dcc8}
+li span{display:block;color:#5f5142;font-size:13px}.yours{background:#ffe9bd;border-radius:6px;font-weight:600}`;
+
+function render(asText) {
+  const all = listOrders();
+  const latest = all.slice(0, asText ? 3 : 6);
+  const heading = `${all.length} orders, latest first`;
+  if (asText) return [`The Tea Shop: ${heading}`, ...latest.map((one) => `${titleOf(one)}. ${one.receipt}`), ''].join('\n');
+  const items = latest.map((one) => `<li class="${one.is_yours ? 'yours' : ''}">${escape(titleOf(one))}<span>${escape(one.receipt)}</span>`);
+  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>The Tea Shop</title><style>${STYLE}</style><h1>The Tea Shop</h1><h2>${heading}</h2><ul>${items.join('')}</ul>`;
+}
+
+function answer({ method, url }, response) {
+  if (method === 'POST' && url === '/orders') placeOrder();
+  const asText = url === '/text';
+  response.writeHead(200, { 'content-type': `text/${asText ? 'plain' : 'html'}; charset=utf-8`, connection: 'close' });
+  response.end(render(asText), () => mode === '--detached' && method === 'POST' && url === '/stop' && process.exit());
+}
+
+if (mode === '--stop') await fetch(`http://127.0.0.1:${port}/stop`, { method: 'POST' }).catch(() => {});
+else {
+  const server = createServer(answer).listen(Number(port), '127.0.0.1', () => console.log(server.address().port));
+  if (mode !== '--detached') process.stdin.resume().on('end', () => process.exit());
+}
