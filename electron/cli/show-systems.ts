@@ -1,16 +1,13 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
-import { codeCacheFolder } from '../engine/base/tool/code-cache.ts';
 import { readSystems, type SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { completeHome } from '../engine/features/recovery-plan/complete-home.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
-import { enableParseCache } from '../engine/runbooks/format/parse-cache.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';
 
 function openSystems(session: BasicSession): SystemsReader {
-  enableParseCache(codeCacheFolder());
   return session.keep(readSystems(session.folderOptions));
 }
 

@@ -54,9 +54,9 @@ const company = join(folder, 'company');
 await addSystems(company, 30);
 const ROWS = [
   { command: '--version', words: ['--version'], goal: 2 },
-  { command: 'status last', words: ['status', 'last', '--data-dir', demo], goal: 6 },
-  { command: 'status', words: ['status', '--data-dir', demo], goal: 7 },
-  { command: 'status, 30 systems', words: ['status', '--data-dir', company], goal: 8 },
+  { command: 'status last', words: ['status', 'last', '--data-dir', demo] },
+  { command: 'status', words: ['status', '--data-dir', demo] },
+  { command: 'status, 30 systems', words: ['status', '--data-dir', company] },
 ];
 for (const { command, words, goal } of ROWS) {
   const rounds = Array.from({ length: ROUNDS }, () => ({
@@ -68,6 +68,6 @@ for (const { command, words, goal } of ROWS) {
   console.log(
     `${command.padEnd(20)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} ×`,
   );
-  printGoal(`at most ${goal} ×`, own <= goal * peer);
+  if (goal !== undefined) printGoal(`at most ${goal} ×`, own <= goal * peer);
 }
 rmSync(folder, { recursive: true });

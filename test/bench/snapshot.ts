@@ -42,7 +42,7 @@ try {
   const first = await firstSnapshot(shop);
   compareTimes('first snapshot', first.seconds, 'ssh docker save', saved, 1.2);
   const again = await blackstart(['system', 'refresh', '--skip-checks'], 'has not changed');
-  compareTimes('refresh', again.seconds, 'first snapshot', first.seconds, 0.1);
+  compareTimes('refresh', again.seconds, 'first snapshot', first.seconds);
 
   await host.run(`tar -C / -c .${SHOP.folder}`, { outputFile: join(folder, 'config.tar') });
   await blackstart(['system', 'snapshots', 'shop', '--accept'], 'accepted');

@@ -20,7 +20,6 @@ import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { BUILD, MODULES } from '../../scripts/places.mjs';
 import { writeRunbook } from '../support/bench-figures.ts';
-import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-loaded-'));
 const installed = join(folder, 'installed');
@@ -67,28 +66,6 @@ it.each(['--version', '-V'])('%s names the build, and keeps the output that "kit
   const { stdout, stderr } = blackstart([flag]);
   expect(stdout).toBe(`${VERSION}\n`);
   expect(stderr).toContain(`Build: ${readFileSync(join(engine, 'build.txt'), 'utf8')}\n`);
-});
-
-it('never shows a cached runbook for changed files, and ignores a corrupt cache', () => {
-  const home = join(folder, 'cached');
-  const books = join(folder, 'shop');
-  const step = { id: 'announce', kind: 'manual', budget: '1m', confirm: 'Users have been told.' };
-  const write = (rto: string, id: string) =>
-    writeSystem(books, { targets: { rto } }, { shop: runbookText(id, [step]) });
-  const status = (...flags: string[]): string => blackstart(['status', '--runbooks', books, ...flags], home).stdout;
-  write('2h', 'shop-one');
-  const first = status();
-  const [entry = ''] = globSync(join(home, '.local/share/blackstart-programs/compiled/*/runbooks/*'));
-  const stored = readFileSync(entry);
-  expect(stored.includes('shop-one')).toBe(false);
-  expect(status()).toBe(first);
-  expect(readFileSync(entry), 'the entry was used').toEqual(stored);
-  writeFileSync(entry, stored.fill(7, stored.length - 20));
-  expect(status()).toBe(first);
-  write('7h', 'shop-one');
-  expect(status('--json')).toMatch(/\b25200\b/u);
-  write('7h', 'shop-two');
-  expect(status('--json')).toContain('shop-two');
 });
 
 describe('the compile cache of an installation', () => {

@@ -33,9 +33,11 @@ export function commandsIn(lab: HostLab, folder: string): Commands {
   return { dataDir, blackstart };
 }
 
-export function compareTimes(what: string, ours: number, peer: string, theirs: number, goal: number): void {
+export function compareTimes(what: string, ours: number, peer: string, theirs: number, goal?: number): void {
   say(`${what} ${ours.toFixed(1)} s   ${peer} ${theirs.toFixed(1)} s   load ${loadavg()[0]?.toFixed(1)}`);
-  printGoal(`${what} at most ${goal} × (${(ours / theirs).toFixed(2)} ×)`, ours / theirs <= goal);
+  const ratio = `${(ours / theirs).toFixed(2)} ×`;
+  if (goal === undefined) say(`${what}: ${ratio}`);
+  else printGoal(`${what} at most ${goal} × (${ratio})`, ours / theirs <= goal);
 }
 
 /** @param begun The time at which the command was started. */

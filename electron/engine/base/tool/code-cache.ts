@@ -8,11 +8,6 @@ import { findProgramsDir } from '../platform/data-dir.ts';
 import { VERSION } from '../platform/version.ts';
 import { findInstallation } from './installation.ts';
 
-let enabled: string | null = null;
-
-/** Returns the folder from which this process loads compiled code, if any. */
-export const codeCacheFolder = (): string | null => enabled;
-
 /** Applies to modules imported after this call. If the cache cannot be used, the program just starts more slowly. */
 export function enableCodeCache(): void {
   attempt(() => {
@@ -23,7 +18,6 @@ export function enableCodeCache(): void {
         : prepareAccountCache(findProgramsDir({ platform: process.platform, env: process.env, home: homedir() }));
     if (folder === null) return;
     enableCompileCache(folder);
-    enabled = folder;
     // Electron's utility process skips the cleanup in which Node would write the cache.
     process.once('exit', () => flushCompileCache());
   });

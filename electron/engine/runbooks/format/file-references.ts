@@ -26,7 +26,7 @@ export interface Reference {
 }
 
 /** Every listing of the library checks the signed files again, and a rebuild's commands have thousands of words. */
-export const REFERENCES = new WeakMap<Runbook, ByUse<Reference>>();
+const REFERENCES = new WeakMap<Runbook, ByUse<Reference>>();
 
 /** Some file systems ignore case and Unicode normalization. */
 export const fold = (name: string): string => name.normalize('NFC').toLowerCase();

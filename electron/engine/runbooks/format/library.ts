@@ -18,14 +18,13 @@ import {
   findManifestFolder,
 } from './manifest.ts';
 import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
-import { loadOrParse } from './parse-cache.ts';
+import { parseOrReuse } from './parse-recent.ts';
 import type { RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
 import { preparedRunbooks } from './prepared.ts';
 import { fromPrepared, unpackPrepared } from './prepared-form.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
-import { cacheUntilChanged } from './until-changed.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
 const MAX_DEPTH = 6;
@@ -141,12 +140,14 @@ function judgeFolder(folder: string, options: LibraryOptions): RunbookSignatures
 type Digests = Map<string, string>;
 
 const BUILT_IN = findInstallation().runbooks;
-/** One command lists these hundreds of files many times. A signed folder is never cached, because each listing verifies it. */
-const readUnsignedBuiltIn = cacheUntilChanged(BUILT_IN, () => readEntries(BUILT_IN, NOT_SIGNED));
+/** They only change with the program. A signed folder is read again, because each listing verifies it. */
+let unsignedBuiltIn: LibraryEntry[] | undefined;
 
 function readFolder(folder: string, options: LibraryOptions): LibraryEntry[] {
   const judged = judgeFolder(folder, options);
-  return folder === BUILT_IN && judged === NOT_SIGNED ? readUnsignedBuiltIn() : readEntries(folder, judged);
+  if (folder !== BUILT_IN || judged !== NOT_SIGNED) return readEntries(folder, judged);
+  unsignedBuiltIn ??= readEntries(folder, judged);
+  return unsignedBuiltIn;
 }
 
 function readEntries(folder: string, judged: RunbookSignatures): LibraryEntry[] {
@@ -220,7 +221,7 @@ function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside, di
   const isSame = Object.entries({ ...before?.included, ...before?.passedOver }).every(
     ([file, digest]) => currentDigest(file) === digest,
   );
-  const read = before !== undefined && isSame ? before : withoutDraft(loadOrParse(bytes, path, readBeside));
+  const read = before !== undefined && isSame ? before : withoutDraft(parseOrReuse(bytes, path, readBeside));
   known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
