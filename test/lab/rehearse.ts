@@ -1,6 +1,6 @@
 /**
  * `npm run rehearse [runbook…]` rehearses the built-in runbooks against the lab, unattended and through the real CLI.
- * It prints each result when it is known, and then a table, which it also writes to docs/dev/rehearsals.md. It stops
+ * It prints each result when it is known, and then a table, which it also writes to build/rehearsals/results.txt. It stops
  * everything it started, and exits with code 1 if a rehearsal fails. Those that cannot run here are skipped and listed.
  */
 import { randomBytes } from 'node:crypto';
@@ -15,8 +15,7 @@ import { LAB_PATH, labPlace, say, unitFolder } from './place.ts';
 import { allRehearsals, allUnits, inOrder } from './registry.ts';
 import { nameOf, type Prepared, type Rehearsal, type RehearsalPlace } from './rehearsal.ts';
 import { countSteps } from './step-fidelity.ts';
-import { updateResultsPage } from './results-page.ts';
-import { printTable, reasonLines, type Row } from './table.ts';
+import { formatTable, reasonLines, type Row } from './table.ts';
 import { tracesOf } from './traces.ts';
 import type { LabPlace, LabUnit } from './unit.ts';
 import { copySystem } from './lab-system.ts';
@@ -65,8 +64,10 @@ async function main(words: readonly string[]): Promise<number> {
     for (const line of complaints)
       rows.push({ rehearsal: '(afterwards)', result: 'failed', reasons: [`left behind: ${line}`] });
   }
-  printTable(rows);
-  updateResultsPage(rows, rehearsals.map(nameOf));
+  const table = formatTable(rows);
+  process.stdout.write(table);
+  mkdirSync(join(ROOT, 'build', 'rehearsals'), { recursive: true });
+  writeFileSync(join(ROOT, 'build', 'rehearsals', 'results.txt'), table);
   return rows.some(({ result }) => result === 'failed') ? 1 : 0;
 }
 

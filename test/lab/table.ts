@@ -1,4 +1,4 @@
-/** Formats rehearsal results as a table, for the terminal and for docs/dev/rehearsals.md. */
+/** Formats rehearsal results as a table. */
 import type { RunAnswer } from '../integration/command-line.ts';
 import type { Count } from './step-fidelity.ts';
 
@@ -19,7 +19,7 @@ export interface Row {
   };
 }
 
-export const HEADINGS = [
+const HEADINGS = [
   'rehearsal',
   'not verified',
   'real',
@@ -35,21 +35,14 @@ export const HEADINGS = [
   'result',
 ];
 
-export function printTable(rows: readonly Row[]): void {
+export function formatTable(rows: readonly Row[]): string {
   const cells = [HEADINGS, ...rows.map(cellsOf)];
   const widths = HEADINGS.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
-  for (const row of cells)
-    process.stdout.write(
-      `${row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd()}\n`,
-    );
-  for (const row of rows) for (const line of reasonLines(row)) process.stdout.write(`${line}\n`);
+  const lines = cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '));
   const counts = (['passed', 'failed', 'left out'] as const).map(
     (wanted) => `${rows.filter(({ result }) => result === wanted).length} ${wanted}`,
   );
-  process.stdout.write(`${counts.join(', ')}\n`);
+  return [...lines.map((line) => line.trimEnd()), ...rows.flatMap(reasonLines), counts.join(', '), ''].join('\n');
 }
 
 export function reasonLines({ rehearsal, result, reasons }: Row): string[] {
@@ -57,7 +50,7 @@ export function reasonLines({ rehearsal, result, reasons }: Row): string[] {
 }
 
 /** Returns one cell for each entry in `HEADINGS`. */
-export function cellsOf({ rehearsal, result, figures }: Row): string[] {
+function cellsOf({ rehearsal, result, figures }: Row): string[] {
   if (figures === undefined) return [rehearsal, ...HEADINGS.slice(2).map(() => '–'), result];
   const { count, held, broken, seconds, rto, rpo } = figures;
   const counts = [
