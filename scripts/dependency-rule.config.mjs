@@ -30,7 +30,10 @@ const LAYERS = [
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
   ['features', 'server-login test-targets start-incident rehearsal'],
-  ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
+  [
+    'features',
+    'coverage refresh servers system-plan status recovery-script recovery-plan nightly demo year audit-pack',
+  ],
   ['features', 'escrow test-and-restore editing import-plan after-incident'],
   ['features', 'lost-server catch-up add-system system-settings kit nightly-server'],
   ['features', 'plan-tabletop rebuilt-site return-to-normal'],
@@ -44,7 +47,7 @@ export const FLOORS = LAYERS.flatMap(([layer, folders]) =>
 const PLATFORM_FLOORS = new Map([
   ['runbooks/(format|system-file)', '(runbooks/(format|system-file)|platforms/[^/]+/steps)'],
   ['platforms', 'platforms(?!/[^/]+/(steps|script)/)'],
-  ['features/printed-steps', '(features/printed-steps|platforms/[^/]+/script)'],
+  ['features/recovery-script', '(features/recovery-script|platforms/[^/]+/script)'],
 ]);
 
 const CONTRACT = 'electron/contract/';

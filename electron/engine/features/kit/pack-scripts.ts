@@ -8,8 +8,8 @@ import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
-import { type ScriptedSystem, siteScripts } from '../printed-steps/script/site-scripts.ts';
-import type { SystemSteps } from '../printed-steps/system-steps.ts';
+import { type ScriptedSystem, siteScripts } from '../recovery-script/script/site-scripts.ts';
+import type { SystemSteps } from '../recovery-script/system-steps.ts';
 import type { KitDraft } from './kit-draft.ts';
 
 interface ScriptSources {

@@ -8,7 +8,7 @@ import { KIT_PATHS, rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { decryptWithKey, encryptTo, findIdentity } from '../../snapshots/store/key.ts';
 import { saltPath } from '../../snapshots/store/paths.ts';
-import type { SystemSteps } from '../printed-steps/system-steps.ts';
+import type { SystemSteps } from '../recovery-script/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { baselinesToPack } from '../../snapshots/store/kit-baselines.ts';
 import type { KitDraft } from './kit-draft.ts';

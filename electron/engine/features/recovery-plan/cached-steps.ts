@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { systemFolder } from '../../snapshots/store/paths.ts';
-import { readShapes } from '../printed-steps/backup-shape.ts';
-import { type StepSources, type SystemSteps, systemSteps } from '../printed-steps/system-steps.ts';
+import { readShapes } from '../recovery-script/backup-shape.ts';
+import { type StepSources, type SystemSteps, systemSteps } from '../recovery-script/system-steps.ts';
 
 export type PrintedSteps = Pick<SystemSteps, 'procedures' | 'snapshot'>;
 

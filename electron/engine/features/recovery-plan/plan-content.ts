@@ -17,7 +17,7 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { type FilledRunbook, fillLastingValues } from '../status/filled-runbook.ts';
 import { readEscrowedKeys } from '../status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../status/recovery-needs.ts';
-import type { StepSources } from '../printed-steps/system-steps.ts';
+import type { StepSources } from '../recovery-script/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../../data-folder/open/read-suspicions.ts';
 import { readDeviceVkey } from '../../data-folder/open/trusted-keys.ts';
 import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';

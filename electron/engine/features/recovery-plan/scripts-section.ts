@@ -3,7 +3,7 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { ROTATE_SECRETS } from '../printed-steps/script/site-scripts.ts';
+import { ROTATE_SECRETS } from '../recovery-script/script/site-scripts.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlanKit } from './plan-kit.ts';
 import { titleOf } from './shared-parts.ts';

@@ -1,4 +1,4 @@
-/** Runs the released backup jobs of the new site once, so that its first backup need not wait for the night. */
+/** Runs the released backup jobs of the new site once, so that its first backup need not wait for their schedule. */
 import { EngineError } from '../../../contract/errors.ts';
 import { listBackupJobs, type NormalItem } from '../../../contract/return-to-normal.ts';
 import { DAY_MS, joinWithAnd, toSentence } from '../../../contract/wording.ts';

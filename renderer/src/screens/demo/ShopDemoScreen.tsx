@@ -123,14 +123,14 @@ function Sheets({
           {number === first?.number && (
             <PrimaryButton
               id={`sheet ${number}`}
-              label={SHOP.use(number)}
+              label={SHOP.bring(number)}
               busy={isBusy}
               onPress={() => onUse(number)}
             />
           )}
           {!isUsed && number !== first?.number && (
             <Button disabled={isBusy} onPress={() => onUse(number)}>
-              {SHOP.use(number)}
+              {SHOP.bring(number)}
             </Button>
           )}
         </li>

@@ -26,7 +26,7 @@ export const SHOP = {
   saves: (paths: readonly string[]) => `It saves ${joinWithAnd(paths)}, and reported success.`,
   sheets: 'Share sheets',
   sheet: (number: number, total: number) => `Sheet ${number} of ${total}`,
-  use: (number: number) => `${SHOP_STORY.destroyed.action} ${number}`,
+  bring: (number: number) => `${SHOP_STORY.destroyed.action} ${number}`,
   brought: 'Brought by its custodian',
   open: 'Open the shop',
   report: 'Report',

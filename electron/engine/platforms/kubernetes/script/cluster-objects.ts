@@ -2,9 +2,9 @@
 import { type ClusterContext, namespaceOf } from '../rebuild/cluster.ts';
 import { samplesOf } from '../rebuild/images.ts';
 import { type Fields, listOf } from '../rebuild/objects.ts';
-import { decrypt, type OpenSnapshot, type Procedure } from '../../../features/printed-steps/procedure.ts';
-import { offlineContext, type Rebuild } from '../../../features/printed-steps/recorder.ts';
-import { FILES, quoteAll, variable } from '../../../features/printed-steps/shell-syntax.ts';
+import { decrypt, type OpenSnapshot, type Procedure } from '../../../features/recovery-script/procedure.ts';
+import { offlineContext, type Rebuild } from '../../../features/recovery-script/recorder.ts';
+import { FILES, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
 
 /** Stands for the operator's registry in the stored objects. */
 export const REGISTRY_MARK = 'registry.blackstart.invalid';

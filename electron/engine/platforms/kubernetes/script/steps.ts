@@ -25,18 +25,18 @@ import {
   REGISTRY_MARK,
   storeObjects,
 } from './cluster-objects.ts';
-import { databasesOf } from '../../../features/printed-steps/database-steps.ts';
-import { ADDRESS } from '../../../features/printed-steps/health-check.ts';
-import { CONTEXT } from '../../../features/printed-steps/procedure.ts';
-import type { Rebuild } from '../../../features/printed-steps/recorder.ts';
-import { failWith, KIT, quote, quoteAll, variable } from '../../../features/printed-steps/shell-syntax.ts';
-import { releaseFile, type SiteSteps } from '../../../features/printed-steps/site-steps.ts';
-import type { StepList } from '../../../features/printed-steps/printed-step.ts';
+import { databasesOf } from '../../../features/recovery-script/database-steps.ts';
+import { ADDRESS } from '../../../features/recovery-script/health-check.ts';
+import { CONTEXT } from '../../../features/recovery-script/procedure.ts';
+import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
+import { failWith, KIT, quote, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
+import { releaseFile, type SiteSteps } from '../../../features/recovery-script/site-steps.ts';
+import type { StepList } from '../../../features/recovery-script/printed-step.ts';
 import { isSecretOrConfigMap } from '../rebuild/kept-objects.ts';
 import { completeCluster, prepareCluster, releaseSeparate, withoutSeparate } from './cluster-wide.ts';
 import { clusterRequirements } from '../steps/requirements.ts';
 import { findProviders } from '../../../snapshots/links/cluster-providers.ts';
-import { baselineText } from '../../../features/printed-steps/baseline-text.ts';
+import { baselineText } from '../../../features/recovery-script/baseline-text.ts';
 import type { PlannedObject } from '../rebuild/phases.ts';
 import { planHistory } from '../rebuild/history.ts';
 

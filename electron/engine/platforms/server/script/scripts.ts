@@ -13,12 +13,12 @@ import { keepCommand } from '../../../runbooks/system-file/rebuild/keep-files.ts
 import { archiveOf, filesOfArchive } from '../../../snapshots/store/files-archive.ts';
 import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
 import { blobName } from '../../../snapshots/store/oci.ts';
-import { demand, NOT_ROOT, refuse } from '../../../features/printed-steps/check-script.ts';
-import type { HostScripts, ScriptParts } from '../../../features/printed-steps/host-scripts.ts';
-import { fillPlaceholders, withPlaceholders } from '../../../features/printed-steps/old-addresses.ts';
-import type { OpenSnapshot } from '../../../features/printed-steps/procedure.ts';
-import { offlineContext, type Rebuild, Recorder } from '../../../features/printed-steps/recorder.ts';
-import { quote, quoteAll, shellScript } from '../../../features/printed-steps/shell-syntax.ts';
+import { demand, NOT_ROOT, refuse } from '../../../features/recovery-script/check-script.ts';
+import type { HostScripts, ScriptParts } from '../../../features/recovery-script/host-scripts.ts';
+import { fillPlaceholders, withPlaceholders } from '../../../features/recovery-script/old-addresses.ts';
+import type { OpenSnapshot } from '../../../features/recovery-script/procedure.ts';
+import { offlineContext, type Rebuild, Recorder } from '../../../features/recovery-script/recorder.ts';
+import { quote, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
 import { systemdScripts } from '../../systemd/script/scripts.ts';
 
 const STAGED_SETTINGS = '/settings.blackstart-stage/root';

@@ -3,11 +3,11 @@ import { scriptFile } from '../../../base/shell/script-file.ts';
 import { releaseScriptPath } from '../rebuild/releases.ts';
 import { serverOf } from '../rebuild/server-snapshot.ts';
 import { describeRelease } from '../steps/model.ts';
-import { ADDRESSES } from '../../../features/printed-steps/old-addresses.ts';
-import { askForAddress } from '../../../features/printed-steps/host-steps.ts';
-import type { StepList } from '../../../features/printed-steps/printed-step.ts';
-import type { Rebuild } from '../../../features/printed-steps/recorder.ts';
-import { ARGUMENTS, quoteAll, variable } from '../../../features/printed-steps/shell-syntax.ts';
+import { ADDRESSES } from '../../../features/recovery-script/old-addresses.ts';
+import { askForAddress } from '../../../features/recovery-script/host-steps.ts';
+import type { StepList } from '../../../features/recovery-script/printed-step.ts';
+import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
+import { ARGUMENTS, quoteAll, variable } from '../../../features/recovery-script/shell-syntax.ts';
 import { SystemdSteps } from '../../systemd/script/steps.ts';
 import { addMergeFiles, serverScripts, startScript } from './scripts.ts';
 

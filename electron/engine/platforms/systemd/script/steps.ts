@@ -5,10 +5,10 @@ import { dataFolders } from '../../../rebuild/host-facts.ts';
 import { contains } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { blobName } from '../../../snapshots/store/oci.ts';
 import { installCommand, isPackageName } from '../../../snapshots/store/packages.ts';
-import type { Rebuild } from '../../../features/printed-steps/recorder.ts';
-import { ARGUMENTS, quote, quoteAll, shellScript } from '../../../features/printed-steps/shell-syntax.ts';
-import type { StepList } from '../../../features/printed-steps/printed-step.ts';
-import { HostSteps, type HostTexts, IMAGES } from '../../../features/printed-steps/host-steps.ts';
+import type { Rebuild } from '../../../features/recovery-script/recorder.ts';
+import { ARGUMENTS, quote, quoteAll, shellScript } from '../../../features/recovery-script/shell-syntax.ts';
+import type { StepList } from '../../../features/recovery-script/printed-step.ts';
+import { HostSteps, type HostTexts, IMAGES } from '../../../features/recovery-script/host-steps.ts';
 import { systemdScripts } from './scripts.ts';
 import { servicesOf, unitsOf } from '../rebuild/units.ts';
 

@@ -8,12 +8,12 @@ import {
   describeOldAddresses,
   fillPlaceholders,
   withPlaceholders,
-} from '../../../../electron/engine/features/printed-steps/old-addresses.ts';
+} from '../../../../electron/engine/features/recovery-script/old-addresses.ts';
 import { fileOfRoot } from '../../../../electron/engine/snapshots/store/source.ts';
 import { storeSnapshot } from '../../../support/snapshots.ts';
 import { sampleShop } from '../../rebuild/sample-shop.ts';
 
-const DIALOGUE = new URL('../../../../electron/engine/features/printed-steps/script/dialogue.sh', import.meta.url);
+const DIALOGUE = new URL('../../../../electron/engine/features/recovery-script/script/dialogue.sh', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'old-addresses-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
