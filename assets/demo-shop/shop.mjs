@@ -1,6 +1,7 @@
 /**
  * The demo's web shop. It keeps its orders and their receipts in the folders beside it.
  * `shop.mjs PORT` serves them on loopback until its input ends, and with `--detached` until `shop.mjs PORT --stop`.
+ * `shop.mjs PORT --read` prints the page of the running shop.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -54,6 +55,7 @@ function answer({ method, url }, response) {
 }
 
 if (mode === '--stop') await fetch(`http://127.0.0.1:${port}/stop`, { method: 'POST' }).catch(() => {});
+else if (mode === '--read') console.log(await (await fetch(`http://127.0.0.1:${port}/text`)).text());
 else {
   const server = createServer(answer).listen(Number(port), '127.0.0.1', () => console.log(server.address().port));
   if (mode !== '--detached') process.stdin.resume().on('end', () => process.exit());

@@ -61,6 +61,8 @@ describe('the demo in the window', () => {
     expect(placed).toMatch(/Your order 13.*receipt \w{6}/su);
     expect(await order()).toBe(placed);
     await page.getByRole('button', { name: /^Key shares, 2 of 3/u }).waitFor();
+    expect(await page.getByRole('button', { name: /^Tea Shop/u }).innerText()).toMatch(/\bReady/u);
+    await page.frameLocator('.shop-report iframe').getByText('Rehearsed within the RTO').first().waitFor();
     await expectAccessible(page, 'rebuilt', { iframes: false });
   });
 
