@@ -13,7 +13,7 @@ const ALL = SYSTEMS.map((system) => nightRun(system));
 
 function pageOf(runs: readonly RunView[], facts: Partial<IncidentFacts> = {}, closing = nightClosing({})) {
   const page = describeOutage(summariseIncident(runs, closing, nightFacts(SYSTEMS, facts)));
-  const [happened = '', lost = '', open = ''] = page.sections.map(({ paragraphs }) => paragraphs.join('\n'));
+  const [happened = '', , lost = '', open = ''] = page.sections.map(({ paragraphs }) => paragraphs.join('\n'));
   return { ...page, happened, lost, open };
 }
 const withShop = (shop: RunView): RunView[] => [nightRun('login'), shop, nightRun('wiki')];
@@ -108,7 +108,7 @@ describe('page one after an attack', () => {
     const runs = many.map((system) => nightRun(system, { open_warnings: [`Check ${system}.`] }));
     const summary = summariseIncident(runs, nightClosing({}), nightFacts(many));
     const { systems, sections } = describeOutage(summary);
-    expect([systems.length, sections[2]?.paragraphs.at(-1)]).toEqual([30, 'The annex lists 22 more open items.']);
+    expect([systems.length, sections[3]?.paragraphs.at(-1)]).toEqual([30, 'The annex lists 22 more open items.']);
     expect(sections[0]?.paragraphs.join(' ')).toContain('App 4 and 26 other systems were restored');
     expect(listOpenItems(summary, true).at(-1)).toContain('App 29 and App 30: Backups');
   });
