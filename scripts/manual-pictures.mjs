@@ -15,6 +15,7 @@ export const PICTURES = {
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
   'server-proposal': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
   rebuild: { isLong: true, shots: { home: 'checklist-dark', comparison: 'comparison-dark' } },
+  'start-page': { shots: { map: 'map-dark' } },
   'start-screen': { shots: { 'start-recovery': 'proposed-dark' } },
   night: {
     shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
