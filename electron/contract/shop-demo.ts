@@ -28,7 +28,7 @@ export type ShopDemo = z.infer<typeof ShopDemo>;
 export const SHOP_STORY: Readonly<Record<ShopStage, { title: string; text: string; action: string }>> = {
   running: {
     title: 'A small shop is running on this laptop',
-    text: 'It has a backup job, and the key of its backups is split across three share sheets. Nothing here touches your systems.',
+    text: 'It has an encrypted backup job. Three people each keep one share of its key on paper. Nothing here touches your systems.',
     action: 'Place an order',
   },
   ordered: {
@@ -38,12 +38,12 @@ export const SHOP_STORY: Readonly<Record<ShopStage, { title: string; text: strin
   },
   'gap-found': {
     title: 'The backup restores, but it lacks a folder',
-    text: 'A backup program cannot notice this, because it only knows what it was told to save. Blackstart has measured production too.',
+    text: 'A backup program only knows what it was told to save. Blackstart has also measured production, and names what you must add.',
     action: 'Add the folder to the backup job',
   },
   fixed: {
     title: 'The backup now matches production',
-    text: 'Blackstart repeats this test every night. Now lose the server, with its program, its data and the key of its backups.',
+    text: 'You can schedule this test for every night. Now lose the server, with its program, its data and the key of its backups.',
     action: 'Destroy the server',
   },
   destroyed: {
@@ -58,7 +58,7 @@ export const SHOP_STORY: Readonly<Record<ShopStage, { title: string; text: strin
   },
   rebuilt: {
     title: 'The shop is back, with your order',
-    text: 'The map shows what the recovery needs, with its evidence. The report is for your auditor.',
+    text: 'The rebuild was real, but is recorded as a rehearsal. The map shows what it needs, and the report is for your auditor.',
     action: 'Add your own server',
   },
 };

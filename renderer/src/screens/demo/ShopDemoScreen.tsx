@@ -119,7 +119,7 @@ function Sheets({
           <h2>{SHOP.sheet(number, sheets.length)}</h2>
           <p className="t2">{custodian}</p>
           <p className="mono s12 t2">{share.toUpperCase().replace(/.{4}(?=.)/gu, '$& ')}</p>
-          {isUsed && <Flag tone="grey">{SHOP.brought}</Flag>}
+          {isUsed && <Flag tone="green">{SHOP.brought}</Flag>}
           {number === first?.number && (
             <PrimaryButton
               id={`sheet ${number}`}
