@@ -33,4 +33,6 @@ export type LongTask = z.infer<typeof LongTask>;
 export const TASK_METHODS = {
   'task.list': { params: none, result: z.object({ tasks: z.array(LongTask) }) },
   'task.cancel': { params: z.strictObject({ task: z.int() }), result: none },
+  /** The result of an ended task has been shown. */
+  'task.dismiss': { params: z.strictObject({ kind: LongTask.shape.kind }), result: none },
 } as const;

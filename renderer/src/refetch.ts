@@ -13,6 +13,7 @@ const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
     'kit.label',
     'prove.recognise',
     'prove.dismiss',
+    'task.dismiss',
     'prove.page',
   ] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'tabletop.paper'] as const),

@@ -156,6 +156,7 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     await button(ADDED.open).waitFor({ timeout: 90_000 });
     await page.getByText('Backup shop is verified until').waitFor();
     await page.getByText(ADDED.unsaved).waitFor();
+    await page.locator('.rail-task').waitFor({ state: 'detached' });
     await look('kept');
     const system = readFileSync(at('own', 'shop.system.yaml'), 'utf8');
     expect(system).toContain('orders: 1111');
@@ -300,7 +301,7 @@ describe('testing a backup in the window', { timeout: 180_000 }, () => {
     });
     await button(TASK.cancel).waitFor();
     await page.keyboard.press('Control+h');
-    await button('Testing slow.sql').click();
+    await button('Testing slow').click();
     await button(TASK.cancel).click();
     await heading(STOP.stopped.title).waitFor();
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);

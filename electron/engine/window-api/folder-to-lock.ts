@@ -12,7 +12,7 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
  * on earlier ones.
  */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['app.echo', 'home.view', 'drill.calendar', 'task.list', 'task.cancel'] as const),
+  ...(['app.echo', 'home.view', 'drill.calendar', 'task.list', 'task.cancel', 'task.dismiss'] as const),
   ...(['demo.open', 'demo.break', 'shop.open', 'shop.continue'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),

@@ -98,6 +98,10 @@ export class LongTasks {
       for (const task of this.#tasks.keys()) if (task.view.id === id) task.cancel();
       return {};
     },
+    'task.dismiss': ({ kind }) => {
+      this.dismiss(kind);
+      return {};
+    },
   } satisfies Partial<Handlers>;
 
   run<T>({ kind, title, subject = '', stages, hasResult }: TaskRequest, work: (task: Task) => Promise<T>): Promise<T> {

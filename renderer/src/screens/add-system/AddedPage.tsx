@@ -9,7 +9,7 @@ import type { Route } from '../../app/route.ts';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
-import { useCall } from '../../engine-context.ts';
+import { useCall, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
 import { AddCredentialDialog } from '../laptop/AddCredentialDialog.tsx';
@@ -28,6 +28,7 @@ interface Props {
 
 export function AddedPage({ view, added, systems }: Props & { systems: readonly SystemRow[] }) {
   const { go } = useNavigation();
+  useQuery('task.dismiss', { kind: 'add' });
   const rows = added.systems.flatMap(({ system }) => systems.filter((row) => row.system === system));
   const total = added.systems.length + added.failed.length;
   const only = total === 1 ? added.systems[0] : undefined;
