@@ -264,7 +264,7 @@ it.runIf(mayMount)('names the copy on a drive in the warning about backups on th
   writeSystem(join(laptop.folder, 'shop'), { backups }, { whole: runbookText('whole', steps) });
   await linkSystem(laptop, 'shop');
   await pack(laptop, join(laptop.folder, 'kit'), '--with-backups');
-  expect((await laptop.run('status')).stdout).toContain(': all backups.');
+  expect((await laptop.run('status')).stdout).toContain('It has all backups of Shop.');
   await pack(laptop, join(usb.path, 'kit'), '--with-backups');
   expect((await laptop.run('status')).stdout).toContain('newer than the recovery kit');
 });
