@@ -84,7 +84,7 @@ describe('the rehearsal of a rebuild', { timeout: 600_000 }, () => {
     for (const [question, answer] of answers) await terminal.at(question, answer);
     const { shown, status } = await terminal.end();
     expect([status, /Shop: (?!Note\.)([\w ]+)\./u.exec(shown)?.[1]], shown).toEqual([0, 'Ready']);
-    expect(shown).toContain('system access shop');
+    expect(shown.match(/Next: /gu)).toHaveLength(1);
 
     const files = readdirSync(cli.folder).filter((name) => name.startsWith('shop'));
     expect(files).toEqual(['shop-rebuild.runbook.md', 'shop.runbook.md', 'shop.system.yaml']);
