@@ -131,7 +131,7 @@ describe('the report of a tabletop', { timeout: 600_000 }, () => {
     await look('reports');
     await goTo(page, 'Exercises');
     const row = page.getByRole('row', { name: /Usual Failed/u });
-    await row.getByText(TABLETOPS.toDo(3, 3)).scrollIntoViewIfNeeded();
+    await row.getByText(TABLETOPS.toDo(4, 4)).scrollIntoViewIfNeeded();
     await look('exercises');
     await row.getByRole('button').click();
     await page.getByRole('button', { name: REPORT.enrolToSign }).waitFor();

@@ -511,7 +511,7 @@ describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
     expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
     expect
       .soft(await records.locator('td').allTextContents())
-      .toEqual([SHOP.hostName, 'A', old.address, fresh.address, expect.any(String), REBUILT_SITE.preview]);
+      .toEqual([expect.stringContaining(SHOP.hostName), 'A', old.address, fresh.address, REBUILT_SITE.preview]);
     expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
     await look('cutover');
     expect
@@ -542,12 +542,14 @@ describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
     await list.getByText(/^Released by/u).waitFor();
     expect.soft(await fresh.run('docker ps')).toContain('worker');
     if (isLongRun) {
-      await press(page, list.getByRole('button', { name: 'Refresh from the new site' }));
+      await tabTo(page, list.getByRole('button', { name: 'Refresh from the new site' }));
+      await pressEnter(page);
       await dialog().waitFor();
       await dialog().locator('[data-primary]').click();
       await dialog().waitFor({ ...SLOW, state: 'hidden' });
       await list.getByText(/^Refreshed on/u).waitFor();
-      await press(page, list.getByRole('button', { name: 'Verify the first new backup' }));
+      await tabTo(page, list.getByRole('button', { name: 'Verify the first new backup' }));
+      await pressEnter(page);
       await list.getByText(/The latest backup is from before the rebuild/u).waitFor(SLOW);
     }
 

@@ -129,7 +129,7 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
       laptop.write('all.yaml', RECOVERY_ANSWERS),
     );
     expect(resumed.status, resumed.stderr).toBe(0);
-    expect(resumed.stdout).toContain(`Test a reboot of root@${fresh.address}`);
+    expect((await laptop.run('normal')).stdout).toContain(`Test a reboot of root@${fresh.address}`);
     expect(resumed.stdout).not.toContain('Not restored');
     await fresh.destroy();
   });

@@ -86,8 +86,7 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
 export async function startPractice(page: Page): Promise<void> {
   await goAnywhere(page, 'Exercises');
   const button = page.getByRole('button', { name: PRACTISE.startPractice });
-  await tabTo(page, button);
-  await enterToHide(page, button);
+  await press(page, button);
   await page.locator('.clocks, .outcome').waitFor({ timeout: 60_000 });
 }
 
