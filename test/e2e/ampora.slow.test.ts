@@ -136,9 +136,9 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     await enterToHide(page, dialog);
     await tabTo(page, page.locator('[data-primary]'));
     await enterToShow(page, page.getByRole('button', { name: 'Cancel' }));
-    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
+    await page.locator('.task').waitFor({ state: 'detached', timeout: 90_000 });
     await look('readiness');
-    expect(await page.locator('.page-head, main').first().textContent()).toContain('Checks passed');
+    await expect.poll(() => page.locator('.page-head, main').first().textContent()).toContain('Checks passed');
     await press(page, page.getByRole('button', { name: 'Backup restores successfully', exact: true }));
     const rungs = page.locator('.rungs li');
     expect(await rungs.count()).toBeGreaterThanOrEqual(4);
@@ -182,7 +182,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
       ['Verify the backup', /is intact/u],
       ['Verify the certificate', /the chain is valid/u],
       ['Restore to the target time', /recovery\.signal/u],
-      ['Verify that the key decrypts the sample', /unlocks sample\.txt/u],
+      ['Verify that the key decrypts the restored data', /decrypts the stored values/u],
       ['/health/ready returns 200 with all subsystems healthy', /health\/ready returned HTTP 200/u],
       ['Verify the agent CA', /openssl verify/u],
       ['Tear down the sandbox', /no such file/u],
@@ -221,7 +221,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
     expect(text).toMatch(/Result checks\s+(\d+) of \1 passed/u);
     for (const proof of [
       String(TENANTS),
-      'unlocks sample.txt. This is only possible with the correct key',
+      'The key master_key decrypts the stored values.',
       'Not part of a rehearsal run',
     ])
       expect(text).toContain(proof);

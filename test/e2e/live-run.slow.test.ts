@@ -122,7 +122,7 @@ describe('before an incident', () => {
     await tabTo(page, page.locator('[data-primary]'));
     await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
     await enterToShow(page, page.locator('.prerequisites > .is-other').getByText('2 failed'));
-    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 60_000 });
+    await page.locator('.task').waitFor({ state: 'detached', timeout: 60_000 });
     await page
       .getByRole('row', { name: /The key opens the vault/u })
       .getByText('This is only possible with the correct key')

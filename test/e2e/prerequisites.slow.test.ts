@@ -89,7 +89,7 @@ it('the first nightly run rehearses the snapshot, which makes the system ready',
   expect(systems, stdout).toMatchObject([
     { verdict: 'ready', refresh: { outcome: 'unchanged' }, rehearsal: { outcome: 'pass' } },
   ]);
-  expect((await cli.run('status')).stdout).toContain('Shop: the snapshot key');
+  expect((await cli.run('status')).stdout).toContain('It has the snapshot key of Shop.');
   expect([status, backups.length, lab.mail.messages.length]).toEqual([0, 2, 1]);
   expect((await cli.run('status', 'shop')).stdout).toMatch(
     /^Shop: Ready[^]*, full rehearsal on this laptop \(RTO 2 h\)/u,

@@ -530,26 +530,28 @@ describe.runIf(isLongRun)('Tomas, with only the kit and two sheets', () => {
 
   it('finds the data on the new server, and releases the paused worker', LONG, async () => {
     const list = page.getByRole('region', { name: 'Return to normal' });
+    async function openNext(name: string): Promise<void> {
+      await tabTo(page, list.getByRole('button', { name }));
+      await pressEnter(page);
+    }
     await press(page, list.getByRole('button', { name: 'Switch DNS' }));
     await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));
     await expect.poll(readClipboard).toBe(`${SHOP.hostName}. IN A ${fresh.address}\n`);
     expect.soft(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     await page.keyboard.press('Escape');
     expect.soft(await fresh.run('docker ps')).not.toContain('worker');
-    await press(page, list.getByRole('button', { name: 'Release worker' }));
+    await openNext('Release worker');
     await dialog().waitFor();
     await enterToHide(page, dialog());
     await list.getByText(/^Released by/u).waitFor();
     expect.soft(await fresh.run('docker ps')).toContain('worker');
     if (isLongRun) {
-      await tabTo(page, list.getByRole('button', { name: 'Refresh from the new site' }));
-      await pressEnter(page);
+      await openNext('Refresh from the new site');
       await dialog().waitFor();
       await dialog().locator('[data-primary]').click();
       await dialog().waitFor({ ...SLOW, state: 'hidden' });
       await list.getByText(/^Refreshed on/u).waitFor();
-      await tabTo(page, list.getByRole('button', { name: 'Verify the first new backup' }));
-      await pressEnter(page);
+      await openNext('Verify the first new backup');
       await list.getByText(/The latest backup is from before the rebuild/u).waitFor(SLOW);
     }
 

@@ -86,7 +86,7 @@ describe('the screens outside a run', () => {
     await page.getByRole('button', { name: /Run all checks/u }).click();
     // The demo has to create its sample service first.
     await page.getByRole('button', { name: 'Cancel' }).waitFor({ timeout: 90_000 });
-    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
+    await page.locator('.task').waitFor({ state: 'detached', timeout: 90_000 });
     await page.getByText('Checks passed', { exact: true }).first().waitFor();
     await look('readiness');
     expect(await page.locator('.rungs .counts').count()).toBeGreaterThan(0);
