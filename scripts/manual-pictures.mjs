@@ -14,8 +14,7 @@ export const PICTURES = {
   },
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
   'server-proposal': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
-  rebuild: { isLong: true, shots: { home: 'checklist-dark', comparison: 'comparison-dark' } },
-  'start-page': { shots: { map: 'map-dark' } },
+  rebuild: { isLong: true, shots: { home: 'checklist-dark', map: 'home-dark', comparison: 'comparison-dark' } },
   'start-screen': { shots: { 'start-recovery': 'proposed-dark' } },
   night: {
     shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
