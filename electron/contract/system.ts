@@ -110,6 +110,8 @@ export const Backup = z.strictObject({
 });
 export type Backup = z.infer<typeof Backup>;
 
+export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
+
 const Reason = z.string().trim().min(1).max(500);
 
 const snapshotOptions = {

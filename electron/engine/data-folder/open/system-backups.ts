@@ -7,7 +7,7 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import { escrowSourcesOf } from '../../../contract/front-matter.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
-import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import { checkIdOfBackup } from '../../../contract/system.ts';
 import type { BackupPlace, KeyRoute, SystemBackup } from '../../keys/register/backup-access.ts';
 import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';

@@ -13,7 +13,7 @@ import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { matchDatabase } from '../../baselines/databases/match-dump.ts';
 import { listKnownBackups } from '../coverage/known-backups.ts';
-import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import { checkIdOfBackup } from '../../../contract/system.ts';
 import {
   type BackupContents,
   collectContents,

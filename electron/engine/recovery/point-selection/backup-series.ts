@@ -4,7 +4,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupHistory } from '../../../contract/system-view.ts';
-import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import { checkIdOfBackup } from '../../../contract/system.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
 import type { RestoreTestMark } from './proof-marks.ts';
 import { concernsSystem } from '../../backups/core/restore-scope.ts';

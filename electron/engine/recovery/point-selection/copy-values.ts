@@ -4,7 +4,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { NamedBackup } from '../../backups/recognise/recognise-named.ts';
-import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import { checkIdOfBackup } from '../../../contract/system.ts';
 
 type BackupCheck = Extract<CheckBlock, { kind: 'backup' }>;
 

@@ -1,12 +1,10 @@
 /** Converts the backups in a system file to the form used by checks and `restore` steps. */
 import { CheckBlock, type PartRestore, type ProbeOf } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
-import type { Backup, SystemFile } from '../../../contract/system.ts';
+import { type Backup, checkIdOfBackup, type SystemFile } from '../../../contract/system.ts';
 import { locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { withStoredData } from './stored-data.ts';
-
-export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
 
 /** A backup that is not in a system file is named after its check. */
 export function nameOfBackup({ system }: Pick<Runbook, 'system'>, check: string): string {

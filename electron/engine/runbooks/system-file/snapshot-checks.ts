@@ -5,10 +5,9 @@ import { Prerequisite, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequis
 import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
-import type { SystemFile } from '../../../contract/system.ts';
+import { checkIdOfBackup, type SystemFile } from '../../../contract/system.ts';
 import { listRdsSources, providerSnapshotsOf } from '../../platforms/kubernetes/steps/provider-snapshots.ts';
 import { engineOfKind, databaseOf } from '../../databases/registry.ts';
-import { checkIdOfBackup } from './backups.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';
 import type { ResolvedTargets } from './resolved-targets.ts';
 import { StepPlacer } from './step-placer.ts';

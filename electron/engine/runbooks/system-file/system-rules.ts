@@ -1,12 +1,11 @@
 /** Validation rules for a system file that its schema cannot express. */
 import type { Param } from '../../../contract/front-matter.ts';
 import { Id } from '../../../contract/scalars.ts';
-import type { Backup, Target, SystemFile } from '../../../contract/system.ts';
+import { checkIdOfBackup, type Backup, type Target, type SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { paramValueProblem } from '../format/params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../format/template.ts';
-import { checkIdOfBackup } from './backups.ts';
 import { kindOf, allowedParentsOf } from './targets/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
 import { parentNameOf } from './targets/parent-name.ts';

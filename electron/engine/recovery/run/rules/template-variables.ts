@@ -3,7 +3,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { type RunState, type StepState, valuesInScope, paramsInScope, capturesInScope } from '../state/state.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
-import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
+import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/rehearsal-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import {

@@ -3,7 +3,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { isLeftOut } from '../../system-file/rehearsed-steps.ts';
-import { isRunResource, redirectsRehearsal } from '../rules/step-rules.ts';
+import { isRunResource, redirectsRehearsal } from '../rules/rehearsal-rules.ts';
 import { variablesIn } from '../template.ts';
 import { type ImportedStep, listImportedSteps, stagesOf } from './imported-steps.ts';
 import { onlyReadsLocally, simpleCommandsOf, withoutSudo } from './read-only-commands.ts';

@@ -7,7 +7,7 @@ import type { RunbookDraft } from '../draft.ts';
 import { errorAt, closestWord, warningAt, type TextPosition } from '../../../base/files/lint-finding.ts';
 import { readTextFile } from '../../../base/files/read-text-file.ts';
 import { runbookPaths, runbooksIn } from '../library.ts';
-import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
+import { paramsEscapingRehearsal } from '../rules/rehearsal-rules.ts';
 import { checkMessageTemplate } from '../rules/text-rules.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';

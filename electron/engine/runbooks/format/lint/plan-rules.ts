@@ -5,7 +5,7 @@ import { parseSchedule } from '../schedule.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
-import { rehearsalRefusalReason } from '../rules/step-rules.ts';
+import { rehearsalRefusalReason } from '../rules/rehearsal-rules.ts';
 import { listDraftFaults } from '../drafts/draft-faults.ts';
 import { variablesIn } from '../template.ts';
 import { commandLinesOf } from '../commands.ts';

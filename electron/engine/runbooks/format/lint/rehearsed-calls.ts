@@ -3,7 +3,7 @@ import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import type { StepBlock, StepOf } from '../../../../contract/step.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import { queryCapturesOf } from '../draft.ts';
-import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
+import { paramsEscapingRehearsal } from '../rules/rehearsal-rules.ts';
 import { variablesIn } from '../template.ts';
 
 interface Unrehearsed {
