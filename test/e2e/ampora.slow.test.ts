@@ -248,7 +248,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
       rto: { met: true },
       rpo: { achieved_s: answer.run.rpo.achieved_s, met: true },
     });
-    expect(report.data.backups.map(({ level }) => level)).toContain('restored');
+    expect(report.data.backups.map(({ level }) => level)).toContain('key-proven');
     expect(report.data.keys.find(({ secret }) => secret === 'master_key')).toMatchObject({
       source: 'prompt',
       length: masterKey.length,

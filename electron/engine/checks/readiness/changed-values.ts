@@ -1,7 +1,7 @@
-/** Finds the user-supplied parameter values that differ from the runbook's defaults. */
+/** Finds the parameter values that the user's input has changed from the runbook's defaults. */
 import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { resolveParams } from '../../runbooks/format/params.ts';
+import { followFolders, resolveParams } from '../../runbooks/format/params.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../runbooks/system-file/shared-values.ts';
 import type { ValuesByName } from './check-scopes.ts';
 
@@ -22,8 +22,10 @@ export function findChangedValues(
     new Map(resolveParams(asking, given, 'live', { builtIns }).questions.map(({ name, value }) => [name, value]));
   const now = valuesWith(params);
   const byDefault = valuesWith({});
+  const given = withRenamedValues(runbook, params);
+  const moved = followFolders(runbook.front.params ?? {}, given, builtIns.runbook_dir);
   return Object.fromEntries(
-    Object.keys(withRenamedValues(runbook, params)).flatMap((name) =>
+    Object.keys({ ...moved, ...given }).flatMap((name) =>
       now.get(name) === byDefault.get(name) ? [] : [[name, now.get(name) ?? '']],
     ),
   );

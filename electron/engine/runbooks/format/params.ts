@@ -93,7 +93,7 @@ export function resolveParams(
 }
 
 /** A default below the default of a folder moves with that folder, if it exists there. */
-function followFolders(
+export function followFolders(
   params: Readonly<Record<string, Param>>,
   given: Readonly<Record<string, string>>,
   base: string,
