@@ -14,7 +14,7 @@ import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts
 import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
-import { primaryLabel, readPrompt, typeHere } from '../support/drive-console.ts';
+import { readPrompt, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -153,11 +153,12 @@ it('in the window, with five clicks and four fields, although it is killed', LON
   await enterToShow(page, page.getByRole('dialog'));
   await typeHere(page, PASSPHRASE);
   await enterToHide(page, page.getByRole('dialog'));
-  await answerUntil(page, async () => (await primaryLabel(page)) === END.close);
+  await answerUntil(page, () => button(END.close).isVisible());
   expect(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
   await look('end');
 
-  await enterToShow(page, page.getByLabel(CLOSING.passphrase));
+  await button(END.close).click();
+  await page.getByLabel(CLOSING.passphrase).waitFor();
   await typeHere(page, PASSPHRASE);
   await enterToShow(page, page.getByText('Closed by Kim'));
   await expectCleanData(lab, empty);

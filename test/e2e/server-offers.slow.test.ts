@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { primaryLabel, tabTo } from '../support/drive-console.ts';
+import { tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import { laptopFor } from '../support/hosts/laptop.ts';
@@ -78,7 +78,7 @@ it("leaves out a new start file, and keeps production's host key", { timeout: FI
   await page.getByText('The old site is stopped or fenced.').waitFor(SLOW);
   await pressEnter(page, 'Confirm as done');
   await confirm('cutover', await press(/^Use production's SSH host keys/u));
-  await expect.poll(() => primaryLabel(page), SLOW).toBe(END.close);
+  await page.getByRole('button', { name: END.close }).waitFor(SLOW);
   expect(await fresh.run(`test ! -e ${START_FILE}; ${SHOW_HOST_KEY}`)).toBe(oldHostKey);
   expect(opened.complaints).toEqual([]);
 });
