@@ -158,7 +158,7 @@ it.each([
   await send({ do: 'confirm', step: 'open' });
   expect(live()).toEqual(['other', 'saved']);
   const report = await incidentReportText(data, 'last', 'html');
-  expect(report).toMatch(/For pages, [^.]+\. It had not been verified/u);
+  expect(report).toMatch(/For pages, [^.]+\. It had not been tested before the restore/u);
   expect(report).toMatch(/For media, [^.]+\. It had been verified/u);
 });
 
