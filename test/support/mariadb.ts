@@ -37,7 +37,9 @@ export async function startMariaDbSource(): Promise<MariaDbSource> {
       env: { PATH: process.env['PATH'] ?? '', LC_ALL: 'C' },
     });
   };
-  run([installer, '--no-defaults', `--datadir=${data}`, '--auth-root-authentication-method=normal', '--skip-test-db']);
+  // A server that starts deletes the temporary tables of every other server in its temporary folder.
+  const folders = [`--datadir=${data}`, `--tmpdir=${data}`];
+  run([installer, '--no-defaults', ...folders, '--auth-root-authentication-method=normal', '--skip-test-db']);
   const running = await startScratchServer({
     clock: systemClock(),
     name: 'MariaDB',
@@ -46,7 +48,7 @@ export async function startMariaDbSource(): Promise<MariaDbSource> {
       [
         server,
         '--no-defaults',
-        `--datadir=${data}`,
+        ...folders,
         `--socket=${socket}`,
         '--skip-networking',
         '--innodb-flush-log-at-trx-commit=0',

@@ -9,7 +9,7 @@ const PROGRAMS = ['mysql', 'mysqldump', 'mariadb', 'mariadb-dump'];
 const WEB = '127.0.0.1:18471';
 
 async function startMariadb(site: Site, database: string): Promise<Record<string, string>> {
-  const options = '--no-defaults --datadir="$PWD/db" --innodb-log-file-size=8M';
+  const options = '--no-defaults --datadir="$PWD/db" --tmpdir="$PWD/db" --innodb-log-file-size=8M';
   site.sh(`mariadb-install-db ${options} --auth-root-authentication-method=normal --skip-test-db`);
   site.write('login.cnf', `[client]\nuser=root\nsocket=${site.path('socket')}\n`);
   await site.serve(

@@ -80,7 +80,12 @@ it("puts back MySQL's persisted variables, and names those that it leaves out", 
   const bin = join(kit.data, 'servers/mysql-9.6/bin');
   const folder = temporaryFolder();
   const socket = join(folder, 'socket');
-  const options = ['--user=root', `--datadir=${folder}`, '--innodb-redo-log-capacity=8M'];
+  const options = [
+    '--user=root',
+    `--datadir=${folder}`,
+    `--tmpdir=${temporaryFolder()}`,
+    '--innodb-redo-log-capacity=8M',
+  ];
   execFileSync(`${bin}/mysqld`, ['--no-defaults', ...options, '--initialize-insecure'], { stdio: 'pipe' });
   // With --no-defaults, the server would not read its persisted variables.
   const args = ['--defaults-file=/dev/null', ...options, `--socket=${socket}`, '--skip-networking', '--mysqlx=0'];
