@@ -1,8 +1,8 @@
 /** Finds the parameter values that the user's input has changed from the runbook's defaults. */
 import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { followFolders, resolveParams } from '../../runbooks/format/params.ts';
-import { withRenamedValues, withValuesOfCalled } from '../../runbooks/system-file/shared-values.ts';
+import { resolveParams } from '../../runbooks/format/params.ts';
+import { withValuesOfCalled } from '../../runbooks/system-file/shared-values.ts';
 import type { ValuesByName } from './check-scopes.ts';
 
 /**
@@ -18,15 +18,9 @@ export function findChangedValues(
   if (Object.keys(params).length === 0) return {};
   const asking = withValuesOfCalled(runbook, (id) => called.find(({ front }) => front.id === id) ?? null);
   const builtIns = { ...ofLaptop, runbook_dir: dirname(resolve(runbook.path)) };
-  const valuesWith = (given: ValuesByName) =>
-    new Map(resolveParams(asking, given, 'live', { builtIns }).questions.map(({ name, value }) => [name, value]));
-  const now = valuesWith(params);
-  const byDefault = valuesWith({});
-  const given = withRenamedValues(runbook, params);
-  const moved = followFolders(runbook.front.params ?? {}, given, builtIns.runbook_dir);
-  return Object.fromEntries(
-    Object.keys({ ...moved, ...given }).flatMap((name) =>
-      now.get(name) === byDefault.get(name) ? [] : [[name, now.get(name) ?? '']],
-    ),
-  );
+  const { questions, given } = resolveParams(asking, params, 'live', { builtIns });
+  const defaults = resolveParams(asking, {}, 'live', { builtIns }).questions;
+  const byDefault = new Map(defaults.map(({ name, value }) => [name, value]));
+  const changed = questions.filter(({ name, value }) => given.includes(name) && value !== byDefault.get(name));
+  return Object.fromEntries(changed.map(({ name, value }) => [name, value ?? '']));
 }

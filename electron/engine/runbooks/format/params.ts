@@ -46,6 +46,8 @@ export interface ResolvedParams {
   questions: ParamQuestion[];
   /** Parameters that the operator must confirm (`confirm: true`). */
   confirm: string[];
+  /** Parameters that were given, under their current names, and those that follow them. */
+  given: string[];
 }
 
 type Checked = { ok: true; value: string } | { ok: false; problem: string };
@@ -89,11 +91,12 @@ export function resolveParams(
     values,
     questions: resolved.map(({ question }) => question),
     confirm: resolved.flatMap(({ question, confirm }) => (confirm && question.value !== null ? [question.name] : [])),
+    given: Object.keys(given),
   };
 }
 
 /** A default below the default of a folder moves with that folder, if it exists there. */
-export function followFolders(
+function followFolders(
   params: Readonly<Record<string, Param>>,
   given: Readonly<Record<string, string>>,
   base: string,
