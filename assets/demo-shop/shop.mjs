@@ -38,20 +38,33 @@ h1{margin:0;padding:1rem 1.25rem;font-size:1.3rem;background:#7a3b12;color:#fff}
 ul{margin:0 1.25rem;padding:0;list-style:none}li{padding:.5rem .75rem;border-top:1px solid #e8dcc8}
 li span{display:block;color:#5f5142;font-size:13px}.yours{background:#ffe9bd;border-radius:6px;font-weight:600}`;
 
-function render(asText) {
-  const all = listOrders();
-  const latest = all.slice(0, asText ? 3 : 6);
-  const heading = `${all.length} orders, latest first`;
-  if (asText) return [`The Tea Shop: ${heading}`, ...latest.map((one) => `${titleOf(one)}. ${one.receipt}`), ''].join('\n');
-  const items = latest.map((one) => `<li class="${one.is_yours ? 'yours' : ''}">${escape(titleOf(one))}<span>${escape(one.receipt)}</span>`);
-  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>The Tea Shop</title><style>${STYLE}</style><h1>The Tea Shop</h1><h2>${heading}</h2><ul>${items.join('')}</ul>`;
+const headingOf = (orders) => `${orders.length} orders, latest first`;
+
+function renderText(orders) {
+  const lines = orders.slice(0, 3).map((order) => `${titleOf(order)}. ${order.receipt}`);
+  return [`The Tea Shop: ${headingOf(orders)}`, ...lines, ''].join('\n');
+}
+
+function renderItem(order) {
+  const receipt = `<span>${escape(order.receipt)}</span>`;
+  return `<li class="${order.is_yours ? 'yours' : ''}">${escape(titleOf(order))}${receipt}`;
+}
+
+function renderPage(orders) {
+  const head = `<meta charset="utf-8"><title>The Tea Shop</title><style>${STYLE}</style>`;
+  const items = orders.slice(0, 6).map(renderItem).join('');
+  return `<!doctype html><html lang="en">${head}<h1>The Tea Shop</h1><h2>${headingOf(orders)}</h2><ul>${items}</ul>`;
 }
 
 function answer({ method, url }, response) {
   if (method === 'POST' && url === '/orders') placeOrder();
   const asText = url === '/text';
+  const isStop = mode === '--detached' && method === 'POST' && url === '/stop';
+  const render = asText ? renderText : renderPage;
   response.writeHead(200, { 'content-type': `text/${asText ? 'plain' : 'html'}; charset=utf-8`, connection: 'close' });
-  response.end(render(asText), () => mode === '--detached' && method === 'POST' && url === '/stop' && process.exit());
+  response.end(render(listOrders()), () => {
+    if (isStop) process.exit();
+  });
 }
 
 if (mode === '--stop') await fetch(`http://127.0.0.1:${port}/stop`, { method: 'POST' }).catch(() => {});
