@@ -12,7 +12,8 @@ import { DRIVE } from '../../renderer/src/screens/kit/texts.ts';
 import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
 import { KEYS } from '../../renderer/src/screens/record/texts.ts';
 import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
-import { goTo, goToTab } from '../support/go-to.ts';
+import { EXAMPLE_DEMO } from '../../renderer/src/screens/demo/texts.ts';
+import { goTo } from '../support/go-to.ts';
 import { primaryLabel } from '../support/drive-console.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
@@ -33,14 +34,15 @@ it('opens on an empty data folder, and binds Enter to the demo', async () => {
   expect(opened.complaints).toEqual([]);
 });
 
-it('describes the five examples, and lists the runbooks of one on its page', async () => {
+it('describes the five examples, opens one on its demo, and lists its runbooks', async () => {
   const { page } = opened;
   const tiles = page.locator('.example-section .tile');
   expect(await tiles.locator('h3').allTextContents()).toEqual(['Kravn', 'AKKO', 'Kredete', 'Ampora', 'Veza']);
   for (const text of await tiles.locator('h3 + p').allTextContents()) expect(text).toMatch(/\w\.$/u);
   await page.getByRole('button', { name: 'AKKO', exact: true }).press('Enter');
+  await page.getByRole('heading', { level: 1, name: EXAMPLE_DEMO.title('AKKO') }).waitFor();
+  await page.getByRole('button', { name: EXAMPLE_DEMO.runbooks }).press('Enter');
   await page.getByRole('heading', { level: 1, name: 'AKKO', exact: true }).waitFor();
-  await goToTab(page, 'runbooks');
   await page
     .getByRole('region', { name: 'Runbooks' })
     .getByRole('button', { name: /^Drill 1/u })
