@@ -69,8 +69,8 @@ const idOf = ({ column, scheme }: ColumnValues): string => `${column} (${scheme?
 
 export function judgeMasterKey(trial: Trial, host: Host): Promise<Statement> {
   const name = host.masterKey !== undefined && 'secret' in host.masterKey ? host.masterKey.secret : undefined;
-  const { secrets, declaredSecrets } = host.context;
-  const isDeclared = name !== undefined && (secrets.get(name) ?? declaredSecrets?.[name]) != null;
+  const { secrets, declaredSecrets = {} } = host.context;
+  const isDeclared = name !== undefined && (secrets.get(name) != null || Object.hasOwn(declaredSecrets, name));
   if (!isDeclared || Object.hasOwn(trial.secrets, name)) return judgeWithSecrets(trial, host);
   return judgeDeclaredKey(name, host, (value) =>
     judgeWithSecrets({ ...trial, secrets: { ...trial.secrets, [name]: value }, keyPlace: 'was provided' }, host),
