@@ -120,6 +120,13 @@ it('treats a read-only documents folder as data, and lists what no backup restor
   expect(text, stderr).toContain('Folder /srv/shop/docs: not backed up');
   expect(text).toContain('stored as config: /srv/shop/conf, /srv/shop/site.');
   expect(text.match(/\S+(?= matches no data)/gu)).toEqual(['exports.tar.gz']);
+  expect(text.match(/Next: To \w+/gu)).toEqual(['Next: To sign']);
+});
+
+it('asks for an operator once a system is signed', async () => {
+  const cli = shop();
+  await addSmallSystem({ ...cli, run: (...argv) => cli.run(...argv, '--vault-passphrase-env', 'VAULT') }, 'login');
+  const text = (await cli.run('status')).stdout.replace(/\s+/gu, ' ');
   expect(text).toMatch(/nobody is enrolled\. .* people enroll ['"]YOUR NAME['"] --role operator/u);
 });
 
