@@ -34,6 +34,7 @@ export const CONTROLS = {
   command: 'Command',
   more: 'More',
   escapeCloses: 'close',
+  escapeContinues: 'continue in the background',
   escapeCancels: 'cancel',
 };
 

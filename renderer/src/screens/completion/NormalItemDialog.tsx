@@ -15,7 +15,7 @@ import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { FORM } from '../../components/texts.ts';
+import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { RunComparison } from '../comparison/RunComparison.tsx';
@@ -143,6 +143,7 @@ function OpenItemDialog(props: ItemProps) {
         [by, FORM.needName],
       )}
       submit={submit}
+      escape={submit.busy ? CONTROLS.escapeContinues : CONTROLS.escapeCancels}
       more={action !== 'confirm' && manually}
       onClose={onClose}
     >

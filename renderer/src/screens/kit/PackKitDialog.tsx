@@ -84,7 +84,7 @@ export function PackKitDialog({ view, include, onClose }: { view: KitView; inclu
     <FormDialog
       wide
       {...stage}
-      escape={pack.busy ? PACK.continue : CONTROLS.escapeCloses}
+      escape={pack.busy ? CONTROLS.escapeContinues : CONTROLS.escapeCloses}
       missing={firstMissing([form.to, PACK.needFolder], [by, FORM.needName])}
       error={pack.error}
       onClose={onClose}

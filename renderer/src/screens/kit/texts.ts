@@ -147,7 +147,6 @@ export const PACK = {
   needFolder: 'Select a folder.',
   submit: (isUpdate: boolean): string => (isUpdate ? 'Update kit' : 'Create kit'),
   keepConnected: 'Keep the drive connected until the kit is signed.',
-  continue: 'continue in the background',
 };
 
 export const PACKED = {

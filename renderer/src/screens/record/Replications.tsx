@@ -13,7 +13,7 @@ import { firstMissing, useForm } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { FORM } from '../../components/texts.ts';
+import { CONTROLS, FORM } from '../../components/texts.ts';
 import { type Query, useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, formatShortDay } from '../../wording.ts';
@@ -130,7 +130,7 @@ function ReplicateDialog({
       title={title}
       error={copy.error}
       onClose={onClose}
-      escape={done !== null ? COPY.close : COPY.escape(copy.busy)}
+      escape={done !== null ? COPY.close : copy.busy ? CONTROLS.escapeContinues : CONTROLS.escapeCancels}
       actions={
         <>
           {done === null ? (

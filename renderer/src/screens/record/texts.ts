@@ -174,7 +174,6 @@ export const COPY = {
   added: (created: number, size: string) => `Uploaded ${pluralize(created, 'file', 'files')}, ${size}.`,
   enterBucket: 'Enter a bucket.',
   lockFormat: 'Enter a retention period such as 90d, 6mo or 7y.',
-  escape: (busy: boolean) => (busy ? 'continue in the background' : 'cancel'),
   submit: (busy: boolean) => (busy ? 'Copying…' : 'Copy and verify'),
 };
 
