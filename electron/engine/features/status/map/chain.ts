@@ -38,6 +38,8 @@ export const idOfSystem = (system: string): string => `system:${system}`;
 function itemOfWay(way: NeedSource, { runbooks }: ChainSources): Chain['items'][number] {
   const { kind, name } = way;
   if (way === RECOVERY_KIT) return { id: KIT_ID, kind: 'kit', name: 'Recovery kit' };
+  // The laptop can also be on the map as a store of backups.
+  if (kind === 'laptop') return { id: LAPTOP_ID, kind: 'secret', name: 'Keys on this laptop' };
   if (kind === 'paper') return { id: `shares:${name}`, kind: 'shares', name: `Shares of ${name}` };
   if (kind === 'system' && runbooks.has(name)) return { id: idOfSystem(name), kind: 'system', name: systemName(name) };
   return { id: `secret:${name}`, kind: 'secret', name: capitalize(name) };

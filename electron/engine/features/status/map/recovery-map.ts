@@ -45,7 +45,7 @@ function judgeShares(id: string, { escrowed }: MapFacts): MapItem {
   if (paper.shares.length < paper.threshold) return { ...item, name, state: 'failed', summary: 'Too few are left' };
   if (faults.length > 0) return { ...item, name, state: 'failed', summary: `The key ${key} no longer opens a backup` };
   if (paper.doubt !== null) return { ...item, name, state: 'unknown', summary: capitalize(paper.doubt) };
-  return { ...item, name, state: 'ok', summary: `Verified, for the key ${key}` };
+  return { ...item, name, state: 'ok', summary: `Verified (${key})` };
 }
 
 function judgeKit({ kit }: MapFacts): MapItem {
@@ -119,7 +119,7 @@ function judgeSource(item: Chain['items'][number], links: readonly MapLink[]): M
     unknown: 'Not fully tested',
     ok: 'Backups verified',
   };
-  const other = item.id === LAPTOP_ID ? 'The only copy of keys' : 'Not tested';
+  const other = item.id === LAPTOP_ID ? 'No other copy' : 'Not tested';
   return { ...item, state, summary: item.kind === 'store' ? ofStore[state] : other, systems: [] };
 }
 
