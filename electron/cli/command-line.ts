@@ -84,6 +84,9 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
       await session.close();
     }
   }, args);
+  program.on('option:data-dir', (folder: string) => {
+    io.dataDirOption = folder;
+  });
   // Suppress commander's error output, so each error is printed once and in our standard format.
   let help = ''; // Printed if the subcommand is missing, because it lists the available ones.
   for (const command of descendants(program))
@@ -107,7 +110,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     if (stopped === null && io.env['BLACKSTART_DEBUG'] === '1' && thrown instanceof Error)
       io.stderr.write(`${thrown.stack ?? ''}\n`);
     const error = toEnvelope(stopped === null ? asEngineError(thrown) : usageError(stopped.reason, stopped.command));
-    createTerminal(io, json, program.opts<{ dataDir?: string }>().dataDir).error(error);
+    createTerminal(io, json).error(error);
     return exitStatusOf(error.code);
   }
 }

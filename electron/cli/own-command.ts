@@ -12,6 +12,7 @@ import { replaceInvisible } from '../contract/escape-invisible.ts';
 interface CallerContext {
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
+  dataDirOption?: string;
 }
 
 /**
@@ -60,6 +61,16 @@ export function withDataFolder(text: string, dataDir: string | undefined): strin
     /(?<=: |")blackstart (?=[a-z])(?!.*--(?:data-dir|help))/gu,
     () => `blackstart --data-dir ${quoteForShell(dataDir)} `,
   );
+}
+
+/** A suggested command also names a folder from BLACKSTART_DATA, because it may be pasted into another shell. */
+export function findNamedDataFolder({ env, dataDirOption }: CallerContext): string | undefined {
+  return dataDirOption ?? (env['BLACKSTART_DATA'] || undefined);
+}
+
+/** Gives each command that a text suggests the user's invocation and data folder. */
+export function completeCommandHints(text: string, place: CallerContext): string {
+  return rewriteCommandHints(withDataFolder(text, findNamedDataFolder(place)), place);
 }
 
 function invocationArgs(env: CallerContext['env'], cwd: string, launcher: string): string[] {

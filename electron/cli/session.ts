@@ -14,9 +14,9 @@ import type { DataFolderReader } from '../engine/data-folder/open/read-data-fold
 import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
 import { findInstallation, type Installation } from '../engine/base/tool/installation.ts';
 import { credentialFilePath, storedPassphrasePath } from '../engine/audit-log/credentials/credential-file-format.ts';
-import { formatOwnCommand } from './own-command.ts';
+import { findNamedDataFolder, formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
-import { createTerminal, findNamedDataFolder, type ProcessContext, type Terminal } from './terminal.ts';
+import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
 import { parseTypedPath } from '../engine/base/files/typed-path.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 
@@ -94,7 +94,7 @@ export interface Session extends BasicSession {
 
 export function openSession(io: ProcessContext, given: unknown): BasicSession {
   const options = Options.parse(given);
-  const terminal = createTerminal(io, options.json === true || options.jsonLines === true, options.dataDir);
+  const terminal = createTerminal(io, options.json === true || options.jsonLines === true);
   const installation = findInstallation();
   const path = (named: string): string => resolve(io.cwd, named);
   const typedPath = (typed: string): string => path(parseTypedPath(typed, homedir()));
@@ -115,7 +115,7 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
   const fallback = vaultPassphraseEnv === undefined && existsSync(stored) ? stored : undefined;
   const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile ?? fallback };
   const folders = [
-    ...(findNamedDataFolder(io, options.dataDir) === undefined ? [] : ['--data-dir', dataDir]),
+    ...(findNamedDataFolder(io) === undefined ? [] : ['--data-dir', dataDir]),
     ...options.runbooks.flatMap((dir) => ['--runbooks', path(dir)]),
   ];
   const command = (args: readonly string[], launcher = installation.launcher): string =>

@@ -1,6 +1,6 @@
 /** Terminal output for commands. Results go to stdout, and everything else goes to stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
-import { withDataFolder, rewriteCommandHints } from './own-command.ts';
+import { completeCommandHints } from './own-command.ts';
 import { toJsonLine, toPrintableLines, withColour } from './printable.ts';
 
 /** The streams and environment of a command. Tests inject their own. */
@@ -9,6 +9,8 @@ export interface ProcessContext {
   env: Readonly<Record<string, string | undefined>>;
   /** Directory against which the user's relative paths are resolved. */
   cwd: string;
+  /** The value of `--data-dir`, once it has been parsed. */
+  dataDirOption?: string;
   stdin: NodeJS.ReadStream;
   stdout: NodeJS.WriteStream;
   stderr: NodeJS.WriteStream;
@@ -41,18 +43,10 @@ export interface Terminal {
   error(envelope: ErrorEnvelope): void;
 }
 
-/** A suggested command also names a folder from BLACKSTART_DATA, because it may be pasted into another shell. */
-export function findNamedDataFolder({ env }: ProcessContext, option: string | undefined): string | undefined {
-  return option ?? (env['BLACKSTART_DATA'] || undefined);
-}
-
-/** @param dataDir the value of `--data-dir` */
-export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
+export function createTerminal(io: ProcessContext, json: boolean): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
-  const namedFolder = findNamedDataFolder(io, dataDir);
-  const format = (lines: readonly string[]): string =>
-    rewriteCommandHints(withDataFolder(toPrintableLines(lines), namedFolder), io);
+  const format = (lines: readonly string[]): string => completeCommandHints(toPrintableLines(lines), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,

@@ -39,7 +39,9 @@ it(
     await first.at('Warning: The restore created the role reporting with NOLOGIN');
     await night.slowStepBegun();
     first.kill();
-    expect((await first.end()).shown).not.toContain('Warning: it drops'); // This restore overwrites nothing.
+    const { shown: beforeKill } = await first.end();
+    expect(beforeKill).not.toContain('Warning: it drops'); // This restore overwrites nothing.
+    expect(beforeKill.replace(/\s+/gu, ' ')).toContain(`--data-dir ${cli.data} people enroll`);
     expect((await cli.run('status')).stdout).toMatch(/^Shop is down since .* UTC/u);
     await night.finishSlowStep();
 

@@ -5,12 +5,14 @@ import { StringDecoder } from 'node:string_decoder';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { attempt } from '../../engine/base/platform/attempt.ts';
 import type { ProcessContext } from '../terminal.ts';
-import { rewriteCommandHints } from '../own-command.ts';
+import { completeCommandHints } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
 import { asEngineError, QuestionCancelled } from '../question-cancelled.ts';
 import { toPrintable } from '../printable.ts';
 
 const DISCARD_MS = 50;
+
+type PromptContext = Omit<ProcessContext, 'argv' | 'stdout'>;
 
 interface Open {
   lines: Interface;
@@ -19,16 +21,16 @@ interface Open {
 }
 
 export class Questions {
-  readonly #io: Pick<ProcessContext, 'stdin' | 'stderr' | 'env' | 'cwd'>;
+  readonly #io: PromptContext;
   #open: Open | null = null;
 
-  constructor(io: Pick<ProcessContext, 'stdin' | 'stderr' | 'env' | 'cwd'>) {
+  constructor(io: PromptContext) {
     this.#io = io;
   }
 
   /** Prints prose, word-wrapped to the terminal width. */
   say(text: string): void {
-    this.print(wrapWords(rewriteCommandHints(text, this.#io), this.#io.stderr.columns));
+    this.print(wrapWords(completeCommandHints(text, this.#io), this.#io.stderr.columns));
   }
 
   /**
