@@ -1,22 +1,14 @@
 /** Works through "Return to normal" for a system whose server is this machine. The host tests release over SSH. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { z } from 'zod';
 import { EXIT } from '../../electron/contract/exit-codes.ts';
 import { isOpenDifference } from '../../electron/contract/production-comparison.ts';
-import { ReturnToNormal } from '../../electron/contract/return-to-normal.ts';
-import { RunDocument } from '../../electron/contract/run.ts';
-import type { Journal } from '../../electron/engine/audit-log/journal/journal.ts';
 import { recordDecision } from '../../electron/engine/findings/acceptances.ts';
-import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import type { DataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { recordNewSite, recordSiteEvent } from '../../electron/engine/recovery/incident/new-sites.ts';
-import { commandFolder } from '../support/command-folder.ts';
+import { rebuiltNotes } from '../support/rebuilt-notes.ts';
 import { ROWS } from '../support/sample-comparison.ts';
 import { filesWith } from '../support/secret-traces.ts';
-import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { judgeIncident } from '../../electron/contract/incident-outcome.ts';
 import { readIncidentSummary } from '../../electron/engine/reports/run-report/read-incident.ts';
 import { testReboot } from '../../electron/engine/features/return-to-normal/test-reboot.ts';
@@ -24,30 +16,10 @@ import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
 useCheapScryptStandIn();
 
-const cli = commandFolder({ PASSPHRASE: 'the notes are back by noon' });
-const at = (name: string): string => join(cli.folder, name);
+const { cli, at, site, record, states, backUp, recover } = rebuiltNotes();
 const row = isOpenDifference(ROWS.folder) ? ROWS.folder : expect.fail('not a difference');
-const site = { rebuild: '', incident: '', system: 'notes', address: 'this laptop', has_backups: true };
 const SECRET = 'a-password-from-the-env-file';
 let summary = '';
-
-async function record(write: (journal: Journal, folder: DataFolder) => unknown): Promise<void> {
-  const folder = openDataFolder({
-    dataDir: cli.data,
-    runbookDirs: [],
-    clock: systemClock(),
-    nodePath: process.execPath,
-    launcher: 'blackstart',
-    env: process.env,
-  });
-  await write(folder.journal, folder);
-  await folder.close();
-}
-
-async function states(): Promise<Record<string, string>> {
-  const { normal } = z.object({ normal: ReturnToNormal }).parse((await cli.run('normal', '--json')).json());
-  return Object.fromEntries(normal.items.map(({ id, state }) => [id, state]));
-}
 
 const recordRefresh = (outcome: string): Promise<void> =>
   record((journal) => {
@@ -55,35 +27,8 @@ const recordRefresh = (outcome: string): Promise<void> =>
     journal.append({ type: 'snapshot.refreshed', run: null, actor: 'unattended', data });
   });
 
-function backUp(name: string, time: Date): void {
-  utimesSync(cli.write('note.txt', 'Buy milk'), time, time);
-  execFileSync('tar', ['-cf', at(name), '-C', cli.folder, 'note.txt']);
-  utimesSync(at(name), time, time);
-}
-
 beforeAll(async () => {
-  backUp('files-1.tar', new Date(Date.now() - 3_600_000));
-  mkdirSync(at('live'));
-  const fields = {
-    system: 'notes',
-    backups: { files: { at: at('files-*.tar') } },
-    places: { server: 'laptop', live: { folder: at('live') } },
-    snapshot: { compose: 'notes', on: 'server' },
-  };
-  const steps = [
-    { id: 'restore', kind: 'restore', backup: 'files', on: 'live' },
-    { id: 'ping', kind: 'run', run: ['false'], budget: '1m' },
-    { id: 'back', kind: 'run', run: ['true'], budget: '1m', restores_service: true },
-  ];
-  writeSystem(at('books'), fields, { notes: runbookText('notes', steps, { system: 'notes' }) });
-  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-  const answers = cli.write('answers.yaml', 'failures: { ping: [{ do: override, by: Kim, reason: ICMP is blocked }] }');
-  const anyway = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test', '--answers', answers];
-  const start = ['--incident-start', 'now', '--operator', 'Kim', '--runbooks', at('books')];
-  const said = await cli.run('recover', 'notes', ...start, ...anyway, '--json');
-  expect(said.status, said.stderr).toBe(0);
-  const { run } = z.object({ run: RunDocument }).parse(said.json());
-  Object.assign(site, { rebuild: run.id, incident: run.incident?.id });
+  await recover();
   const paused = [
     { name: 'backup', release: `echo backup >>${at('log')}`, backup: { destination: '/mnt/nas/restic' } },
     {
