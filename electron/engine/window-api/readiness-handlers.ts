@@ -57,8 +57,9 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
   } satisfies Partial<Handlers>;
 }
 
-function followChecks(task: Task): Pick<CheckRequest, 'onProgress' | 'onChecked'> {
+function followChecks(task: Task): Pick<CheckRequest, 'onStarted' | 'onProgress' | 'onChecked'> {
   return {
+    onStarted: (id) => task.update(id, {}),
     onProgress({ check: id, doing, done = null, total = null, unit, eta_s: left }) {
       const count = unit === 'bytes' || done === null ? '' : `, ${done}${total === null ? '' : ` of ${total}`}`;
       const bytes = unit === 'bytes' ? { done_bytes: done, total_bytes: total } : {};

@@ -10,6 +10,7 @@ import { openConsoleEngine, type ConsoleEngine } from '../../../electron/engine/
 import { callEngine } from '../../support/call-engine.ts';
 import { filesWith, sealedSample } from '../../support/secret-traces.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+import { checkText, runbookText, writeSystem } from '../../support/system-folder.ts';
 
 useCheapScryptStandIn();
 
@@ -102,6 +103,23 @@ describe('an attestation for a check', () => {
       outcome: 'pass',
       evidence: { by: 'Ada Keeper' },
     });
+  });
+});
+
+describe('a check that reports no progress', () => {
+  it('is listed as running', async () => {
+    await engine.close();
+    const check = checkText({
+      id: 'slow',
+      kind: 'command',
+      run: ['sleep', '60'],
+      verify: [{ stdout: { equals: '' } }],
+    });
+    const book = runbookText('book', [{ id: 'start', kind: 'run', run: ['true'], budget: '1m' }], {}, check);
+    engine = open([writeSystem(join(dataDir, 'books'), {}, { book })]);
+    await call('readiness.start', { id: 'book', only: ['slow'] });
+    const stages = async () => (await call('task.list', {})).tasks[0]?.stages;
+    await expect.poll(stages).toMatchObject([{ id: 'slow', state: 'running' }]);
   });
 });
 

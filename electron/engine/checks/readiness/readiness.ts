@@ -108,6 +108,7 @@ export interface CheckOptions {
   ) => Promise<T>;
   redactor: Redactor;
   signal?: AbortSignal;
+  onStarted?: (check: string) => void;
   onProgress?: (progress: CheckProgress) => void;
   /** Called when a check has its result. */
   onChecked?: (check: string) => void;
@@ -290,6 +291,7 @@ export class ReadinessChecks {
 
   async #checkOne(check: PlannedCheck, run: CheckRun): Promise<void> {
     this.#append(check, 'check.started', 'engine', { kind: check.block.kind });
+    run.onStarted?.(check.id);
     const start = this.#deps.clock.uptime();
     const finding = await this.#probe(check, run);
     const duration = Math.max(0, Math.round(this.#deps.clock.uptime() - start));

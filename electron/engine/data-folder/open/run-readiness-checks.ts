@@ -41,7 +41,7 @@ export interface CheckSources {
 
 export interface CheckRequest extends Pick<
   CheckOptions,
-  'only' | 'prove' | 'hidesData' | 'signal' | 'snapshots' | 'reads' | 'onProgress' | 'onChecked'
+  'only' | 'prove' | 'hidesData' | 'signal' | 'snapshots' | 'reads' | 'onStarted' | 'onProgress' | 'onChecked'
 > {
   /** Relative paths are resolved against the runbook's folder. */
   params?: Readonly<Record<string, string>> | undefined;
