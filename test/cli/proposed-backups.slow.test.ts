@@ -11,7 +11,8 @@ import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 
 /** The same root as in the test of a lost server. */
 const PACKAGES = ['borgmatic', 'postgresql'];
-const SERVICE = '[Service]\nExecStart=/bin/sleep infinity\nStateDirectory=ledger\n';
+/** With `Type=exec`, the state directory exists when `systemctl start` returns. */
+const SERVICE = '[Service]\nType=exec\nExecStart=/bin/sleep infinity\nStateDirectory=ledger\n';
 const CONFIG = `location:
   source_directories: [/var/lib/ledger]
   repositories: [/srv/borg, 'store@nas:ledger']
