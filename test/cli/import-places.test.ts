@@ -66,11 +66,21 @@ it('leaves the commands after a change of host to a person', async () => {
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
   expect(places).toEqual(['laptop', 'person', 'person']);
-  expect(steps.slice(1).map(({ prose }) => /Manual step: The page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
+  expect(steps.slice(1).map(({ prose }) => /the page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
     'Pack it on the old machine',
     'Then on your new host',
   ]);
   expect([text.includes('same terminal'), existsSync(join(cli.folder, 'system.yaml'))]).toEqual([false, false]);
+});
+
+it('does not send a command to the previous host if it misses a second change of host', async () => {
+  const { steps, places } = await imported(
+    `Pack it on the old machine:${sh('tar -cf a.tar blog')}The replacement gets the files:${sh('tar -xf a.tar')}`,
+  );
+  expect(places).toEqual(['person', 'person']);
+  expect(steps[1]?.prose).toContain(
+    'Earlier, the page says "Pack it on the old machine". Check where this command runs.',
+  );
 });
 
 it.each([

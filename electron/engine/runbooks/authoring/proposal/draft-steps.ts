@@ -53,6 +53,10 @@ function commandOf({ piece, plain }: DecidedRow): CommandPiece {
   return { kind: 'commands', text, line: piece.line, language: 'sh', runsIn: 'terminal' };
 }
 
+/** Every later command gets this text. It gives no order, because the page may move again in words that we miss. */
+const describeMove = (sentence: string): string =>
+  `Earlier, the page says "${titleOf(sentence)}". Check where this command runs.`;
+
 const introducesCommand = (row: DecidedRow, next: DecidedRow | undefined): boolean =>
   next?.kind === 'code' && next.role !== 'output' && canIntroduce(row, next);
 
@@ -85,7 +89,7 @@ export class StepDrafter {
     const leadsOn = introducesCommand(row, rest[0]);
     const opensList = kind === 'text' && plain.endsWith(':') && rest[0]?.piece.under !== undefined;
     if (role === 'command' || (kind === 'code' && role === 'manual')) return this.#addCommands(row, rest);
-    if (role === 'elsewhere') this.shell.sessions.moveTo(`The page says "${titleOf(plain)}". Run this command there.`);
+    if (role === 'elsewhere') this.shell.sessions.moveTo(describeMove(plain));
     if (kind === 'heading') this.#addPhase(plain);
     else this.#pending.push(proseOf(row));
     const isStep = role === 'manual' || role === 'approval' || (role === 'elsewhere' && kind === 'text' && !leadsOn);
