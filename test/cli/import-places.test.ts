@@ -66,7 +66,7 @@ it('leaves the commands after a change of host to a person', async () => {
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
   expect(places).toEqual(['laptop', 'person', 'person']);
-  expect(steps.slice(1).map(({ prose }) => /the page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
+  expect(steps.slice(1).map(({ prose }) => /Manual step: Earlier, the page says "([^"]+)"/u.exec(prose)?.[1])).toEqual([
     'Pack it on the old machine',
     'Then on your new host',
   ]);
