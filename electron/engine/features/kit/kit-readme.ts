@@ -4,6 +4,7 @@ import { namesInFolder } from '../../base/files/file-access.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { installScript } from '../../data-folder/installation/first-install.ts';
+import { startCommand } from '../recovery-script/script/site-scripts.ts';
 import type { KitDraft } from './kit-draft.ts';
 
 interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'systems' | 'backups' | 'scripts'> {
@@ -65,7 +66,7 @@ function describeManualUse({ scripts }: ReadmeFacts, hasPlan: boolean): string[]
       ? `Open ${KIT_PATHS.plan} in a browser. It lists the key custodians and the contacts.`
       : `This kit has no recovery plan. Use a printed one, or read the runbooks in ${KIT_PATHS.addedRunbooks}/.`,
     'Compare the SHA-256 of a script with the printed plan, and then run it on a Linux computer:',
-    ...scripts.map(({ file, systems }) => `  sudo -EH bash ${file}   # ${systems.join(', ')}`),
+    ...scripts.map(({ file, systems }) => `  ${startCommand(file)}   # ${systems.join(', ')}`),
     'It asks for the key, can be resumed, and removes the key and all decrypted files when it ends.',
     `Stock programs that could be packed, such as age and ssss-combine, are in ${KIT_PATHS.tools}/PLATFORM/bin/.`,
   ];

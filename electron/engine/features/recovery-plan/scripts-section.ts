@@ -3,7 +3,7 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { ROTATE_SECRETS } from '../recovery-script/script/site-scripts.ts';
+import { ROTATE_SECRETS, startCommand } from '../recovery-script/script/site-scripts.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlanKit } from './plan-kit.ts';
 import { titleOf } from './shared-parts.ts';
@@ -45,7 +45,7 @@ function renderScript({ file, sha256, systems }: PlanKit['scripts'][number], fac
     h('h3', joinWithAnd(systems.map((id) => titleOf(facts, id)))),
     command(`sha256sum ${file}`),
     h('p', ['Expect: ', h('code.checksum', sha256.replace(/.{8}(?!$)/gu, '$& '))]),
-    command(`sudo -EH bash ${file}`),
+    command(startCommand(file)),
     others.length === 0 ? null : h('p', `${start}: ${others.join(', ')}.`),
   ]);
 }
