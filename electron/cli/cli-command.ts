@@ -1,5 +1,5 @@
 /** Extends commander's Command with help examples and with actions that receive a session. */
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import type { BasicSession, Session } from './session.ts';
 
@@ -12,24 +12,11 @@ export type CommandRunner = (
   action: (session: BasicSession) => Outcome | Promise<Outcome>,
 ) => Promise<void>;
 
-export class CliOption extends Option {
-  formerName: string | undefined;
-
-  /** Commander calls this to match a flag on the command line. */
-  is(flag: string): boolean {
-    return flag === this.long || flag === this.short || flag === this.formerName;
-  }
-}
-
 export class CliCommand extends Command {
   /** Set by `loadProgram`. */
   runner: CommandRunner = () => Promise.reject(new Error(`command ${this.name()} is not registered with a program`));
 
   readonly notes: string[] = [];
-
-  override createOption(flags: string, description?: string): CliOption {
-    return new CliOption(flags, description);
-  }
 
   /** @param action called with the session, the positional arguments and the options, in that order */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
@@ -74,7 +61,7 @@ export function wordsOf(command: Command): string[] {
   return command.parent === null ? [] : [...wordsOf(command.parent), command.name()];
 }
 
-/** Returns the current names of the command's own options that were given on the command line. */
+/** Returns the names of the command's own options that were given on the command line. */
 export function givenFlags(command: Command): string[] {
   return command.options.flatMap((one) =>
     command.getOptionValueSource(one.attributeName()) === 'cli' ? (one.long ?? []) : [],

@@ -8,9 +8,8 @@ import { rewriteCommandHints } from './own-command.ts';
 import { printBuild } from './print-build.ts';
 import { asEngineError } from './question-cancelled.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
-import { type CommandRunner, CliCommand, CliOption, descendants, findSubcommand, wordsOf } from './cli-command.ts';
+import { type CommandRunner, CliCommand, descendants, findSubcommand, wordsOf } from './cli-command.ts';
 import { COMMANDS, commandsNeededFor } from './command-table.ts';
-import { FORMER_NAMES, REPLACEMENTS } from './former-names.ts';
 import { HELP_FORMAT } from './help-format.ts';
 import { unknownCommandError } from './unknown-command.ts';
 
@@ -47,23 +46,16 @@ export async function loadProgram(runAction: CommandRunner, args?: readonly stri
   for (const row of COMMANDS) {
     // A command that is not needed is only listed, in the help and in suggestions.
     const command = needed.includes(row) ? await row.load() : new CliCommand(row.name);
+    if (row.printedName !== undefined) command.alias(row.printedName);
     program.addCommand(command.summary(row.summary).helpGroup(row.group));
   }
   for (const command of descendants(program)) finish(command, runAction);
   return program;
 }
 
-/** Applies our help format and the former names, and stops commander from calling `process.exit`. */
+/** Applies our help format, and stops commander from calling `process.exit`. */
 function finish(command: Command, runner: CommandRunner): void {
   if (command instanceof CliCommand) command.runner = runner;
-  const words = wordsOf(command);
-  const formerName = FORMER_NAMES.get(words.join(' '));
-  if (formerName !== undefined) command.alias(formerName);
-  for (const option of command.options) {
-    const path = [...words, option.long].join(' ');
-    if (option instanceof CliOption) option.formerName = FORMER_NAMES.get(path);
-    if (REPLACEMENTS.has(path)) option.hideHelp();
-  }
   command.configureHelp(HELP_FORMAT).exitOverride((error) => {
     throw new ParseStopped(error, command);
   });

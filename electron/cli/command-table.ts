@@ -1,10 +1,11 @@
 /** The top-level commands. Each is imported on demand, so a command line loads only the command that it names. */
 import type { Command } from 'commander';
 import type { CliCommand } from './cli-command.ts';
-import { FORMER_NAMES } from './former-names.ts';
 
 export interface CommandRow {
   name: string;
+  /** A second name, which is on paper that custodians still hold. */
+  printedName?: string;
   /** Heading in the help. */
   group: string;
   /** Shown in lists of commands, which load none of them. At most 56 characters, so it fits on one line. */
@@ -95,12 +96,6 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./commands/run.ts')).recoverCommand(),
   },
   {
-    name: 'run',
-    group: 'Recover:',
-    summary: 'start a run in any mode',
-    load: async () => (await import('./commands/run.ts')).runCommand(),
-  },
-  {
     name: 'resume',
     group: 'Recover:',
     summary: 'resume an interrupted run',
@@ -174,6 +169,7 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: 'keys',
+    printedName: 'escrow',
     group: 'Recovery kit and keys:',
     summary: 'split a recovery key into shares, and verify them',
     load: async () => (await import('./commands/escrow.ts')).escrowCommand(),
@@ -251,7 +247,7 @@ export const COMMANDS: readonly CommandRow[] = [
 /** Returns the command that the arguments name, if any. `help` also needs the command that it describes. */
 export function commandsNeededFor(program: Command, args: readonly string[]): readonly CommandRow[] {
   const [word, ...rest] = skipGlobalOptions(program, args);
-  const named = COMMANDS.find(({ name }) => word !== undefined && [name, FORMER_NAMES.get(name)].includes(word));
+  const named = COMMANDS.find(({ name, printedName }) => word !== undefined && [name, printedName].includes(word));
   if (named === undefined) return [];
   if (named.needsAll) return COMMANDS;
   return named.name === 'help' ? [named, ...commandsNeededFor(program, rest)] : [named];

@@ -1,7 +1,5 @@
 /** Flattens the commands and options that are visible in the help. */
 import { Help, type Command, type Option } from 'commander';
-import { wordsOf } from './cli-command.ts';
-import { REPLACEMENTS } from './former-names.ts';
 
 export interface ListedCommand {
   /** Full command path, such as `blackstart kit sign`. */
@@ -11,11 +9,9 @@ export interface ListedCommand {
   options: Option[];
 }
 
-/** Omits replaced commands, and commander's implicit `help` subcommand. */
+/** Omits commander's implicit `help` subcommand. */
 export function visibleSubcommands(command: Command): Command[] {
-  return new Help()
-    .visibleCommands(command)
-    .filter((one) => command.commands.includes(one) && !REPLACEMENTS.has(wordsOf(one).join(' ')));
+  return new Help().visibleCommands(command).filter((one) => command.commands.includes(one));
 }
 
 export function listCommands(command: Command, path = command.name()): ListedCommand[] {

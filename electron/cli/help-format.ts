@@ -1,9 +1,8 @@
 /** The layout of the help pages. Commands come before options. */
 import { type Command, Help, type Option } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
-import { CliOption, wordsOf } from './cli-command.ts';
+import { wordsOf } from './cli-command.ts';
 import { optionDescription, visibleSubcommands } from './command-tree.ts';
-import { REPLACEMENTS } from './former-names.ts';
 
 type Row = readonly [term: string, text: string];
 
@@ -21,17 +20,6 @@ const FIRST_PAGE_OPTIONS = ['--json', '--data-dir'];
 function section(help: Help, heading: string, rows: readonly Row[], least = 0): string[] {
   const width = Math.max(least, ...rows.map(([term]) => term.length));
   return rows.length === 0 ? [] : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))];
-}
-
-/** Only names them, so that an option in an existing script is not taken for a mistake. */
-function formerOptions(help: Help, command: Command): string[] {
-  const flags = command.options.flatMap((option) => {
-    if (REPLACEMENTS.has([...wordsOf(command), option.long].join(' '))) return option.long ?? [];
-    return option instanceof CliOption ? (option.formerName ?? []) : [];
-  });
-  return flags.length === 0
-    ? []
-    : [help.boxWrap(`Former options still work: ${flags.join(', ')}`, help.helpWidth ?? 80)];
 }
 
 const optionRow = (option: Option): Row => [option.flags, optionDescription(option)];
@@ -63,12 +51,10 @@ function formatFirstPage(program: Command, help: Help): string {
 
 function formatFullPage(command: Command, help: Help): string {
   const commands = visibleSubcommands(command);
-  const replacements = REPLACEMENTS.get(wordsOf(command).join(' '));
   const nameWidth = Math.max(0, ...commands.map((one) => one.name().length));
   return joinParagraphs([
     [usageOf(command)],
     [descriptionOf(help, command)],
-    replacements === undefined ? [] : [`This command still works, but was replaced by: ${replacements.join(', ')}`],
     ...[...Map.groupBy(commands, (one) => one.helpGroup() || 'Commands:')].map(([heading, group]) =>
       section(help, heading, group.map(commandRow), nameWidth),
     ),
@@ -85,7 +71,6 @@ function formatFullPage(command: Command, help: Help): string {
       ),
     ].map(([heading, group]) => section(help, heading, group.map(optionRow))),
     section(help, 'Global options:', help.visibleGlobalOptions(command).map(optionRow)),
-    formerOptions(help, command),
   ]);
 }
 

@@ -1,4 +1,4 @@
-/** The options that `recover`, `rehearse`, `tabletop` and `run` share. */
+/** The options that `recover`, `rehearse` and `tabletop` share. */
 import { paramsOfScope } from '../engine/recovery/run/manager/start.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import type { Mode } from '../contract/vocabulary.ts';
@@ -31,21 +31,20 @@ export interface RunOptions extends RebuildOptions {
   by?: string;
 }
 
-/** Adds the options that apply to at least one of the modes. */
-export function withRunOptions(command: CliCommand, modes: readonly Mode[]): CliCommand {
+/** Adds the options that apply to the mode. */
+export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
   command
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
     .option('--incident-start <time>', 'incident start time, from which recovery time is measured')
     .option('--description <text>', 'incident description for the first page of the report')
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--operator <name>', 'operator name; must be enrolled for a live run');
-  if (modes.includes('live'))
+  if (mode === 'live')
     command
       .repeatableOption(
         '--to <address>',
         'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
       )
-      .option('--sudo', 'accepted, but not needed: a rebuild detects whether the new login needs sudo')
       .option(
         '--restore-point <time>',
         'one restore point for all backups and snapshots: a time, "latest" or "last-clean"',
@@ -63,7 +62,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         "this laptop's IP[:PORT] for --serve-images (default: the one that faces the nodes)",
       )
       .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
-  if (modes.some((mode) => mode !== 'tabletop'))
+  if (mode !== 'tabletop')
     command
       .option(...TIME_OPTION)
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
@@ -72,8 +71,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
         "let the target fetch files from restic or S3; it gets the repository's password and keys, or a presigned URL",
       )
       .option('--verbose', 'show every command, its output, and what matches production');
-  if (modes.some((mode) => mode !== 'live'))
-    command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
+  if (mode !== 'live') command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
   return command
     .option('--answers <file>', 'read answers from a YAML file instead of prompting')
     .option('--json-lines', 'stream events as JSON lines, followed by a run summary')

@@ -10,6 +10,7 @@ const EXPECTED_COMMANDS: readonly (readonly [words: readonly string[], hint: str
   [['init', 'add', 'new'], 'To add a server, run: blackstart system add --all --from ssh://USER@HOST'],
   [['list', 'ls', 'systems'], 'To list your systems, run: blackstart system'],
   [['verify', 'test', 'check'], 'To test a backup, run: blackstart prove PATH'],
+  [['run', 'start'], 'To start a run, use one of: blackstart recover, blackstart rehearse, blackstart tabletop'],
   [['backup'], 'Blackstart does not create backups. To test an existing one, run: blackstart prove PATH'],
   [['schedule', 'cron'], 'To schedule nightly restore tests, run: blackstart timer set'],
   [['version'], 'To print the version, run: blackstart --version'],
@@ -25,11 +26,8 @@ export function unknownCommandError(parent: Command, word: string): EngineError 
   });
 }
 
-/** A misspelled former name leads to the current name. */
 function findMisspelled(parent: Command, word: string): string | undefined {
-  const names = new Map(
-    visibleSubcommands(parent).flatMap((one) => [one.name(), ...one.aliases()].map((name) => [name, one.name()])),
-  );
-  const similar = [...names.keys()].filter((name) => name.startsWith(word.slice(0, word.length > 5 ? 1 : 2)));
-  return names.get(closestWord(word, similar) ?? '');
+  const names = visibleSubcommands(parent).map((one) => one.name());
+  const similar = names.filter((name) => name.startsWith(word.slice(0, word.length > 5 ? 1 : 2)));
+  return closestWord(word, similar) ?? undefined;
 }

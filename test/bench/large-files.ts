@@ -10,7 +10,7 @@ import { mountSmallDisk } from '../support/small-disk.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const STOCK = `gzip -dc nas/uploads.tar.gz | ssh -F "$1" "$2" tar -x -C ${UPLOADS}`;
-const RUN = ['run', 'files', '--runbooks', 'shop', '--mode', 'live', '--operator', 'Kim'];
+const RUN = ['recover', 'files', '--runbooks', 'shop', '--operator', 'Kim'];
 const REASONS = ['--acknowledge-unsigned', 'a benchmark', '--proceed-not-ready', 'a benchmark'];
 
 const folder = makeBenchFolder('large-files');

@@ -98,7 +98,7 @@ try {
   for (const [format, size] of sizes) {
     runShell(folder, 'cp -a "$1" unused', [join(disk.path, format)]);
     const blackstart = laptop(format);
-    await blackstart('system', 'objectives', 'shop', '--link-speed', `${MEGABITS}Mbit/s`);
+    await blackstart('system', 'set', 'shop', '--link-speed', `${MEGABITS}Mbit/s`);
     const { printed } = await blackstart('status', 'shop', '--json');
     const forecast = Forecast.parse(JSON.parse(printed)).system.transfer.seconds;
     const slow = await startServer();

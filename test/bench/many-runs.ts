@@ -44,8 +44,8 @@ const below = (ms: number): Mark => ({ text: `< ${ms} ms at ${USUAL}`, isReached
 
 const HOME = 'Home after a change';
 const OPENING = 'opening the data folder';
-const EXPORT = 'record export';
-const VERIFY = 'record verify (peer of export)';
+const EXPORT = 'audit-log export';
+const VERIFY = 'audit-log verify (peer of export)';
 const MARKS: Readonly<Record<string, Mark>> = {
   [HOME]: { text: 'at 10000 ≤ 1.2 × at 10', isReached: (at) => judge(at(10_000), 1.2 * at(10)) },
   [OPENING]: below(300),
@@ -139,8 +139,8 @@ async function measureCommands(runs: number): Promise<void> {
   if (named.length === 0 && runs > USUAL) return;
   await measure('runs --json, the first (once)', runs, 1, command('runs', '--json'));
   await measure('runs --json', runs, 3, command('runs', '--json'));
-  await measure(EXPORT, runs, 1, command('record', 'export', 'last', '-o', join(folder, 'evidence.zip')));
-  await measure(VERIFY, runs, 1, command('record', 'verify'));
+  await measure(EXPORT, runs, 1, command('audit-log', 'export', 'last', '-o', join(folder, 'evidence.zip')));
+  await measure(VERIFY, runs, 1, command('audit-log', 'verify'));
 }
 
 /** Interleaves the sizes so that JIT warm-up and load spikes affect them equally. */

@@ -1,5 +1,5 @@
 /**
- * Benchmarks `blackstart run` end to end with many no-op steps, and the same run with `--json-lines`, which renders
+ * Benchmarks `blackstart rehearse` end to end with many no-op steps, and the same run with `--json-lines`, which renders
  * nothing. The time of a one-step run is subtracted to exclude startup and shutdown.
  * Usage: node test/bench/terminal-run.ts [steps, default 500]. Goal: linear scaling, and at most 10 ms per step.
  */
@@ -29,7 +29,7 @@ async function timeRun(size: number, ...flags: string[]): Promise<number> {
   const runbook = writeRunbook(folder, size);
   const times: number[] = [];
   for (let round = 0; round < ROUNDS; round += 1) {
-    const argv = ['run', runbook, '--mode', 'rehearsal', '--data-dir', mkdtempSync(join(folder, 'data-')), ...flags];
+    const argv = ['rehearse', runbook, '--data-dir', mkdtempSync(join(folder, 'data-')), ...flags];
     times.push(await secondsOf(() => execFileSync(LAUNCHER, argv, { stdio: 'pipe', maxBuffer: Infinity })));
   }
   return median(times);

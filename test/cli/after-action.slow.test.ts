@@ -48,15 +48,7 @@ const answers = (exercise: object): string[] => ['--answers', here.write('table.
 const addRunbook = () => good('runbook', 'add', here.write('wiki.runbook.md', BOOK), '--sign', '--by', 'Kim Lee');
 async function hold(changes: object = {}) {
   await addRunbook();
-  return good(
-    'run',
-    'wiki-restore',
-    '--mode',
-    'tabletop',
-    '--operator',
-    'Kim Lee',
-    ...answers({ ...TABLE, ...changes }),
-  );
+  return good('tabletop', 'run', 'wiki-restore', '--operator', 'Kim Lee', ...answers({ ...TABLE, ...changes }));
 }
 /** Returns the text of the first page and the text of the remaining pages. */
 async function pages(): Promise<[string, string]> {
@@ -69,7 +61,7 @@ async function pages(): Promise<[string, string]> {
 const items = async () =>
   z
     .object({ findings: z.array(ActionItem) })
-    .parse((await good('finding', 'list', '--all', '--json')).json())
+    .parse((await good('action-items', 'list', '--all', '--json')).json())
     .findings.filter(({ run }) => run !== null);
 const year = async () => YearReport.parse((await good('report', 'year', '--json')).json());
 const Schedule = z.object({
@@ -77,7 +69,7 @@ const Schedule = z.object({
   results: z.array(DrillResult),
 });
 const schedule = async () =>
-  Schedule.parse((await good('drill', 'schedule', '--days', '3650', '--json', '--runbooks', '.')).json());
+  Schedule.parse((await good('exercises', 'schedule', '--days', '3650', '--json', '--runbooks', '.')).json());
 
 describe('the report of a tabletop', () => {
   it('lists all participants and findings on page one, then the timeline', async () => {
@@ -159,9 +151,9 @@ describe('the result of a tabletop', () => {
     expect(run.stdout).toContain(line);
     expect(run.stdout).toContain(', tabletop, finished: ');
     expect(run.stdout).not.toContain('Recovery time');
-    const score = await here.run('drill', 'score', 'last');
+    const score = await here.run('exercises', 'score', 'last');
     expect([score.status, score.stdout.trim().split('\n').at(-1)]).toEqual([met === true ? 0 : 1, line]);
-    expect((await here.run('drill', 'score', 'last', '--json')).json()).toMatchObject({
+    expect((await here.run('exercises', 'score', 'last', '--json')).json()).toMatchObject({
       score: { passed: met === true },
     });
     expect((await good('report', 'last', '--format', 'md')).stdout).toContain(`\n**${line}**\n`);
@@ -180,8 +172,8 @@ describe('the result of a tabletop', () => {
   it('of a scenario counts for the systems that the scenario covers', async () => {
     await addRunbook();
     const ratings = Object.fromEntries([1, 2, 3, 4].map((number) => [`objective-${number}`, { rating: 'P' }]));
-    await good('scenario', 'hold', 'ransomware', ...answers({ ratings, notes: [LESSON] }));
-    await good('drill', 'score', 'last');
+    await good('tabletop', 'run', 'ransomware', ...answers({ ratings, notes: [LESSON] }));
+    await good('exercises', 'score', 'last');
     const [first, rest] = await pages();
     expect(first).toMatch(/After-action report: Ransomware .*Passed 4 of 4 objectives met\..*Print the phone list/u);
     expect(first + rest).not.toMatch(/Runbook|service restored/u);
@@ -192,7 +184,17 @@ describe('the result of a tabletop', () => {
     expect(systems).toEqual(['wiki']);
     expect(gaps.filter(({ kind }) => kind === 'exercise')).toEqual([]);
     const [item] = await items();
-    await good('finding', 'change', item?.id ?? '', '--status', 'done', '--by', 'Nina Vogt', '--reason', 'Printed');
+    await good(
+      'action-items',
+      'change',
+      item?.id ?? '',
+      '--status',
+      'done',
+      '--by',
+      'Nina Vogt',
+      '--reason',
+      'Printed',
+    );
   });
 });
 
@@ -203,7 +205,17 @@ describe('a lesson with an owner', () => {
     expect(item).toMatchObject({ title: LESSON.text, owner: LESSON.owner, due: LESSON.due, closed: false });
     expect(long?.title).toMatch(/^Two lines long .*…$/u);
     expect(others).toEqual([]);
-    await good('finding', 'change', item?.id ?? '', '--status', 'done', '--by', 'Nina Vogt', '--reason', 'Printed');
+    await good(
+      'action-items',
+      'change',
+      item?.id ?? '',
+      '--status',
+      'done',
+      '--by',
+      'Nina Vogt',
+      '--reason',
+      'Printed',
+    );
     expect(await items()).toMatchObject([{ closed: false }, { id: item?.id, closed: true }]);
     expect((await pages())[0]).toContain('Print the phone list Nina Vogt by 2040-01-31 done');
   });
@@ -211,7 +223,7 @@ describe('a lesson with an owner', () => {
   it('is listed once when somebody enters it again', async () => {
     await hold();
     await good(
-      'finding',
+      'action-items',
       'add',
       '--run',
       'last',
@@ -232,7 +244,7 @@ describe('a tabletop that release 85f2703 signed as met, with an objective that 
     await good('report', 'verify', 'earlier.json');
     expect((await good('report', 'last', '--format', 'md')).stdout).toContain('**Met.');
     expect(await items()).toMatchObject([{ title: LESSON.text, owner: LESSON.owner, closed: false }]);
-    expect((await here.run('drill', 'score', 'last')).status).toBe(1);
+    expect((await here.run('exercises', 'score', 'last')).status).toBe(1);
     expect(YearReport.parse((await good('report', 'year', '2026', '--json')).json()).tests).toMatchObject([
       { result: 'failed' },
     ]);

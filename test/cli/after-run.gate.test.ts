@@ -21,9 +21,7 @@ const finding = (document: unknown): ActionItem => z.object({ finding: ActionIte
 const findings = (document: unknown): ActionItem[] =>
   z.object({ findings: z.array(ActionItem) }).parse(document).findings;
 const drill = async (): Promise<void> => {
-  expect((await here.run('run', 'wiki.runbook.md', '--mode', 'rehearsal', '--operator', 'jonas-weidmann')).status).toBe(
-    0,
-  );
+  expect((await here.run('rehearse', 'wiki.runbook.md', '--operator', 'jonas-weidmann')).status).toBe(0);
 };
 
 beforeAll(async () => {
@@ -51,17 +49,17 @@ describe('a hot wash on the command line', { timeout: 120_000 }, () => {
   it('waits for input, records who answered, and appears in the report', async () => {
     here.write('wash.yaml', 'went_well: The dump was whole.\nwent_badly: The key came late.\n');
     here.write('odd.yaml', 'colour: red\n');
-    expect((await here.run('report', 'hot-wash', 'last')).status).toBe(5);
-    expect((await here.run('report', 'hot-wash', 'last', '--answers', 'wash.yaml')).status).toBe(2);
-    expect((await here.run('report', 'hot-wash', 'last', '--answers', 'odd.yaml', '--by', 'Ruth Adeyemi')).status).toBe(
+    expect((await here.run('report', 'debrief', 'last')).status).toBe(5);
+    expect((await here.run('report', 'debrief', 'last', '--answers', 'wash.yaml')).status).toBe(2);
+    expect((await here.run('report', 'debrief', 'last', '--answers', 'odd.yaml', '--by', 'Ruth Adeyemi')).status).toBe(
       4,
     );
-    expect(
-      (await here.run('report', 'hot-wash', 'none', '--answers', 'wash.yaml', '--by', 'Ruth Adeyemi')).status,
-    ).toBe(3);
+    expect((await here.run('report', 'debrief', 'none', '--answers', 'wash.yaml', '--by', 'Ruth Adeyemi')).status).toBe(
+      3,
+    );
     const said = await here.run(
       'report',
-      'hot-wash',
+      'debrief',
       'last',
       '--answers',
       'wash.yaml',
@@ -74,14 +72,14 @@ describe('a hot wash on the command line', { timeout: 120_000 }, () => {
       said: { went_well: 'The dump was whole.' },
       earlier: 0,
     });
-    expect((await here.run('report', 'hot-wash', 'last')).stdout).toContain('What went wrong: The key came late.');
+    expect((await here.run('report', 'debrief', 'last')).stdout).toContain('What went wrong: The key came late.');
   });
 });
 
 describe('findings on the command line', { timeout: 180_000 }, () => {
   it('are raised, listed by due date, edited with a name and reason, and closed with a retest', async () => {
     const added = await here.run(
-      'finding',
+      'action-items',
       'add',
       '--run',
       'last',
@@ -103,10 +101,10 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
       status: 'open',
       owner: 'Priya Raman',
     });
-    const list = await here.run('finding', 'list', '--runbooks', here.folder, '--json');
+    const list = await here.run('action-items', 'list', '--runbooks', here.folder, '--json');
     expect(list.status).toBe(1);
     expect(findings(list.json())[0]).toMatchObject({ id: 'the-key-came-late', due: '2020-01-31' });
-    expect((await here.run('finding', 'list', '--runbooks', here.folder)).stdout).toMatch(
+    expect((await here.run('action-items', 'list', '--runbooks', here.folder)).stdout).toMatch(
       /\d+ days overdue +high +open +wiki-restore\/the-key-came-late: The key came late, Priya Raman/u,
     );
     expect(
@@ -115,7 +113,7 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
         .loose()
         .safeParse((await here.run('ready', 'wiki.runbook.md', '--json')).json()).success,
     ).toBe(true);
-    const close = ['finding', 'change', 'the-key-came-late', '--status', 'done', '--by', 'Ruth Adeyemi'];
+    const close = ['action-items', 'change', 'the-key-came-late', '--status', 'done', '--by', 'Ruth Adeyemi'];
     expect((await here.run(...close)).status).toBe(2); // Missing --reason.
     const refused = await here.run(...close, '--reason', 'it is there', '--json');
     expect([refused.status, errorOf(refused).message]).toEqual([
@@ -127,25 +125,26 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
     expect(
       finding((await here.run(...close, '--reason', 'it is there', '--retest', 'last', '--json')).json()),
     ).toMatchObject({ closed: true, overdue_days: 0 });
-    expect((await here.run('finding', 'list', '--runbooks', here.folder)).status).toBe(0);
-    const shown = await here.run('finding', 'show', 'the-key-came-late', '--runbooks', here.folder);
+    expect((await here.run('action-items', 'list', '--runbooks', here.folder)).status).toBe(0);
+    const shown = await here.run('action-items', 'show', 'the-key-came-late', '--runbooks', here.folder);
     expect(shown.stdout).toMatch(/Ruth Adeyemi: status open → done, retest_run .*\(“it is there”\)/u);
-    expect((await here.run('finding', 'list', '--all', '--runbooks', here.folder, '--json')).stdout).toContain(
+    expect((await here.run('action-items', 'list', '--all', '--runbooks', here.folder, '--json')).stdout).toContain(
       'the-key-came-late',
     );
   });
 
   it('report usage errors', async () => {
-    const add = ['finding', 'add', '--title', 'x', '--by', 'Ruth Adeyemi'];
+    const add = ['action-items', 'add', '--title', 'x', '--by', 'Ruth Adeyemi'];
     expect((await here.run(...add, '--severity', 'dreadful', '--run', 'last')).status).toBe(2);
     expect((await here.run(...add, '--severity', 'low')).status).toBe(2);
     expect(
       errorOf(await here.run(...add, '--severity', 'low', '--run', 'last', '--due', 'soon', '--json')).message,
     ).toContain('--due: "soon" is not a valid date');
     expect((await here.run(...add, '--severity', 'low', '--runbook', 'no-such-book')).status).toBe(3);
-    expect((await here.run('finding', 'show', 'no-such-finding')).status).toBe(3);
+    expect((await here.run('action-items', 'show', 'no-such-finding')).status).toBe(3);
     expect(
-      (await here.run('finding', 'change', 'no-such-finding', '--status', 'done', '--by', 'A', '--reason', 'b')).status,
+      (await here.run('action-items', 'change', 'no-such-finding', '--status', 'done', '--by', 'A', '--reason', 'b'))
+        .status,
     ).toBe(3);
   });
 });
@@ -164,7 +163,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
     });
     expect(done.stderr).toMatch(/copying: \d+ of \d+ objects/u);
     expect(done.stdout + done.stderr).not.toContain(SECRET);
-    expect((await here.run('record', 'verify')).status).toBe(0);
+    expect((await here.run('audit-log', 'verify')).status).toBe(0);
     expect((await go()).stdout).toMatch(/Replicated the audit log up to entry \d+ and verified the copy/u);
   });
 

@@ -32,9 +32,9 @@ beforeAll(async () => {
   data = join(root, 'data');
   bundle = join(root, 'evidence.zip');
   writeFileSync(join(root, 'a.runbook.md'), BOOK);
-  expect((await run(data, 'run', 'a.runbook.md', '--mode', 'rehearsal')).status).toBe(0);
-  expect((await run(data, 'run', 'a.runbook.md', '--mode', 'rehearsal')).status).toBe(0);
-  expect((await run(data, 'record', 'export', 'last', '-o', bundle)).status).toBe(0);
+  expect((await run(data, 'rehearse', 'a.runbook.md')).status).toBe(0);
+  expect((await run(data, 'rehearse', 'a.runbook.md')).status).toBe(0);
+  expect((await run(data, 'audit-log', 'export', 'last', '-o', bundle)).status).toBe(0);
   execFileSync(PYTHON, ['-m', 'zipfile', '-e', bundle, join(root, 'unpacked')]);
   script = join(root, 'unpacked', 'verify.py');
 });
@@ -44,7 +44,7 @@ async function judged(
   dir: string,
   ...more: string[]
 ): Promise<{ status: number | null; kinds: string[]; messages: string[] }> {
-  const result = await run(dir, 'record', 'verify', ...more, '--json');
+  const result = await run(dir, 'audit-log', 'verify', ...more, '--json');
   const { ok, problems } = RecordVerification.parse(result.json());
   expect(result.status).toBe(ok ? 0 : 1);
   return {
@@ -146,7 +146,7 @@ describe('a journal that another program changed', () => {
     const anchor = join(root, 'anchor.note');
     const newer = join(root, 'newer');
     cpSync(data, newer, { recursive: true });
-    writeFileSync(anchor, (await run(newer, 'record', 'checkpoint')).stdout);
+    writeFileSync(anchor, (await run(newer, 'audit-log', 'checkpoint')).stdout);
     expect(await judged(newer, '--anchor', anchor)).toMatchObject({ status: 0 });
     expect(await judged(old)).toMatchObject({ status: 0 });
     expect(await judged(old, '--anchor', anchor)).toMatchObject({ status: 1, kinds: ['anchor.ahead'] });
@@ -158,7 +158,7 @@ describe('a bundle that another program repacked', () => {
   async function both(
     file: string,
   ): Promise<{ ours: { status: number | null; kinds: string[] }; python: { status: number | null; said: string } }> {
-    const result = await run(data, 'record', 'verify-bundle', file, '--json');
+    const result = await run(data, 'audit-log', 'verify-bundle', file, '--json');
     const python = spawnSync(PYTHON, [script, file], { encoding: 'utf8' });
     return {
       ours: { status: result.status, kinds: RecordVerification.parse(result.json()).problems.map(({ kind }) => kind) },

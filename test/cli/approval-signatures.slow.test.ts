@@ -16,6 +16,8 @@ import { renderReport } from '../../electron/engine/reports/run-report/render-re
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { START_COMMAND } from '../support/start-command.ts';
+import type { Mode } from '../../electron/contract/vocabulary.ts';
 
 useCheapScryptStandIn();
 
@@ -29,8 +31,8 @@ let here: CommandFolder;
 let other: CommandFolder;
 const enrol = async (name: string, role: string) =>
   here.run('people', 'enroll', name, '--role', role, '--passphrase-env', 'PASS');
-const start = async (mode: string, ...more: string[]) =>
-  here.run('run', 'wiki.runbook.md', '--mode', mode, '--operator', 'kim-lee', ...more);
+const start = async (mode: Mode, ...more: string[]) =>
+  here.run(START_COMMAND[mode], 'wiki.runbook.md', '--operator', 'kim-lee', ...more);
 const reportOf = async (laptop: CommandFolder): Promise<Report> =>
   Report.parse((await laptop.run('report', 'last', '--format', 'json')).json());
 const statesOf = ({ execution }: Report) => execution[0]?.approvers.map(({ signature }) => signature?.state);
@@ -47,15 +49,15 @@ afterEach(() => [here, other].forEach((laptop) => laptop.remove()));
 /** Returns each verifier's result for the last run. */
 async function verifyEverywhere() {
   const kindsOf = async (...argv: string[]): Promise<string[]> =>
-    RecordVerification.parse((await here.run('record', ...argv, '--json')).json()).problems.map(({ kind }) => kind);
-  await here.run('record', 'export', 'last', '-o', 'run.zip');
+    RecordVerification.parse((await here.run('audit-log', ...argv, '--json')).json()).problems.map(({ kind }) => kind);
+  await here.run('audit-log', 'export', 'last', '-o', 'run.zip');
   execFileSync(PYTHON, ['-m', 'zipfile', '-e', 'run.zip', 'unpacked'], { cwd: here.folder });
   const { stdout } = spawnSync(PYTHON, ['unpacked/verify.py'], { cwd: here.folder, encoding: 'utf8' });
   return {
     record: await kindsOf('verify'),
     bundle: await kindsOf('verify-bundle', 'run.zip'),
     script: /PROBLEM: .*approval in entry/u.test(stdout) ? 'bad approval' : stdout.trim().split('\n').at(-1),
-    imported: (await other.run('record', 'import', join(here.folder, 'run.zip'))).status,
+    imported: (await other.run('audit-log', 'import', join(here.folder, 'run.zip'))).status,
   };
 }
 const GOOD = { record: [], bundle: [], script: 'VERIFIED', imported: 0 };
@@ -112,15 +114,15 @@ it('a genuine approval still verifies after the approver is revoked and re-enrol
 
 it('an approval from before a takeover is not shown as verified, and the new audit log verifies', async () => {
   await start('rehearsal', '--answers', 'answers.yaml');
-  await here.run('record', 'export', 'last', '-o', 'run.zip');
+  await here.run('audit-log', 'export', 'last', '-o', 'run.zip');
   const reasons = ['--reason', '--use-bundle-runbook', '--accept-unknown-laptop'].flatMap((flag) => [flag, 'Ours']);
   await other.run('takeover', join(here.folder, 'run.zip'), '--operator', 'Ola Berg', ...reasons);
   expect(statesOf(await reportOf(other))).toEqual(['other-laptop']);
-  expect((await other.run('record', 'verify')).status).toBe(0);
+  expect((await other.run('audit-log', 'verify')).status).toBe(0);
 });
 
 it('an approval needs no signature in a tabletop exercise', async () => {
-  await here.run('run', 'wiki.runbook.md', '--mode', 'tabletop', '--answers', here.write('none.yaml', '{}'));
+  await here.run('tabletop', 'run', 'wiki.runbook.md', '--answers', here.write('none.yaml', '{}'));
   const journal = openJournal({ dataDir: here.data, clock: systemClock() });
   await appendApproval(journal, { data: { statement: null, signature: null } }).finally(() => journal.close());
   expect(statesOf(await reportOf(here))).toEqual(['simulated']);

@@ -30,13 +30,11 @@ const runOf = (result: CommandResult): RunDocument => z.object({ run: RunDocumen
 describe('a missing tool', () => {
   it('fails its step with the tool name and the search path', async () => {
     const result = await run(
-      'run',
+      'rehearse',
       write(
         'a.runbook.md',
         book(wikiStep('dump', 'kind: run\nrun: [pg_restore_of_nobody, --list]\nverify: [{ stdout: { contains: x } }]')),
       ),
-      '--mode',
-      'rehearsal',
       '--json',
     );
     expect(result.status).toBe(1);
@@ -84,7 +82,7 @@ describe.runIf(isRoot)('a disk', () => {
   it('that is full before the run starts is reported, and no run is created', async () => {
     mount('size=128k');
     writeFileSync(join(data, 'ballast'), Buffer.alloc(100 * 1024));
-    const full = await run('run', write('a.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
+    const full = await run('rehearse', write('a.runbook.md', GOOD), '--json');
     expect(full.status).toBe(7);
     expect(full.stdout).toBe('');
     expect(errorOf(full)).toMatchObject({
@@ -99,13 +97,13 @@ describe.runIf(isRoot)('a disk', () => {
   it('that is read-only rejects writes and allows all reads', async () => {
     mount('size=10m');
     const file = write('a.runbook.md', GOOD);
-    expect((await run('run', file, '--mode', 'rehearsal')).status).toBe(0);
+    expect((await run('rehearse', file)).status).toBe(0);
     execFileSync('mount', ['-o', 'remount,ro', data]);
     for (const argv of [
-      ['run', file, '--mode', 'rehearsal'],
+      ['rehearse', file],
       ['ready', file],
-      ['record', 'checkpoint'],
-      ['record', 'export', 'last', '-o', 'x.zip'],
+      ['audit-log', 'checkpoint'],
+      ['audit-log', 'export', 'last', '-o', 'x.zip'],
       ['people', 'revoke', 'x'],
     ]) {
       const refused = await run(...argv, '--json');
@@ -122,7 +120,7 @@ describe.runIf(isRoot)('a disk', () => {
       ['report', 'last', '--format', 'md', '-o', join(folder, 'report.md')],
     ])
       expect((await run(...argv)).status, argv.join(' ')).toBe(0);
-    const record = await run('record', 'verify', '--json');
+    const record = await run('audit-log', 'verify', '--json');
     expect(record.status).toBe(0);
     expect(RecordVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
     expect((await run('report', 'last', '--format', 'md', '-o', join(data, 'report.md'), '--json')).status).toBe(7);
@@ -130,7 +128,7 @@ describe.runIf(isRoot)('a disk', () => {
 });
 
 describe('a data folder', () => {
-  it.each([['runs'], ['status', 'last'], ['record', 'verify'], ['people', 'list']])(
+  it.each([['runs'], ['status', 'last'], ['audit-log', 'verify'], ['people', 'list']])(
     'that is a file is a usage error: %s',
     async (...argv) => {
       writeFileSync(data, '');
@@ -152,7 +150,7 @@ describe('a time on the command line', () => {
   ])('%s is refused, and no run is created', async (_, time, words) => {
     const file = write('a.runbook.md', GOOD);
     for (const option of ['--incident-start', '--declared-at']) {
-      const result = await run('run', file, '--mode', 'rehearsal', option, time, '--json');
+      const result = await run('rehearse', file, option, time, '--json');
       expect(result.status).toBe(2);
       expect(errorOf(result).message).toContain(words);
       expect(errorOf(result).message).toContain(option);
@@ -162,11 +160,9 @@ describe('a time on the command line', () => {
 
   it('accepts any time zone, and is shown in UTC', async () => {
     const result = await run(
-      'run',
+      'rehearse',
       write('a.runbook.md', GOOD),
-      '--mode',
-      'rehearsal',
-      '--outage-at',
+      '--incident-start',
       '2026-04-25 16:30:00+02',
       '--declared-at',
       '2026-04-25T14:45:00.5Z',
@@ -188,7 +184,7 @@ describe('a time on the command line', () => {
 
 describe('a file of the wrong type', () => {
   it('is rejected as a bundle, and the JSON result is still printed', async () => {
-    const result = await run('record', 'verify-bundle', write('x.zip', 'my cat'), '--json');
+    const result = await run('audit-log', 'verify-bundle', write('x.zip', 'my cat'), '--json');
     expect(result.status).toBe(4);
     expect(result.json()).toMatchObject({
       ok: false,
@@ -202,7 +198,7 @@ describe('a file of the wrong type', () => {
     for (const argv of [
       ['runbook', 'show', pipe],
       ['ready', pipe],
-      ['run', pipe, '--mode', 'rehearsal'],
+      ['rehearse', pipe],
     ])
       expect((await run(...argv)).status).toBe(4);
     expect((await run('runbook', 'lint', pipe, '--json')).status).toBe(1);
@@ -218,10 +214,8 @@ describe('a file of the wrong type', () => {
     ['nesting without end', `decisions: ${'['.repeat(100_000)}`],
   ])('is rejected as an answers file: %s', async (_, text) => {
     const result = await run(
-      'run',
+      'rehearse',
       write('a.runbook.md', GOOD),
-      '--mode',
-      'rehearsal',
       '--answers',
       write('answers.yaml', text),
       '--json',
@@ -253,7 +247,7 @@ describe('a reader of the output', () => {
     const many = book(
       Array.from({ length: 12 }, (_, n) => wikiStep(`s${n}`, 'kind: run\nrun: [sleep, "0.05"]')).join(''),
     );
-    const left = await abandoned('run', write('a.runbook.md', many), '--mode', 'rehearsal', '--json-lines');
+    const left = await abandoned('rehearse', write('a.runbook.md', many), '--json-lines');
     expect(left.stderr).not.toContain('EPIPE');
     expect(runOf(await run('status', 'last', '--json'))).toMatchObject({ state: 'succeeded' });
     expect((await abandoned('runbook', 'schema')).stderr).toBe('');
@@ -277,7 +271,7 @@ describe('a reader of the output', () => {
 
 it('keeps the existing report file if the command fails', async () => {
   const file = write('a.runbook.md', GOOD);
-  await run('run', file, '--mode', 'rehearsal');
+  await run('rehearse', file);
   expect((await run('report', 'last', '--format', 'md', '-o', 'report.md')).status).toBe(0);
   const before = readFileSync(join(folder, 'report.md'), 'utf8');
   expect((await run('report', 'nobody', '--format', 'md', '-o', 'report.md')).status).toBe(3);

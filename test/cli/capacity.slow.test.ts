@@ -40,7 +40,7 @@ async function addWiki(places: (folder: string) => object, dataDir?: string, env
     z.object({ system: SystemRow }).parse(JSON.parse((await run('status', 'wiki', '--json')).stdout)).system;
   const added = await run('runbook', 'add', 'wiki', '--link', '--by', 'Kim');
   expect(added.status, added.stdout + added.stderr).toBe(0);
-  await run('system', 'objectives', 'wiki', '--rto', '10 min');
+  await run('system', 'set', 'wiki', '--rto', '10 min');
   await run('prove', '--all');
   return { run, status };
 }
@@ -57,15 +57,16 @@ it('counts the upload of the selected files against the RTO', async () => {
     seconds: null,
     required_bits_per_s: 120_000,
   });
-  expect((await run('system', 'objectives', 'wiki', '--link-speed', 'fast')).stderr).toContain('100 Mbit/s');
-  await run('system', 'objectives', 'wiki', '--link-speed', '56k');
+  expect((await run('system', 'set', 'wiki', '--link-speed', 'fast')).stderr).toContain('100 Mbit/s');
+  await run('system', 'set', 'wiki', '--link-speed', '56k');
   const { stdout, stderr } = await run('rehearse', 'wiki');
   expect(stdout, stderr).toMatch(/20 min.* with the upload at 56 kbit\/s \(entered\); RTO.*: missed/u);
   expect((await status()).last_drill?.status).toBe('missed');
   expect((await run('status')).stdout).toContain('which exceeds the RTO of 10 min');
   expect((await run('status', 'wiki')).stdout).toMatch(/exceeds the RTO[^]*--fetch-on-target/u);
-  expect((await run('system', 'objectives', 'wiki', '--link-speed', '1G')).stdout).not.toContain('exceeds');
-  await run('system', 'objectives', 'wiki', '--link-speed', 'none');
+  await run('system', 'set', 'wiki', '--link-speed', '1G');
+  expect((await run('status', 'wiki')).stdout).not.toContain('exceeds');
+  await run('system', 'set', 'wiki', '--link-speed', 'none');
   expect((await status()).transfer?.speed).toBeNull();
 });
 

@@ -55,13 +55,11 @@ const runOf = (result: CommandResult): RunDocument => RunAnswer.parse(result.jso
 describe('exit statuses', () => {
   it.each([
     ['2 for a command that does not exist', ['nonsense'], 2],
-    ['2 for a run without its mode', ['run', 'first-drill'], 2],
-    ['2 for a mode that does not exist', ['run', 'first-drill', '--mode', 'real'], 2],
     ['2 for a parameter without a value', ['ready', 'first-drill', '--param', 'x'], 2],
     ['2 for a parameter that the runbook does not have', ['ready', 'first-drill', '--param', 'nope=1'], 2],
     ['3 for a runbook that does not exist', ['ready', 'nowhere'], 3],
     ['3 for a run that does not exist', ['status', 'last'], 3],
-    ['3 for a file that does not exist', ['record', 'verify-bundle', 'nowhere.zip'], 3],
+    ['3 for a file that does not exist', ['audit-log', 'verify-bundle', 'nowhere.zip'], 3],
     ['3 for a PDF, which needs the window', ['report', 'last', '--format', 'pdf', '-o', 'x.pdf'], 3],
     ['0 for help', ['ready', '--help'], 0],
   ])('are %s', async (_, argv, status) => {
@@ -72,12 +70,7 @@ describe('exit statuses', () => {
   });
 
   it('are 4 for an invalid runbook, with the error location and a fix', async () => {
-    const result = await start(
-      'run',
-      write('bad.runbook.md', GOOD.replace('kind: decide', 'kind: decides')),
-      '--mode',
-      'rehearsal',
-    );
+    const result = await start('rehearse', write('bad.runbook.md', GOOD.replace('kind: decide', 'kind: decides')));
     expect(result.status).toBe(4);
     expect(result.stderr).toMatch(/bad\.runbook\.md:\d+:\d+: /u);
   });
@@ -85,7 +78,7 @@ describe('exit statuses', () => {
   it('are 6 for commands that write while another process has locked the data folder', async () => {
     const journal = openJournal({ dataDir: data, clock: systemClock() });
     try {
-      const writing = await start('run', write('good.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
+      const writing = await start('rehearse', write('good.runbook.md', GOOD), '--json');
       expect(writing.status).toBe(6);
       expect(errorOf(writing).code).toBe('locked');
       expect((await start('runs', '--json')).status).toBe(0);
@@ -98,7 +91,7 @@ describe('exit statuses', () => {
     for (const command of [
       ['run'],
       ['ready'],
-      ['record', 'verify'],
+      ['audit-log', 'verify'],
       ['people', 'enroll'],
       ['runbook', 'lint'],
       ['report'],
@@ -112,7 +105,7 @@ describe('exit statuses', () => {
 
 describe('an unattended run', () => {
   it('stops at the first prompt, reports the input it needs, and resumes with answers', async () => {
-    const waiting = await start('run', write('good.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
+    const waiting = await start('rehearse', write('good.runbook.md', GOOD), '--json');
     expect(waiting.status, waiting.stderr).toBe(5);
     expect(runOf(waiting)).toMatchObject({
       state: 'waiting',
@@ -143,14 +136,14 @@ describe('an unattended run', () => {
       ),
     );
     const answers = write('answers.yaml', 'confirmations: { tell: { note: everybody } }\n');
-    const sent = await run('run', book, '--mode', 'rehearsal', '--answers', answers);
+    const sent = await run('rehearse', book, '--answers', answers);
     expect(sent.status, sent.stderr).toBe(0);
     expect(sent.stderr).toMatch(/◆ tell +waiting +due by \d\d:\d\d:\d\d UTC\n/u);
     expect(sent.stderr).toMatch(/✓ tell +succeeded/u);
   });
 
   it('halts at a failure, and resumes as the answers file specifies', async () => {
-    const failed = await run('run', write('failing.runbook.md', FAILING), '--mode', 'rehearsal', '--json');
+    const failed = await run('rehearse', write('failing.runbook.md', FAILING), '--json');
     expect(failed.status).toBe(1);
     expect(runOf(failed)).toMatchObject({
       state: 'failed',
@@ -170,10 +163,8 @@ describe('an unattended run', () => {
 
   it('refuses answers for steps that the runbook does not have', async () => {
     const result = await run(
-      'run',
+      'rehearse',
       write('good.runbook.md', GOOD),
-      '--mode',
-      'rehearsal',
       '--answers',
       write('answers.yaml', 'decisions: { chose: left }\n'),
     );
@@ -183,10 +174,8 @@ describe('an unattended run', () => {
 
   it('prints every event as it is acknowledged, and the run last', async () => {
     const result = await start(
-      'run',
+      'rehearse',
       write('good.runbook.md', GOOD),
-      '--mode',
-      'rehearsal',
       '--answers',
       write('answers.yaml', 'decisions: { choose: right }\n'),
       '--json-lines',
@@ -206,7 +195,7 @@ describe('an unattended run', () => {
   it('creates no live run while a reason is missing, and records the reasons that are given', async () => {
     const file = write('good.runbook.md', GOOD);
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-    const live = ['run', file, '--mode', 'live', '--operator', 'Priya Raman', '--json'];
+    const live = ['recover', file, '--operator', 'Priya Raman', '--json'];
     expect((await run(...live)).status).toBe(5);
     expect((await run(...live, '--acknowledge-unsigned', 'a drill of the drill')).status).toBe(5);
     expect((await run('runs', '--json')).json()).toEqual({ runs: [] });
@@ -224,17 +213,15 @@ describe('an unattended run', () => {
   });
 
   it('lists all missing requirements of a live run at once', async () => {
-    const { status, stderr } = await run('run', write('good.runbook.md', GOOD), '--mode', 'live');
+    const { status, stderr } = await run('recover', write('good.runbook.md', GOOD));
     expect(status).toBe(2);
     expect(stderr).toMatch(/--operator NAME.*--acknowledge-unsigned REASON/su);
   });
 
   it('needs an enrolled operator when it is live', async () => {
     const result = await run(
-      'run',
+      'recover',
       write('good.runbook.md', GOOD),
-      '--mode',
-      'live',
       '--operator',
       'Nobody',
       '--acknowledge-unsigned',
@@ -349,17 +336,15 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
 describe('the audit log and the report', () => {
   beforeEach(async () => {
     await run(
-      'run',
+      'rehearse',
       write('good.runbook.md', GOOD),
-      '--mode',
-      'rehearsal',
       '--answers',
       write('answers.yaml', 'decisions: { choose: left }\n'),
     );
   });
 
   it('verify, until a byte of the journal changes', async () => {
-    const good = await run('record', 'verify', '--json');
+    const good = await run('audit-log', 'verify', '--json');
     expect(good.status, good.stdout).toBe(0);
     expect(RecordVerification.parse(good.json())).toMatchObject({ ok: true, problems: [] });
     const path = join(data, 'journal.sqlite');
@@ -371,7 +356,7 @@ describe('the audit log and the report', () => {
     );
     expect(changed.equals(bytes)).toBe(false);
     writeFileSync(path, changed);
-    const bad = await run('record', 'verify', '--json');
+    const bad = await run('audit-log', 'verify', '--json');
     expect(bad.status).toBe(1);
     expect(RecordVerification.parse(bad.json()).ok).toBe(false);
   });
@@ -380,18 +365,11 @@ describe('the audit log and the report', () => {
     const cut = new Database(join(data, 'journal.sqlite'));
     cut.exec('DELETE FROM entry WHERE seq > 4');
     cut.close();
-    const again = [
-      'run',
-      join(folder, 'good.runbook.md'),
-      '--mode',
-      'rehearsal',
-      '--answers',
-      join(folder, 'answers.yaml'),
-    ];
+    const again = ['rehearse', join(folder, 'good.runbook.md'), '--answers', join(folder, 'answers.yaml')];
     expect((await run(...again)).status).toBe(1);
-    expect((await run('record', 'verify', '--accept-damage', 'the disk died')).status).toBe(2);
-    expect((await run('record', 'verify', '--by', 'Kim')).status).toBe(2);
-    const accepted = await run('record', 'verify', '--accept-damage', 'the disk died', '--by', 'Kim Lee', '--json');
+    expect((await run('audit-log', 'verify', '--accept-damage', 'the disk died')).status).toBe(2);
+    expect((await run('audit-log', 'verify', '--by', 'Kim')).status).toBe(2);
+    const accepted = await run('audit-log', 'verify', '--accept-damage', 'the disk died', '--by', 'Kim Lee', '--json');
     expect(accepted.status, accepted.stderr).toBe(1);
     expect(RecordVerification.parse(accepted.json()).problems.map(({ kind }) => kind)).toContain('record.damaged');
     expect((await run(...again)).status).toBe(0);
@@ -400,7 +378,7 @@ describe('the audit log and the report', () => {
       { actor: 'person/kim-lee', data: { reason: 'the disk died' } },
     ]);
     journal.close();
-    const refused = await run('record', 'verify', '--accept-damage', 'again', '--by', 'Kim Lee', '--json');
+    const refused = await run('audit-log', 'verify', '--accept-damage', 'again', '--by', 'Kim Lee', '--json');
     expect([refused.status, errorOf(refused).message]).toEqual([
       4,
       'There is nothing to accept: the end of the audit log matches what was signed.',
@@ -408,17 +386,17 @@ describe('the audit log and the report', () => {
   });
 
   it('reveal a rollback of the data folder when compared with a saved checkpoint', async () => {
-    const anchor = write('anchor.note', (await run('record', 'checkpoint')).stdout);
-    expect((await run('record', 'verify', '--anchor', anchor)).status).toBe(0);
+    const anchor = write('anchor.note', (await run('audit-log', 'checkpoint')).stdout);
+    expect((await run('audit-log', 'verify', '--anchor', anchor)).status).toBe(0);
     rmSync(data, { recursive: true });
-    await run('run', join(folder, 'good.runbook.md'), '--mode', 'rehearsal', '--answers', join(folder, 'answers.yaml'));
-    expect((await run('record', 'verify', '--anchor', anchor)).status).toBe(1);
+    await run('rehearse', join(folder, 'good.runbook.md'), '--answers', join(folder, 'answers.yaml'));
+    expect((await run('audit-log', 'verify', '--anchor', anchor)).status).toBe(1);
   });
 
   it('are exported as a bundle that verifies, here and with python3 alone', async () => {
     const file = join(folder, 'evidence.zip');
-    expect((await run('record', 'export', 'last', '-o', file)).status).toBe(0);
-    const verified = await run('record', 'verify-bundle', file, '--json');
+    expect((await run('audit-log', 'export', 'last', '-o', file)).status).toBe(0);
+    const verified = await run('audit-log', 'verify-bundle', file, '--json');
     expect(verified.status, verified.stdout).toBe(0);
     expect(RecordVerification.parse(verified.json()).ok).toBe(true);
   });

@@ -27,7 +27,7 @@ function inTerminal(cli: CommandFolder, ...args: string[]): TerminalDriver {
 }
 
 it('rejects --by-hand without a terminal', async () => {
-  expect(errorOf(await newFolder().run('drill', 'first', '--by-hand', '--json'))).toMatchObject({ code: 'usage' });
+  expect(errorOf(await newFolder().run('exercises', 'first', '--by-hand', '--json'))).toMatchObject({ code: 'usage' });
 });
 
 it('prepares the sample data once, and again with --fresh', { timeout: 120_000 }, async () => {
@@ -60,7 +60,7 @@ it('tells the story of the shop in a terminal, and again in the same data folder
 
 it('shows the card of the practice run in a terminal, and creates nothing if cancelled', async () => {
   const cli = newFolder();
-  const demo = inTerminal(cli, 'drill', 'first');
+  const demo = inTerminal(cli, 'exercises', 'first');
   await demo.at('One step fails on purpose');
   await demo.at('Press Enter to start the demo', '\u0003');
   expect((await demo.end()).status).toBe(5);
@@ -96,7 +96,7 @@ it.runIf(isLongRun)(
   'says that its answers are scripted, and shows commands with --verbose',
   { timeout: 240_000 },
   async () => {
-    const { status, stderr } = await newFolder().run('drill', 'first', '--verbose');
+    const { status, stderr } = await newFolder().run('exercises', 'first', '--verbose');
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/answers are scripted[^]*✓ The backup is intact[^]*drill tool restore[^]*"integrity":"ok"/u);
   },
@@ -110,7 +110,7 @@ it('accepts the answers file, approver and step ids of earlier releases', { time
   // Earlier releases enrolled the approver with a role that the runbook no longer has.
   const role = ['--role', 'harbour-master', '--passphrase-env', 'BLACKSTART_DRILL_WITNESS'];
   expect((await demo('people', 'enroll', 'Ada Keeper', ...role)).status).toBe(0);
-  expect((await cli.run('drill', 'prepare')).status).toBe(0);
+  expect((await cli.run('exercises', 'prepare')).status).toBe(0);
   const answers = cli.write(
     'answers.yaml',
     `decisions: { choose-backup: newest }
@@ -123,18 +123,18 @@ approvals: { approve-restore: [{ by: Ada Keeper, credential_env: BLACKSTART_DRIL
 notes: { count-lanterns: Seen, newest-reading: Seen, start-lanterns: Seen, stop-lanterns: Seen }
 `,
   );
-  const result = await demo('run', 'first-drill', '--mode', 'rehearsal', '--answers', answers, '--json');
+  const result = await demo('rehearse', 'first-drill', '--answers', answers, '--json');
   expect(result.status, result.stderr).toBe(0);
   expect(RunAnswer.parse(result.json()).run.state).toBe('succeeded');
 });
 
 it.runIf(isLongRun)('names a command that works after it has stopped', { timeout: 600_000 }, async () => {
   const cli = newFolder();
-  await cli.run('drill', 'prepare');
+  await cli.run('exercises', 'prepare');
   rmSync(join(cli.data, 'first-drill', 'shop', 'image'), { recursive: true });
-  const stopped = await cli.run('drill', 'first');
-  expect(stopped).toMatchObject({ status: 1, stderr: expect.stringContaining('drill first --fresh') });
+  const stopped = await cli.run('exercises', 'first');
+  expect(stopped).toMatchObject({ status: 1, stderr: expect.stringContaining('exercises first --fresh') });
   expect(stopped.stderr).not.toMatch(/ resume |answers\.yaml/u);
-  const again = await cli.run('drill', 'first', '--fresh');
+  const again = await cli.run('exercises', 'first', '--fresh');
   expect(again.status, again.stderr).toBe(0);
 });

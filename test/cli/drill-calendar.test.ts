@@ -22,7 +22,7 @@ afterEach(() => here.remove());
 
 it('lists upcoming exercises with overdue ones first, event-driven ones, and past results', async () => {
   here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
-  const { status, json } = await here.run('drill', 'schedule', '--days', '90', '--runbooks', here.folder, '--json');
+  const { status, json } = await here.run('exercises', 'schedule', '--days', '90', '--runbooks', here.folder, '--json');
   const answer = Schedule.parse(json());
   expect(status).toBe(0);
   expect(answer.schedule.length).toBeGreaterThanOrEqual(3);
@@ -34,7 +34,7 @@ it('lists upcoming exercises with overdue ones first, event-driven ones, and pas
   });
   expect(answer.after_events).toMatchObject([{ title: 'After a rotation', after: 'rotation' }]);
   expect(answer.results).toMatchObject([{ test: 'Monthly drill', rto_s: 3600, said: 'pass' }]);
-  const text = await here.run('drill', 'schedule', '--days', '90', '--runbooks', here.folder);
+  const text = await here.run('exercises', 'schedule', '--days', '90', '--runbooks', here.folder);
   expect(text.stdout).toMatch(/^2001-01-31 {2}rehearsal .* days overdue$/mu);
   expect(text.stdout).toMatch(/^after rotation {2}tabletop/mu);
 });
@@ -42,7 +42,7 @@ it('lists upcoming exercises with overdue ones first, event-driven ones, and pas
 it('exports the schedule as a calendar file', async () => {
   here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
   expect(
-    (await here.run('drill', 'schedule', '--days', '40', '--ics', 'drills.ics', '--runbooks', here.folder)).status,
+    (await here.run('exercises', 'schedule', '--days', '40', '--ics', 'drills.ics', '--runbooks', here.folder)).status,
   ).toBe(0);
   expect(readFileSync(join(here.folder, 'drills.ics'), 'utf8')).toMatch(
     /^BEGIN:VCALENDAR[\s\S]*SUMMARY:Monthly drill/u,
@@ -53,18 +53,18 @@ it('says in the lists and in the calendar file that a rehearsal on an emulation 
   here.write('wiki.runbook.md', wikiRunbook(WORK, `${EXERCISES}rehearsal_emulates: AWS\n`));
   const note = 'A rehearsal does not count because it only emulates AWS.';
   for (const words of [['due'], ['schedule', '--ics', 'drills.ics']])
-    expect((await here.run('drill', ...words, '--runbooks', here.folder)).stdout.split(note)).toHaveLength(2);
+    expect((await here.run('exercises', ...words, '--runbooks', here.folder)).stdout.split(note)).toHaveLength(2);
   expect(readFileSync(join(here.folder, 'drills.ics'), 'utf8').replaceAll('\r\n ', '')).toContain(note);
 });
 
 it.each(['0', '1.5', 'soon', '4000'])('refuses to look %s days ahead', async (days) => {
-  const { status, stderr } = await here.run('drill', 'schedule', '--days', days);
+  const { status, stderr } = await here.run('exercises', 'schedule', '--days', days);
   expect(status).toBe(2);
   expect(stderr).toContain('an integer from 1 to 3650');
 });
 
 it('reports an unwritable calendar file', async () => {
-  const { status, stderr } = await here.run('drill', 'schedule', '--ics', 'nowhere/drills.ics');
+  const { status, stderr } = await here.run('exercises', 'schedule', '--ics', 'nowhere/drills.ics');
   expect(status).toBe(7);
   expect(stderr).toContain('Failed to write');
   expect(stderr).toContain('nowhere');

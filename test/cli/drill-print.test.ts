@@ -9,10 +9,12 @@ it('exercises print writes the sheet and the handout of a tabletop, each to a fi
   onTestFinished(() => here.remove());
   const sheet = join(here.folder, 'sheet.html');
   const handout = join(here.folder, 'handout.html');
-  await here.run('run', join(ROOT, 'test/fixtures/tabletop/harbour.runbook.md'), '--mode', 'tabletop');
+  await here.run('tabletop', 'run', join(ROOT, 'test/fixtures/tabletop/harbour.runbook.md'));
   for (const wrong of [[], ['--sheet', sheet, '--handout', sheet]])
-    expect((await here.run('drill', 'print', 'last', ...wrong)).stderr).toContain('requires a separate output file');
-  const result = await here.run('drill', 'print', 'last', '--sheet', sheet, '--handout', handout, '--json');
+    expect((await here.run('exercises', 'print', 'last', ...wrong)).stderr).toContain(
+      'requires a separate output file',
+    );
+  const result = await here.run('exercises', 'print', 'last', '--sheet', sheet, '--handout', handout, '--json');
   expect(result.status, result.stderr).toBe(0);
   expect(result.json()).toMatchObject({ sheet, handout });
   expect(readFileSync(sheet, 'utf8')).toContain('They ask the custodians for the previous key (within 20 min)');

@@ -1,5 +1,5 @@
 /**
- * Tests tabletop scoring with `run --mode tabletop`, an answers file and `exercises score`, including the documented exit
+ * Tests tabletop scoring with `tabletop`, an answers file and `exercises score`, including the documented exit
  * codes.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -40,10 +40,9 @@ afterEach(() => here.remove());
 
 const tabletop = (answers: string) =>
   here.run(
+    'tabletop',
     'run',
     here.write('book.runbook.md', BOOK),
-    '--mode',
-    'tabletop',
     '--answers',
     here.write('answers.yaml', answers),
     '--json',
@@ -59,14 +58,14 @@ describe('the score of a tabletop', () => {
   ] as const)('when all was %s: exit %i', async (verdict, status, points, passed) => {
     const run = await tabletop(answered(verdict));
     expect(run.status, run.stderr).toBe(0);
-    const result = await here.run('drill', 'score', 'last', '--json');
+    const result = await here.run('exercises', 'score', 'last', '--json');
     expect(result.status, result.stderr).toBe(status);
     expect(Scored.parse(result.json())).toMatchObject({
       score: { points, possible: 10, pass: 8, open: 0, passed },
       injects: [{ id: 'rotated', fired_s: 2700, expectations: [{ verdict, seen_s: 3600, points }] }],
       rto: { achieved_s: 5400 },
     });
-    const text = await here.run('drill', 'score', 'last');
+    const text = await here.run('exercises', 'score', 'last');
     expect(text.stdout).toContain(
       `${passed ? 'Passed' : 'Failed'}. The expected actions scored ${points} of 10 points (8 required to pass).`,
     );
@@ -76,12 +75,12 @@ describe('the score of a tabletop', () => {
   it('advances the clock to a response that comes after the last step and inject', async () => {
     const run = await tabletop("exercise: { scores: { rotated: [{ verdict: met, at: 'H+1:33' }] } }");
     expect(run.status, run.stderr).toBe(0);
-    expect((await here.run('drill', 'score', 'last', '--json')).json()).toMatchObject({ exercise_s: 93 * 60 });
+    expect((await here.run('exercises', 'score', 'last', '--json')).json()).toMatchObject({ exercise_s: 93 * 60 });
   });
 
   it('gives no points for unscored actions, and reports how much is unscored', async () => {
     await tabletop('notes: {}\n');
-    const result = await here.run('drill', 'score', 'last', '--json');
+    const result = await here.run('exercises', 'score', 'last', '--json');
     expect(result.status).toBe(1);
     expect(Scored.parse(result.json()).score).toMatchObject({ points: 0, open: 1, passed: false });
   });
@@ -96,10 +95,9 @@ describe('the score of a tabletop', () => {
       'modes: { rehearsal: simulate }\napprove: { by: [vp] }',
     );
     const open = await here.run(
+      'tabletop',
       'run',
       here.write('gated.runbook.md', gated),
-      '--mode',
-      'tabletop',
       '--answers',
       here.write(
         'nobody.yaml',
@@ -108,15 +106,15 @@ describe('the score of a tabletop', () => {
       '--json',
     );
     expect(open.status, open.stderr).toBe(5);
-    const score = await here.run('drill', 'score', 'last', '--json');
+    const score = await here.run('exercises', 'score', 'last', '--json');
     expect(score.status).toBe(5);
     expect(Scored.parse(score.json()).score.passed).toBeNull();
   });
 
   it('is refused for a run that is not a tabletop, and not found for an unknown run', async () => {
-    expect((await here.run('drill', 'score', 'last')).status).toBe(3);
-    await here.run('run', here.write('book.runbook.md', BOOK), '--mode', 'rehearsal', '--json');
-    const result = await here.run('drill', 'score', 'last', '--json');
+    expect((await here.run('exercises', 'score', 'last')).status).toBe(3);
+    await here.run('rehearse', here.write('book.runbook.md', BOOK), '--json');
+    const result = await here.run('exercises', 'score', 'last', '--json');
     expect(result.status, result.stdout).toBe(4);
     expect(errorOf(result).message).toContain('not a tabletop exercise');
   });

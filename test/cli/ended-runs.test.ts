@@ -11,7 +11,7 @@ afterEach(() => here.remove());
 
 function rehearse(id: string, ...more: string[]) {
   const text = wikiRunbook(wikiStep('look', 'kind: manual\nconfirm: It is back.')).replaceAll('wiki', id);
-  return here.run('run', here.write(`${id}.runbook.md`, text), '--mode', 'rehearsal', '--operator', 'Kim Lee', ...more);
+  return here.run('rehearse', here.write(`${id}.runbook.md`, text), '--operator', 'Kim Lee', ...more);
 }
 const answers = (): string[] => ['--answers', here.write('answers.yaml', 'confirmations: { look: {} }\n')];
 const markdown = async (): Promise<string> => (await here.run('report', 'last', '--format', 'md')).stdout;

@@ -41,14 +41,14 @@ const day = (ago: number): string => new Date(Date.now() - ago * DAY_MS).toISOSt
 const has = (program: string): boolean => findProgramPath(program, { PATH: process.env['PATH'] ?? '' }) !== null;
 
 async function escrow(verb: string, key: string, ...words: string[]): Promise<string> {
-  const { status, stdout, stderr } = await here.run('escrow', verb, '--key', key, ...words);
+  const { status, stdout, stderr } = await here.run('keys', verb, '--key', key, ...words);
   expect(status, stderr).toBe(0);
   return stdout;
 }
 const enrol = (key = 'right', scheme = 'passphrase') => escrow('enroll', key, '--scheme', scheme, '--secret-file', key);
 
 async function verify(key = 'right', input = ['--secret-file', key]) {
-  const done = await here.run('escrow', 'verify', '--key', key, ...input, '--backups', '--json');
+  const done = await here.run('keys', 'verify', '--key', key, ...input, '--backups', '--json');
   const answer = Answer.parse(done.json());
   const newest = answer.proofs.filter(({ which }) => which === 'newest');
   return {
@@ -59,7 +59,7 @@ async function verify(key = 'right', input = ['--secret-file', key]) {
 }
 
 async function status() {
-  const done = await here.run('escrow', 'status', '--json');
+  const done = await here.run('keys', 'status', '--json');
   return { status: done.status, key: EscrowView.omit({ ceremony: true }).parse(done.json()).keys[0] };
 }
 
@@ -74,7 +74,7 @@ async function sealWithAge(name: string, passphrase: string, plain: Uint8Array =
 async function tryBothKeys(places: readonly string[]): Promise<void> {
   for (const [key, verdict] of Object.entries({ right: 'opens', wrong: 'refused' })) {
     await enrol(key);
-    for (const place of places) await escrow('set', key, '--backups', place);
+    for (const place of places) await escrow('backup-set', key, '--backups', place);
     const { verdicts, result } = await verify(key);
     expect(verdicts, result).toEqual(Object.fromEntries(places.map((place) => [place, verdict])));
   }
@@ -97,7 +97,7 @@ describe('a key is tested on a backup location', { timeout: 600_000 }, () => {
     await sealWithAge(`nas/${name(4)}`, RIGHT);
     here.write('nas/backup.sh', 'echo\n');
     await enrol();
-    expect(await escrow('set', 'right', '--backups', 'nas')).toMatch(
+    expect(await escrow('backup-set', 'right', '--backups', 'nas')).toMatch(
       /3 backups, latest shop-.*: age\.\n.*--secret-file/u,
     );
     expect(await verify()).toMatchObject({
@@ -113,7 +113,7 @@ describe('a key is tested on a backup location', { timeout: 600_000 }, () => {
     expect(gone).toMatchObject({ status: 1, verdicts: { nas: 'cannot-tell' } });
     expect(gone.result).toContain('could not be tested');
     expect((await status()).status).toBe(1);
-    await here.run('escrow', 'record', 'last', '-o', 'record.html');
+    await here.run('keys', 'record', 'last', '-o', 'record.html');
     expect(readFileSync(at('record.html'), 'utf8')).toMatch(/<html.*Not verified/su);
   });
 
@@ -180,7 +180,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
       sh(`sops -e -i --age "$(age-keygen -y mine)" ${here.write(name, text)}`, { PATH });
     for (const [key, verdict] of Object.entries({ mine: 'opens', other: 'refused' })) {
       await enrol(key, 'age');
-      for (const name of Object.keys(files)) await escrow('set', key, '--backups', name);
+      for (const name of Object.keys(files)) await escrow('backup-set', key, '--backups', name);
       const { verdicts, result } = await verify(key);
       expect(verdicts, result).toEqual({ yaml: verdict, json: verdict, env: verdict, ini: verdict });
     }
@@ -192,7 +192,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     here.write('right', RIGHT);
     here.write('vault', '$ANSIBLE_VAULT;1.1;AES256\n00\n');
     await enrol();
-    await escrow('set', 'right', '--backups', 'vault');
+    await escrow('backup-set', 'right', '--backups', 'vault');
     expect((await verify()).result).toMatch(/could not be tested.*Install the ansible-core package/u);
   });
 
@@ -201,7 +201,8 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     await sealWithAge('cut', RIGHT, randomBytes(300_000));
     truncateSync(at('cut'), 250_000);
     await enrol();
-    for (const place of ['shop.db', 'borg', 'zip', 'cut', 'empty']) await escrow('set', 'right', '--backups', place);
+    for (const place of ['shop.db', 'borg', 'zip', 'cut', 'empty'])
+      await escrow('backup-set', 'right', '--backups', place);
     expect((await verify()).verdicts).toEqual({
       shop: 'cannot-tell',
       borg: 'cannot-tell',
@@ -216,7 +217,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     await sealWithAge('nas/shop.db.age', RIGHT);
     utimesSync(at('nas/shop.db.age'), new Date('2021-01-01'), new Date('2021-01-01'));
     await enrol();
-    await escrow('set', 'right', '--backups', 'nas');
+    await escrow('backup-set', 'right', '--backups', 'nas');
     expect((await verify()).status).toBe(1);
     expect((await status()).status).toBe(1);
     rmSync(at(`nas/files-${day(0)}.tar.age`));
@@ -230,8 +231,8 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     for (const [index, share] of split.toString().trim().split('\n').entries()) writeFileSync(at(`s/${index}`), share);
     await sealWithAge('age', hex);
     await escrow('enroll', 'split', '--scheme', 'ssss', '--threshold', '2', '--from-dir', 's', '--generated');
-    await escrow('set', 'split', '--backups', 'age');
-    await escrow('set', 'split', '--set', 'known', '--samples', 'age', '--known-answer', here.write('a', 'kind: age'));
+    await escrow('backup-set', 'split', '--backups', 'age');
+    await escrow('backup-set', 'split', '--set', 'known', '--samples', 'age', '--canary', here.write('a', 'kind: age'));
     expect((await verify('split', ['--shares', 's'])).verdicts).toEqual({ age: 'opens', known: 'opens' });
   });
 
@@ -247,7 +248,7 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     };
     await enrol();
     for (const [set, file] of Object.entries(commands))
-      await escrow('set', 'right', '--set', set, '--samples', 'own-*.bin', '--known-answer', file);
+      await escrow('backup-set', 'right', '--set', set, '--samples', 'own-*.bin', '--canary', file);
     const { verdicts, proofs } = await verify();
     expect(verdicts).toEqual({ given: 'refused', fixed: 'cannot-tell', broken: 'cannot-tell' });
     expect(proofs).toContainEqual(expect.objectContaining({ set: 'given', which: 'oldest', verdict: 'opens' }));

@@ -37,12 +37,12 @@ const readBack = (here: CommandFolder, files: readonly string[]) => runForJson(h
 const TWO_OF_THREE = ['--people', 'Nina,Tomas', 'Aylin', '--threshold', '2'];
 
 async function runForJson(here: CommandFolder, command: string, ...more: string[]) {
-  const result = await here.run('escrow', command, '--key', 'shop', '--json', ...more);
+  const result = await here.run('keys', command, '--key', 'shop', '--json', ...more);
   return { ...result, json: result.stdout === '' ? result.stderr : result.json() };
 }
 
 async function keyOf(here: CommandFolder) {
-  const [key] = EscrowView.omit({ ceremony: true }).parse((await here.run('escrow', 'status', '--json')).json()).keys;
+  const [key] = EscrowView.omit({ ceremony: true }).parse((await here.run('keys', 'status', '--json')).json()).keys;
   return {
     state: key?.state,
     alarms: key?.alarms.map(({ kind }) => kind),
@@ -124,15 +124,15 @@ describe('keys create', () => {
 
     await here.run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM');
     const sign = async (...more: string[]) =>
-      (await here.run('escrow', 'sign', 'last', '--as', 'kim-lee', ...more)).status;
+      (await here.run('keys', 'sign', 'last', '--as', 'kim-lee', ...more)).status;
     expect([await sign(), await sign('--passphrase-env', 'EMPTY')]).toEqual([EXIT.usage, EXIT.refused]);
-    const signer = spawnInTerminal(['escrow', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
+    const signer = spawnInTerminal(['keys', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
       env: { PATH },
       cwd: here.folder,
     });
     await signer.at('Passphrase:', 'kim signs the record');
     expect((await signer.end()).status).toBe(0);
-    await here.run('escrow', 'record', 'last', '-o', 'record.html');
+    await here.run('keys', 'record', 'last', '-o', 'record.html');
     expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(
       /Kim Lee.*witness.*stored in the audit log/su,
     );
@@ -198,24 +198,14 @@ describe('keys create', () => {
       const second = scanOfPdf(job(1), 1);
       const third = scanOfPdf(job(2), 1);
       // Verifying the laptop's copy of the key must not count as verifying the printed shares.
-      await here.run(
-        'escrow',
-        'verify',
-        '--key',
-        'shop',
-        '--secret-file',
-        here.write('bare.txt', password),
-        '--backups',
-      );
+      await here.run('keys', 'verify', '--key', 'shop', '--secret-file', here.write('bare.txt', password), '--backups');
       expect(await readBack(here, [first])).toMatchObject({ status: 5, json: { proven: false } });
-      expect((await here.run('escrow', 'verify-share', '--key', 'shop', '--share', second)).status).toBe(0);
-      expect((await here.run('escrow', 'verify', '--key', 'shop', '--shares', first, third, '--backups')).status).toBe(
-        0,
-      );
+      expect((await here.run('keys', 'verify-share', '--key', 'shop', '--share', second)).status).toBe(0);
+      expect((await here.run('keys', 'verify', '--key', 'shop', '--shares', first, third, '--backups')).status).toBe(0);
       expect((await keyOf(here)).alarms).toEqual([]);
 
       const again = await here.run(
-        'escrow',
+        'keys',
         'create',
         '--key',
         'shop',
@@ -238,14 +228,14 @@ describe('keys create', () => {
       expect(await readBack(here, typed(here, [1, 2], 'new'))).toMatchObject({ status: 0 });
       expect((await keyOf(here)).alarms).toEqual(expect.arrayContaining(['not-destroyed']));
       await here.run(
-        'escrow',
+        'keys',
         'combine',
         '--scheme',
         'ssss',
         '--shares',
         first,
         second,
-        '--out',
+        '--output',
         'old.key',
         '--i-understand',
       );
@@ -289,7 +279,7 @@ describe('keys create', () => {
     const password = 'lantern harbour tide';
     resticRepository(here.folder, password);
     const sit = (...argv: string[]) =>
-      spawnInTerminal(['escrow', ...argv, '--data-dir', here.data], {
+      spawnInTerminal(['keys', ...argv, '--data-dir', here.data], {
         env: { PATH },
         cwd: here.folder,
         patienceMs: 120_000,

@@ -1,5 +1,5 @@
 // @needs age, ssss
-/** Tests `blackstart escrow` with the other formats: SLIP-39 shares, horcrux shares and unsplit keys. */
+/** Tests `blackstart keys` with the other formats: SLIP-39 shares, horcrux shares and unsplit keys. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ useCheapCommitmentsStandIn();
 const LONG = 300_000;
 let here: CommandFolder;
 const at = (...names: string[]): string => join(here.folder, ...names);
-const escrow = (...argv: string[]) => here.run('escrow', ...argv);
+const escrow = (...argv: string[]) => here.run('keys', ...argv);
 const sh = (command: string): void => void execFileSync('sh', ['-c', command], { cwd: here.folder, stdio: 'ignore' });
 
 beforeEach(() => {
@@ -124,8 +124,8 @@ describe('an unsplit key', { timeout: LONG }, () => {
   it('decrypts an age backup, and another key does not', async () => {
     sh('age-keygen -y age.txt > to; printf "rows" | age -R to -o sample.age');
     const answer = here.write('answer.yaml', 'kind: age\nfile: sample.age\n');
-    expect((await escrow('prove', '--secret-file', at('age.txt'), '--known-answer', answer)).status).toBe(0);
-    expect((await escrow('prove', '--secret-file', at('other.txt'), '--known-answer', answer)).status).toBe(1);
+    expect((await escrow('prove', '--secret-file', at('age.txt'), '--canary', answer)).status).toBe(0);
+    expect((await escrow('prove', '--secret-file', at('other.txt'), '--canary', answer)).status).toBe(1);
   });
 
   it('reports an invalid character after a bit flip instead of giving a verdict', async () => {

@@ -20,7 +20,7 @@ useCheapCommitmentsStandIn();
 const LONG = 600_000;
 const LOCK = 'seven grey herons';
 let here: CommandFolder;
-const escrow = (words: string) => here.run('escrow', ...words.split(' '));
+const escrow = (words: string) => here.run('keys', ...words.split(' '));
 const read = (name: string): Buffer => readFileSync(join(here.folder, name));
 const sh = (command: string): void =>
   void execFileSync('sh', ['-ec', command], {
@@ -119,7 +119,7 @@ describe('a printed recovery key', { timeout: LONG }, () => {
       expect((await escrow('enroll --key b --scheme raw --secret-file paper.txt --json')).json()).toMatchObject({
         scheme: 'borg',
       });
-      await escrow('set --key b --backups repo');
+      await escrow('backup-set --key b --backups repo');
       const checked = await escrow('verify --key b --secret-file typed.txt --backups --passphrase-env LOCK --json');
       expect(checked.json()).toMatchObject({ ok: true, level: 'L4' });
     },
@@ -150,7 +150,7 @@ describe('gfsplit shares', { timeout: LONG }, () => {
     const three = readdirSync(join(here.folder, 's'))
       .slice(2)
       .map((name) => `s/${name}`);
-    await escrow(`combine --scheme gfsplit --shares ${three.join(' ')} --out made --i-understand`);
+    await escrow(`combine --scheme gfsplit --shares ${three.join(' ')} --output made --i-understand`);
     expect(read('made').equals(read('id'))).toBe(true);
   });
 
@@ -212,7 +212,7 @@ describe('shares that exactly meet the threshold', { timeout: LONG }, () => {
 
   it.runIf(isLongRun)('that were enrolled correctly are not marked invalid after a later typo', async () => {
     await escrow(`${ENROL} three`);
-    await escrow('set --key k --backups erp.sql.age');
+    await escrow('backup-set --key k --backups erp.sql.age');
     here.write('three/4.share', mistype(read('all/4.share').toString(), '4-'));
     const checked = await escrow('verify --key k --shares three --backups');
     expect(checked.status).toBe(1);
@@ -228,7 +228,7 @@ describe('enrolment at a terminal', { timeout: LONG }, () => {
   function typeAt(words: string, answers: readonly (readonly [question: string, answer: string])[]): Promise<string> {
     const terminal = spawn(
       join(ROOT, 'electron/cli/blackstart'),
-      ['escrow', ...words.split(' '), '--data-dir', here.data],
+      ['keys', ...words.split(' '), '--data-dir', here.data],
       {
         cwd: here.folder,
         cols: 200,

@@ -1,5 +1,5 @@
 // @needs age, gpg, ssss
-/** Tests `blackstart escrow` with shares and keys created by the real tools. */
+/** Tests `blackstart keys` with shares and keys created by the real tools. */
 import { execFileSync, spawn } from 'node:child_process';
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -31,7 +31,7 @@ const at = (...names: string[]): string => join(here.folder, ...names);
 const run = (...argv: string[]) => here.run(...argv);
 const enrollVault = () =>
   run(
-    'escrow',
+    'keys',
     'enroll',
     '--key',
     'vault-key',
@@ -68,7 +68,7 @@ describe('ssss-split shares', { timeout: LONG }, () => {
       expect(
         (
           await run(
-            'escrow',
+            'keys',
             'enroll',
             '--key',
             'stair',
@@ -84,14 +84,14 @@ describe('ssss-split shares', { timeout: LONG }, () => {
           )
         ).status,
       ).toBe(0);
-      expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', files[1] ?? '')).status).toBe(0);
-      const verified = await run('escrow', 'verify', '--key', 'stair', '--shares', at('s'), '--json');
+      expect((await run('keys', 'verify-share', '--key', 'stair', '--share', files[1] ?? '')).status).toBe(0);
+      const verified = await run('keys', 'verify', '--key', 'stair', '--shares', at('s'), '--json');
       expect(Verified.parse(verified.json())).toMatchObject({ ok: true, level: 'L3', bad_shares: [] });
       const text = readFileSync(files[2] ?? '', 'utf8').trim();
       writeFileSync(at('altered'), text.slice(0, -1) + (text.endsWith('0') ? '1' : '0'));
-      expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', at('altered'))).status).toBe(1);
+      expect((await run('keys', 'verify-share', '--key', 'stair', '--share', at('altered'))).status).toBe(1);
       const bad = await run(
-        'escrow',
+        'keys',
         'verify',
         '--key',
         'stair',
@@ -104,7 +104,7 @@ describe('ssss-split shares', { timeout: LONG }, () => {
       expect(bad.status).toBe(1);
       expect(Verified.parse(bad.json()).bad_shares).toMatchObject([{ file: 'altered' }]);
       const combined = await run(
-        'escrow',
+        'keys',
         'combine',
         '--scheme',
         'ssss',
@@ -112,7 +112,7 @@ describe('ssss-split shares', { timeout: LONG }, () => {
         files[0] ?? '',
         files[3] ?? '',
         files[4] ?? '',
-        '--out',
+        '--output',
         at('key'),
         '--i-understand',
         ...flag,
@@ -127,11 +127,11 @@ describe('ssss-split shares', { timeout: LONG }, () => {
 describe('a single custodian', { timeout: LONG }, () => {
   it('needs the exported commitments and nothing else, not even a data folder', async () => {
     await enrollVault();
-    expect((await run('escrow', 'export', '--key', 'vault-key', '-o', at('public'))).status).toBe(0);
+    expect((await run('keys', 'export', '--key', 'vault-key', '-o', at('public'))).status).toBe(0);
     const elsewhere = commandFolder();
     try {
       const alone = (file: string, ...more: string[]) =>
-        elsewhere.run('escrow', 'verify-share', '--commitments', at('public'), '--share', file, ...more);
+        elsewhere.run('keys', 'verify-share', '--public-hashes', at('public'), '--share', file, ...more);
       const good = await alone(shares[2] ?? '', '--json');
       expect(good.json()).toMatchObject({ ok: true, match: true, key: 'vault-key', level: 'L1' });
       expect((await alone(flippedShare(shares[2] ?? '', at('flipped')))).status).toBe(1);
@@ -160,10 +160,10 @@ describe('exit statuses', { timeout: LONG }, () => {
       ['Latin-1', ['verify-share', '--key', 'vault-key', '--share', at('latin1')], 4],
       ['10 MB', ['verify-share', '--key', 'vault-key', '--share', at('large')], 4],
       ['x = 0, which is the key itself', ['verify-share', '--key', 'vault-key', '--share', at('zero')], 4],
-      ['no confirmation', ['combine', '--scheme', 'vault', '--shares', ...shares, '--out', at('k')], 2],
+      ['no confirmation', ['combine', '--scheme', 'vault', '--shares', ...shares, '--output', at('k')], 2],
       [
         'a file that exists',
-        ['combine', '--scheme', 'vault', '--shares', ...shares, '--out', shares[0] ?? '', '--i-understand'],
+        ['combine', '--scheme', 'vault', '--shares', ...shares, '--output', shares[0] ?? '', '--i-understand'],
         4,
       ],
       [
@@ -175,7 +175,7 @@ describe('exit statuses', { timeout: LONG }, () => {
           '--shares',
           shares[0] ?? '',
           shares[1] ?? '',
-          '--out',
+          '--output',
           at('k'),
           '--i-understand',
         ],
@@ -191,7 +191,7 @@ describe('exit statuses', { timeout: LONG }, () => {
           shares[0] ?? '',
           shares[1] ?? '',
           flippedShare(shares[2] ?? '', at('flipped')),
-          '--out',
+          '--output',
           at('k'),
           '--i-understand',
         ],
@@ -207,7 +207,7 @@ describe('exit statuses', { timeout: LONG }, () => {
           shares[0] ?? '',
           shares[0] ?? '',
           shares[1] ?? '',
-          '--out',
+          '--output',
           at('k'),
           '--i-understand',
         ],
@@ -238,7 +238,7 @@ describe('exit statuses', { timeout: LONG }, () => {
       ],
     ];
     for (const [what, argv, status] of cases) {
-      const result = await run('escrow', ...argv, '--json');
+      const result = await run('keys', ...argv, '--json');
       expect(result.status, `${what}: ${result.stderr}`).toBe(status);
       for (const form of [share, KEY.toString('base64').slice(0, 40), KEY.toString('hex')])
         expect(result.stderr + result.stdout, what).not.toContain(form);
@@ -248,15 +248,15 @@ describe('exit statuses', { timeout: LONG }, () => {
 
   it('are 6 while the data folder is locked, except for reads and single-custodian checks', async () => {
     await enrollVault();
-    await run('escrow', 'export', '--key', 'vault-key', '-o', at('public'));
+    await run('keys', 'export', '--key', 'vault-key', '-o', at('public'));
     const journal = openJournal({ dataDir: here.data, clock: systemClock() });
     try {
       expect(
-        errorOf(await here.start('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--json')).code,
+        errorOf(await here.start('keys', 'verify', '--key', 'vault-key', '--shares', at('v'), '--json')).code,
       ).toBe('locked');
-      expect((await run('escrow', 'status', '--json')).status).toBe(0);
+      expect((await run('keys', 'status', '--json')).status).toBe(0);
       expect(
-        (await run('escrow', 'verify-share', '--commitments', at('public'), '--share', shares[0] ?? '')).status,
+        (await run('keys', 'verify-share', '--public-hashes', at('public'), '--share', shares[0] ?? '')).status,
       ).toBe(0);
     } finally {
       journal.close();
@@ -277,33 +277,25 @@ describe('a key tested on backups', { timeout: LONG }, () => {
       'answer.yaml',
       'kind: openssl-enc\nfile: sample.enc\ncipher: aes-256-cbc\nkdf: pbkdf2\ndigest: sha256\nmagic: PGDMP\n',
     );
-    const proven = await run('escrow', 'prove', '--secret-file', at('pass'), '--known-answer', answer, '--json');
+    const proven = await run('keys', 'prove', '--secret-file', at('pass'), '--canary', answer, '--json');
     expect(proven.status, proven.stderr).toBe(0);
     expect(proven.json()).toMatchObject({ ok: true, level: 'L4', proofs: [{ verdict: 'opens', kind: 'openssl-enc' }] });
-    expect((await run('escrow', 'prove', '--secret-file', at('other'), '--known-answer', answer)).status).toBe(1);
+    expect((await run('keys', 'prove', '--secret-file', at('other'), '--canary', answer)).status).toBe(1);
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'prove',
           '--secret-file',
           at('pass'),
-          '--known-answer',
+          '--canary',
           here.write('none.yaml', '{kind: age, file: nowhere.age}'),
         )
       ).status,
     ).toBe(3);
     expect(
-      (
-        await run(
-          'escrow',
-          'prove',
-          '--secret-file',
-          at('pass'),
-          '--known-answer',
-          here.write('bad.yaml', '{kind: magic}'),
-        )
-      ).status,
+      (await run('keys', 'prove', '--secret-file', at('pass'), '--canary', here.write('bad.yaml', '{kind: magic}')))
+        .status,
     ).toBe(4);
   });
 
@@ -318,7 +310,7 @@ describe('a key tested on backups', { timeout: LONG }, () => {
       { cwd: here.folder, stdio: 'ignore' },
     );
     const answer = here.write('answer.yaml', 'kind: openpgp\nfile: sample.gpg\n');
-    expect((await run('escrow', 'prove', '--secret-file', at('pass'), '--known-answer', answer)).status).toBe(0);
+    expect((await run('keys', 'prove', '--secret-file', at('pass'), '--canary', answer)).status).toBe(0);
   });
 
   it('is verified from a passphrase-protected file in any format', async () => {
@@ -335,11 +327,11 @@ describe('a key tested on backups', { timeout: LONG }, () => {
     const answer = here.write('match.yaml', 'kind: public-key-match\nfile: cert.pem\n');
     const prove = (passphrase: string, ...words: string[]) =>
       run(
-        'escrow',
+        'keys',
         'prove',
         '--secret-file',
         at('key.p12'),
-        '--known-answer',
+        '--canary',
         answer,
         '--passphrase-env',
         passphrase,
@@ -372,35 +364,35 @@ describe('a key tested on backups', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
-          'set',
+          'keys',
+          'backup-set',
           '--key',
           'vault-key',
           '--set',
           'daily',
-          '--known-answer',
+          '--canary',
           answer,
           '--oldest',
           at('backups', 'a.enc'),
-          '--newest',
+          '--latest',
           at('backups', 'b.enc'),
         )
       ).status,
     ).toBe(0);
     expect(
       Verified.parse(
-        (await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups', '--json')).json(),
+        (await run('keys', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups', '--json')).json(),
       ),
     ).toMatchObject({ ok: true, level: 'L4' });
-    const good = await run('escrow', 'status', '--json');
+    const good = await run('keys', 'status', '--json');
     expect(good.status).toBe(0);
     expect(good.json()).toMatchObject({
       state: 'good',
       keys: [{ matrix: [{ set: 'daily', level: 'L4', strength: 'authenticated', state: 'good' }] }],
     });
     seal('b.enc', randomBytes(32));
-    expect((await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups')).status).toBe(1);
-    const alarmed = await run('escrow', 'status', '--json');
+    expect((await run('keys', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups')).status).toBe(1);
+    const alarmed = await run('keys', 'status', '--json');
     expect(alarmed.status).toBe(1);
     expect(JSON.stringify(alarmed.json())).toContain('silent-rotation');
   });
@@ -413,7 +405,7 @@ describe('a re-split key', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'enroll',
           '--key',
           'vault-key',
@@ -430,7 +422,7 @@ describe('a re-split key', { timeout: LONG }, () => {
       ).status,
     ).toBe(0);
     const mixed = await run(
-      'escrow',
+      'keys',
       'verify',
       '--key',
       'vault-key',
@@ -448,13 +440,13 @@ describe('a re-split key', { timeout: LONG }, () => {
       [1, 'superseded'],
     ]);
     expect(record.deviations.join()).toContain('Mixed generations');
-    expect((await run('escrow', 'verify', '--key', 'vault-key', '--shares', ...fresh)).status).toBe(0);
+    expect((await run('keys', 'verify', '--key', 'vault-key', '--shares', ...fresh)).status).toBe(0);
     const numbers = record.shares.flatMap(({ x, generation }) => (generation === 1 && x !== null ? [String(x)] : []));
     expect(
       (
         await run(
-          'escrow',
-          'destroyed',
+          'keys',
+          'mark-destroyed',
           '--key',
           'vault-key',
           '--generation',
@@ -469,8 +461,8 @@ describe('a re-split key', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
-          'destroyed',
+          'keys',
+          'mark-destroyed',
           '--key',
           'vault-key',
           '--generation',
@@ -487,7 +479,7 @@ describe('a re-split key', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'enroll',
           '--key',
           'vault-key',
@@ -506,7 +498,7 @@ describe('a re-split key', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'enroll',
           '--key',
           'vault-key',
@@ -530,7 +522,7 @@ describe('dual control and printouts', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'enroll',
           '--key',
           'vault-key',
@@ -552,9 +544,9 @@ describe('dual control and printouts', { timeout: LONG }, () => {
     ).toBe(0);
     await run('people', 'enroll', 'Ruth Adeyemi', '--role', 'audit', '--passphrase-env', 'PASSPHRASE');
     await run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'OTHER');
-    expect((await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'))).status).toBe(4);
+    expect((await run('keys', 'verify', '--key', 'vault-key', '--shares', at('v'))).status).toBe(4);
     const signed = await run(
-      'escrow',
+      'keys',
       'verify',
       '--key',
       'vault-key',
@@ -575,7 +567,7 @@ describe('dual control and printouts', { timeout: LONG }, () => {
     expect(
       (
         await run(
-          'escrow',
+          'keys',
           'custodian',
           'set',
           '--key',
@@ -584,7 +576,7 @@ describe('dual control and printouts', { timeout: LONG }, () => {
           String(share?.x),
           '--name',
           'Mei <b>Tanaka</b>',
-          '--place',
+          '--location',
           'Munich',
         )
       ).status,
@@ -592,7 +584,7 @@ describe('dual control and printouts', { timeout: LONG }, () => {
     expect(
       z
         .looseObject({ history: z.array(z.looseObject({ signatures: z.array(z.unknown()) })) })
-        .parse((await run('escrow', 'status', '--json')).json()).history[0]?.signatures,
+        .parse((await run('keys', 'status', '--json')).json()).history[0]?.signatures,
     ).toMatchObject([
       { person: 'ruth-adeyemi', role: 'witness', holds: true },
       { person: 'kim-lee', role: 'operator', holds: true },
@@ -604,10 +596,10 @@ describe('dual control and printouts', { timeout: LONG }, () => {
       [['record', 'last', '--format', 'md'], 'record.md', '| Ruth Adeyemi | witness |'],
       [['record', 'last', '--format', 'csv'], 'record.csv', ',share,'],
     ] as const) {
-      expect((await run('escrow', ...verb, '-o', at(file))).status).toBe(0);
+      expect((await run('keys', ...verb, '-o', at(file))).status).toBe(0);
       expect(readFileSync(at(file), 'utf8')).toContain(wanted);
     }
-    expect((await run('record', 'verify')).status).toBe(0);
+    expect((await run('audit-log', 'verify')).status).toBe(0);
   });
 });
 
@@ -625,7 +617,7 @@ describe('a run', { timeout: LONG }, () => {
       'answers.yaml',
       `secrets: { master: { shares: [${[0, 2, 4].map((index) => JSON.stringify(shares[index])).join(', ')}] } }\n`,
     );
-    const waiting = await run('run', book, '--mode', 'rehearsal', '--json');
+    const waiting = await run('rehearse', book, '--json');
     expect(waiting.status).toBe(5);
     const done = await run('resume', 'last', '--answers', answers, '--json');
     expect(done.status, done.stderr + done.stdout).toBe(0);
@@ -648,13 +640,13 @@ describe('emergency key reconstruction', { timeout: LONG }, () => {
     const child = spawn(
       BLACKSTART,
       [
-        'escrow',
+        'keys',
         'combine',
         '--scheme',
         'vault',
         '--shares',
         ...shares,
-        '--out',
+        '--output',
         at('key'),
         '--i-understand',
         '--data-dir',
@@ -674,12 +666,12 @@ describe('emergency key reconstruction', { timeout: LONG }, () => {
     await expect.poll(begun, { timeout: 60_000, interval: 5 }).toBe(true);
     process.kill(-(child.pid ?? 0), 'SIGKILL');
     await ended;
-    const status = await run('escrow', 'status', '--json');
+    const status = await run('keys', 'status', '--json');
     expect(
       z.looseObject({ combines: z.array(z.looseObject({ outcome: z.string() })) }).parse(status.json()).combines,
     ).toMatchObject([{ outcome: 'unknown' }]);
     if (existsSync(at('key'))) expect([0, KEY.length]).toContain(statSync(at('key')).size);
-    expect((await run('record', 'verify')).status).toBe(0);
+    expect((await run('audit-log', 'verify')).status).toBe(0);
   });
 });
 
@@ -702,7 +694,7 @@ describe('traces', { timeout: LONG }, () => {
         ['record', 'last', '--format', 'html', '-o', join(here.data, 'record.html')],
         ['export', '--key', 'marked', '-o', join(here.data, 'public')],
       ]) {
-        const { stdout, stderr } = await here.start('escrow', ...argv);
+        const { stdout, stderr } = await here.start('keys', ...argv);
         outputs.push(stdout, stderr);
       }
     } finally {
@@ -737,7 +729,7 @@ function processTexts(secrets: readonly string[], earlier: ReadonlySet<string>):
 
 it('a verification against backups reports that no backup set is registered', async () => {
   await enrollVault();
-  const { stdout, status } = await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups');
+  const { stdout, status } = await run('keys', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups');
   expect(status).toBe(1);
   expect(stdout).toContain('! No backups were tested');
 });

@@ -15,7 +15,7 @@ it('enrolls the first operator at the start of a recovery, and nobody after that
   const place = { env: { PATH: process.env['PATH'] ?? '' }, cwd: cli.folder };
   const start = (...args: string[]) => spawnInTerminal([...args, '--data-dir', cli.data], place);
 
-  const first = start('run', book, '--mode', 'live', '--incident-start', 'now');
+  const first = start('recover', book, '--incident-start', 'now');
   const enroll = async (passphrase: string, repeated = passphrase): Promise<void> => {
     await first.at('Your name:', 'Kim');
     await first.at('New passphrase:', passphrase);

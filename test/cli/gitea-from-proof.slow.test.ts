@@ -75,7 +75,7 @@ it.runIf(CAN_RUN_SSHD)(
       expect(said.stdout, said.stderr).not.toBe('');
       return { ...z.object({ run: RunDocument }).parse(said.json()).run, said: said.stderr };
     };
-    const live = (more?: object) => carry(['run', 'forge-restore', '--mode', 'live'], more);
+    const live = (more?: object) => carry(['recover', 'forge-restore'], more);
     const expectBack = async ({ state, said }: Awaited<ReturnType<typeof carry>>): Promise<void> => {
       expect(state, said).toBe('succeeded');
       expect(await gitea.openAsAda(address)).toBe(ATTACHMENT);

@@ -56,7 +56,7 @@ it('does not modify an existing system file', async () => {
   cli.write('system.yaml', other);
   expect((await imported(LOGIN)).places).toEqual(['web1']);
   const own = read('blog.system.yaml');
-  await cli.run('runbook', 'import', cli.write('blog.md', sh('ssh web2\nreboot')), '--out', 'two.runbook.md');
+  await cli.run('runbook', 'import', cli.write('blog.md', sh('ssh web2\nreboot')), '--output', 'two.runbook.md');
   expect([read('system.yaml'), read('blog.system.yaml')]).toEqual([other, own]);
   expect(loadRunbook(join(cli.folder, 'two.runbook.md')).steps).toMatchObject([{ block: { kind: 'manual' } }]);
 });

@@ -52,7 +52,7 @@ describe('blackstart incident', () => {
       'The quay is under water',
       '--mode',
       'rehearsal',
-      '--outage-at',
+      '--incident-start',
       OUTAGE,
       '--runbook',
       'wiki-restore',
@@ -72,17 +72,15 @@ describe('blackstart incident', () => {
       ],
     });
 
-    const blocked = await run('run', 'lamps-relight', '--mode', 'rehearsal', '--incident', 'last', '--json');
+    const blocked = await run('rehearse', 'lamps-relight', '--incident', 'last', '--json');
     expect(blocked.status).toBe(5);
     expect(errorOf(blocked)).toMatchObject({
       code: 'waiting',
       message: 'Lamps depends on Wiki, which is not recovered yet.',
     });
     const early = await run(
-      'run',
+      'rehearse',
       'lamps-relight',
-      '--mode',
-      'rehearsal',
       '--incident',
       'last',
       '--despite-dependencies',
@@ -99,10 +97,10 @@ describe('blackstart incident', () => {
 
     const unfinished = await run('incident', 'close', '--by', 'Kim Lee', '--json');
     expect([unfinished.status, errorOf(unfinished).code]).toEqual([5, 'waiting']);
-    const wiki = await run('run', 'wiki-restore', '--mode', 'rehearsal', '--json');
+    const wiki = await run('rehearse', 'wiki-restore', '--json');
     expect(wiki.stderr).toContain(`--incident ${id}`); // The run is not part of the incident, so a hint is shown.
     expect(runOf(wiki).incident).toBeUndefined();
-    expect((await run('run', 'wiki-restore', '--mode', 'rehearsal', '--incident', id, '--json')).status).toBe(0);
+    expect((await run('rehearse', 'wiki-restore', '--incident', id, '--json')).status).toBe(0);
     expect((await run('resume', runOf(early).id, '--answers', 'answers.yaml', '--json')).status).toBe(0);
 
     const shown = await run('incident', 'show');
@@ -120,7 +118,7 @@ describe('blackstart incident', () => {
     ).toEqual([false, true]);
     expect((await run('incident', 'close', '--by', 'Kim Lee')).stdout).toMatch(/^The quay is under water\n.*closed/u);
     expect((await run('incident', 'list')).stdout).toContain(`${id}  rehearsal  closed  2 of 2 recovered`);
-    expect((await here.run('record', 'verify')).status).toBe(0);
+    expect((await here.run('audit-log', 'verify')).status).toBe(0);
   });
 
   it('has an exit status for each error', async () => {
@@ -135,11 +133,11 @@ describe('blackstart incident', () => {
       (await run('incident', 'add', 'last', 'wiki-restore', '--after', 'wiki-restore', '--by', 'Kim Lee')).status,
     ).toBe(2);
     expect((await run('incident', 'add', 'last', 'wiki-restore', '--after', 'moon', '--by', 'Kim Lee')).status).toBe(3);
-    expect((await run('run', 'wiki-restore', '--mode', 'rehearsal', '--incident', 'last')).status).toBe(4); // Not in the incident.
+    expect((await run('rehearse', 'wiki-restore', '--incident', 'last')).status).toBe(4); // Not in the incident.
     expect((await run('incident', 'add', 'last', 'wiki-restore', '--by', 'Kim Lee')).status).toBe(0);
-    expect((await run('incident', 'add', 'last', 'lamps-relight', '--place', '1', '--by', 'Kim Lee')).stdout).toMatch(
-      /lamps[^]*wiki/u,
-    );
+    expect(
+      (await run('incident', 'add', 'last', 'lamps-relight', '--position', '1', '--by', 'Kim Lee')).stdout,
+    ).toMatch(/lamps[^]*wiki/u);
     expect(
       (await run('incident', 'remove', 'last', 'lamps-relight', '--by', 'Kim Lee', '--reason', 'They burn')).stdout,
     ).not.toContain('lamps');
@@ -151,10 +149,10 @@ describe('blackstart incident', () => {
 
 describe('blackstart takeover', () => {
   it('resumes the run from a bundle, shows that in status, and rejects an invalid takeover', async () => {
-    const begun = await run('run', 'lamps-relight', '--mode', 'rehearsal', '--outage-at', OUTAGE, '--json');
+    const begun = await run('rehearse', 'lamps-relight', '--incident-start', OUTAGE, '--json');
     const { id } = runOf(begun);
     const bundle = join(here.folder, 'run.zip');
-    expect((await here.run('record', 'export', id, '-o', bundle)).status).toBe(0);
+    expect((await here.run('audit-log', 'export', id, '-o', bundle)).status).toBe(0);
     const there = async (...argv: string[]): Promise<CommandResult> => other.run(...argv, '--runbooks', here.folder);
     const take = ['takeover', bundle, '--operator', 'Kim Lee', '--reason', 'The first laptop is wet', '--json'];
     const stranger = await there(...take);
@@ -178,7 +176,7 @@ describe('blackstart takeover', () => {
       ],
     });
     expect(runOf(await there('status', document.id, '--json')).taken_over).toEqual(document.taken_over);
-    expect((await there('record', 'verify')).status).toBe(0);
+    expect((await there('audit-log', 'verify')).status).toBe(0);
     const again = await there(...take, '--accept-unknown-laptop', 'again');
     expect([again.status, errorOf(again).message]).toEqual([4, expect.stringContaining(`as run ${document.id}`)]);
     expect(

@@ -250,7 +250,7 @@ describe('prove --all', () => {
     expect(posts).toHaveLength(1);
   });
 
-  it.each(['nas --mail root', 'nas --all', 'nas --pick a --copy b', 'nas --record-rows'])(
+  it.each(['nas --mail root', 'nas --all', 'nas --pick a --restore-point b', 'nas --record-rows'])(
     'refuses: prove %s',
     async (line) => {
       expect((await cli.run('prove', ...line.split(' '))).status).toBe(2);
@@ -262,7 +262,7 @@ describe('prove --all', () => {
 describe('prove --bisect', () => {
   it('finds the day on which rows were lost, with the checks of the runbook', async () => {
     const names = [12, 12, 12, 12, 3, 3, 3].map((rows, day) => makeCopy(20 - day, rows));
-    const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
+    const { status, stdout } = await cli.run('prove', 'nas', '--bisect', '--cross-checks', '0', ...OWN);
     expect(stdout).toContain(`Failing since ${names[4] ?? '?'}`);
     expect(stdout).toContain('Not checked: 4 of 7 restore points');
     expect(status).toBe(1);
@@ -270,7 +270,7 @@ describe('prove --bisect', () => {
 
   it('does not pass a backup job that has stopped', async () => {
     for (const daysAgo of [9, 8]) makeCopy(daysAgo, 12);
-    const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
+    const { status, stdout } = await cli.run('prove', 'nas', '--bisect', '--cross-checks', '0', ...OWN);
     expect(stdout).toContain('no newer backup has been created');
     expect(status).toBe(1);
   });

@@ -33,7 +33,7 @@ it.each([
   const runbook = cli.write('wiki.runbook.md', wikiRunbook(steps));
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
-  const args = ['run', runbook, '--mode', 'live', '--operator', 'Kim', ...reasons, '--data-dir', cli.data];
+  const args = ['recover', runbook, '--operator', 'Kim', ...reasons, '--data-dir', cli.data];
   const started = spawn(program, [...launcherArgs, ...args], { stdio: 'ignore' });
   await expect.poll(() => existsSync(join(cli.folder, 'pids'))).toBe(true);
   const pids = readFileSync(join(cli.folder, 'pids'), 'utf8').trim().split(' ').map(Number);
@@ -67,7 +67,7 @@ it.each([
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const common = ['--runbooks', bench.runbooks, '--operator', 'Kim'];
   const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
-  const args = ['run', 'whole', '--mode', 'live', ...common, ...reasons, '--answers', bench.at('answers.yaml')];
+  const args = ['recover', 'whole', ...common, ...reasons, '--answers', bench.at('answers.yaml')];
   const env = { PATH: `${bench.at('bin')}:${process.env['PATH'] ?? ''}` };
   const started = spawn(BLACKSTART, [...args, '--data-dir', cli.data], { env, stdio: 'ignore' });
   await expect.poll(() => existsSync(bench.at('begun'))).toBe(true);

@@ -180,7 +180,7 @@ describe('a kit', () => {
       older_because: 'kit 5 is spoiled',
       by: 'Kim Lee',
     });
-    expect((await here.run('record', 'verify')).status).toBe(0);
+    expect((await here.run('audit-log', 'verify')).status).toBe(0);
   });
 
   it('is not imported from an unknown signer, a missing folder or a folder without a kit', async () => {

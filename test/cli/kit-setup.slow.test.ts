@@ -132,7 +132,7 @@ it('enrols people with their existing passphrases, and revokes them with a later
   expect((await laptop.run('kit', 'setup', stick, ...TRUST, '--json')).json()).toMatchObject({
     people: { revoked: ['Ada Keeper'] },
   });
-  expect(await laptop.run('record', 'verify')).toMatchObject({ status: 0 });
+  expect(await laptop.run('audit-log', 'verify')).toMatchObject({ status: 0 });
 });
 
 it('reports that a source checkout cannot pack, update or open itself', async () => {

@@ -16,13 +16,11 @@ const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), los
 it('gives no verdict on the data loss in the terminal, in JSON or in the report', async () => {
   const cli = await prepareDatedCopies();
   const run = await cli.run(
-    'run',
+    'recover',
     'restore-files',
-    '--mode',
-    'live',
     '--operator',
     KIM.name,
-    '--outage-at',
+    '--incident-start',
     '2026-03-02T12:00:00Z',
     '--param',
     `copy_of_files=${copyOfDay(3)}`,
@@ -39,7 +37,17 @@ it('gives no verdict on the data loss in the terminal, in JSON or in the report'
 it('makes no data loss claim on the start page while the system is down', async () => {
   const cli = await prepareDatedCopies();
   const lostSince = async (outage: string) => {
-    await cli.run('incident', 'open', 'Orders are gone', '--mode', 'live', '--outage-at', outage, '--by', KIM.name);
+    await cli.run(
+      'incident',
+      'open',
+      'Orders are gone',
+      '--mode',
+      'live',
+      '--incident-start',
+      outage,
+      '--by',
+      KIM.name,
+    );
     await cli.run('incident', 'add', 'last', 'restore-files', '--by', KIM.name);
     const [system] = Home.parse((await cli.run('status', '--json')).json()).systems;
     await cli.run('incident', 'close', '--by', KIM.name, '--reason', 'A test');
@@ -54,8 +62,8 @@ it('shows a system as down after its incident is closed, until it is marked as u
   const by = ['--by', KIM.name];
   const isDown = async () => /^Shop is down/u.test((await cli.run('status')).stdout);
   const close = async (works: string) => {
-    await cli.run('incident', 'open', 'Lost', '--outage-at', '1 h ago', '--runbook', 'restore-files', ...by);
-    await cli.run('incident', 'close', '--works', works, ...by);
+    await cli.run('incident', 'open', 'Lost', '--incident-start', '1 h ago', '--runbook', 'restore-files', ...by);
+    await cli.run('incident', 'close', '--recovered', works, ...by);
     return isDown();
   };
   expect([await close('no'), await close('yes'), await close('no')]).toEqual([true, false, true]);
@@ -66,8 +74,8 @@ it('shows a system as down after its incident is closed, until it is marked as u
 it('repeats the restore by default when another backup is selected in the terminal', async () => {
   const check = { id: 'check', kind: 'run', on: 'live', run: ['grep', '-q', 'day 1', 'day.txt'], budget: '1m' };
   const cli = await prepareDatedCopies({ replace: true }, [check]);
-  const start = ['run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--outage-at', '1 h ago'];
-  const seat = spawnInTerminal([...start, '--what', 'An attack', '--data-dir', cli.data], {
+  const start = ['recover', 'restore-files', '--operator', KIM.name, '--incident-start', '1 h ago'];
+  const seat = spawnInTerminal([...start, '--description', 'An attack', '--data-dir', cli.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: cli.folder,
     patienceMs: 20_000,

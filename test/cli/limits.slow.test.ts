@@ -45,8 +45,10 @@ describe('a 3 GB file that is passed by mistake', () => {
   });
 
   it('is rejected as an anchor', async () => {
-    await here.run('run', 'w.runbook.md', '--mode', 'rehearsal');
-    expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/huge is not a valid checkpoint[^]*status 1$/u);
+    await here.run('rehearse', 'w.runbook.md');
+    expect(await say('audit-log', 'verify', '--anchor', 'huge')).toMatch(
+      /huge is not a valid checkpoint[^]*status 1$/u,
+    );
   });
 
   it.each(['kind: tls, cert: huge', 'kind: credential, what: aws, path: huge', 'kind: contacts, path: huge'])(
@@ -61,7 +63,7 @@ describe('a 3 GB file that is passed by mistake', () => {
     const step = wikiStep('use', 'kind: run\nrun: [cat, "{{secret_file:pw}}"]');
     here.write('w.runbook.md', wikiRunbook(step, 'secrets: { pw: { sources: [prompt] } }\n'));
     here.write('a.yaml', 'secrets: { pw: { file: huge } }');
-    for (const command of [['ready'], ['run', '--mode', 'rehearsal']])
+    for (const command of [['ready'], ['rehearse']])
       expect(await say(...command, 'w.runbook.md', '--answers', 'a.yaml')).toContain('too large: the limit is 1 MiB');
   });
 
@@ -71,10 +73,7 @@ describe('a 3 GB file that is passed by mistake', () => {
       'w.runbook.md',
       wikiRunbook(audience + wikiStep('tell', 'kind: notify\naudience: staff\ntemplate_file: huge')),
     );
-    for (const command of [
-      ['runbook', 'lint'],
-      ['run', '--mode', 'rehearsal'],
-    ])
+    for (const command of [['runbook', 'lint'], ['rehearse']])
       expect(await say(...command, 'w.runbook.md')).toContain('too large: the limit is 256 KiB');
   });
 
@@ -114,7 +113,7 @@ describe('the limits allow', () => {
     const photos = Array.from({ length: 1000 }, (_, n) => here.write(`IMG_20261225_${n}.jpg`, `photo ${n % 10}`));
     here.write('w.runbook.md', wikiRunbook(wikiStep('look', 'kind: manual\nconfirm: It runs.\nevidence: photo')));
     here.write('a.yaml', JSON.stringify({ confirmations: { look: { evidence: photos } } }));
-    expect(await say('run', 'w.runbook.md', '--mode', 'rehearsal', '--answers', 'a.yaml')).toMatch(/status 0$/u);
+    expect(await say('rehearse', 'w.runbook.md', '--answers', 'a.yaml')).toMatch(/status 0$/u);
     const report = await say('report', 'last', '--format', 'json');
     expect(new Set(report.match(/IMG_\w+\.jpg/gu)).size).toBe(1000);
   });
@@ -135,7 +134,7 @@ describe('deep nesting is rejected with a clear error', () => {
     ['job.json', json],
     ['job.xml', `<joblist>${'<a>'.repeat(20_000)}${'</a>'.repeat(20_000)}</joblist>`],
   ])('in %s to import', async (name, text) => {
-    const said = await say('runbook', 'import', here.write(name, text), '--out', 'new.runbook.md');
+    const said = await say('runbook', 'import', here.write(name, text), '--output', 'new.runbook.md');
     expect(said).toMatch(/cannot be imported[^]*Reduce the nesting[^]*status 4$/u);
     expect(existsSync(join(here.folder, 'new.runbook.md'))).toBe(false);
   });
@@ -177,7 +176,7 @@ describe('deep nesting is rejected with a clear error', () => {
     'in program output, for %s',
     async (yaml) => {
       const step = wikiStep('ask', `kind: run\nrun: [cat, ${here.write('deep.json', json)}]\n${yaml}`);
-      const said = await say('run', here.write('w.runbook.md', wikiRunbook(step)), '--mode', 'rehearsal');
+      const said = await say('rehearse', here.write('w.runbook.md', wikiRunbook(step)));
       expect(said).toMatch(/nested more than 512 levels deep[^]*status 1$/u);
     },
   );

@@ -45,7 +45,7 @@ beforeAll(async () => {
   cpSync(join(BUILD, 'engine'), engine, { recursive: true });
   symlinkSync(MODULES, join(installed, 'node_modules'));
   mkdirSync(join(installed, 'runbooks'));
-  blackstart(['run', writeRunbook(join(installed, 'runbooks'), 1), '--mode', 'rehearsal']);
+  blackstart(['rehearse', writeRunbook(join(installed, 'runbooks'), 1)]);
 }, 120_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -97,8 +97,8 @@ async function listed(): Promise<RunDocument[]> {
 }
 
 beforeAll(async () => {
-  await run('run', write('a.runbook.md', wikiRunbook(`## Work\n${ECHO}`)), '--mode', 'rehearsal');
-  await run('run', write('b.runbook.md', wikiRunbook(`## Work\n${ECHO}${ASK}`)), '--mode', 'rehearsal');
+  await run('rehearse', write('a.runbook.md', wikiRunbook(`## Work\n${ECHO}`)));
+  await run('rehearse', write('b.runbook.md', wikiRunbook(`## Work\n${ECHO}${ASK}`)));
   [finished = '', waiting = ''] = withReader((reader) => new RunIndex(reader).ids());
   withJournal((journal) => {
     repeatRun(journal, finished, 5);
@@ -179,7 +179,7 @@ describe('runs in a large audit log', () => {
 
   it('get their summaries from a writer too', async () => {
     rmSync(index, { recursive: true });
-    expect((await run('run', 'a.runbook.md', '--mode', 'rehearsal')).status).toBe(0);
+    expect((await run('rehearse', 'a.runbook.md')).status).toBe(0);
     expect(readdirSync(index).sort()).toEqual(['entries', 'summaries']);
     expectTrueAnswers();
   });
@@ -191,17 +191,17 @@ describe('evidence from a large audit log', () => {
 
   it('is verified without building an index', async () => {
     rmSync(index, { recursive: true });
-    expect((await run('record', 'verify')).status).toBe(0);
+    expect((await run('audit-log', 'verify')).status).toBe(0);
     expect(existsSync(index)).toBe(false);
   });
 
   it('is not exported from a forged index, and the retry succeeds', async () => {
     hideEnd();
-    const refused = await run('record', 'export', finished, '-o', 'evidence.zip', '--json');
+    const refused = await run('audit-log', 'export', finished, '-o', 'evidence.zip', '--json');
     expect(errorOf(refused)).toMatchObject({ code: 'bad', message: expect.stringContaining('index') });
     expect(existsSync(index)).toBe(false);
-    expect((await run('record', 'export', finished, '-o', 'evidence.zip')).status).toBe(0);
-    expect((await run('record', 'verify-bundle', 'evidence.zip')).status).toBe(0);
+    expect((await run('audit-log', 'export', finished, '-o', 'evidence.zip')).status).toBe(0);
+    expect((await run('audit-log', 'verify-bundle', 'evidence.zip')).status).toBe(0);
   });
 
   it('is not signed through a forged index', async () => {

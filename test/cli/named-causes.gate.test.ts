@@ -90,7 +90,7 @@ places: { db: { postgres: '{{database}}', host: '{{host}}', port: 1 } }
 
 it('reports quote an argument with a space', async () => {
   const runbook = writeForTest('wiki.runbook.md', wikiRunbook(wikiStep('say', 'kind: run\nrun: [echo, a b, c]')));
-  await here.run('run', runbook, '--mode', 'rehearsal');
+  await here.run('rehearse', runbook);
   expect((await here.run('report', 'last', '--format', 'csv')).stdout).toContain("echo 'a b' c");
   expect((await here.run('report', 'last', '--format', 'md')).stdout).toContain("echo 'a b' c");
 });

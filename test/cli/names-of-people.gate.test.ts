@@ -54,12 +54,12 @@ describe('people enroll', () => {
       wikiRunbook(wikiStep('go', 'kind: approve\nby: [operator]'), 'roles: { operator: { approves: true } }\n'),
     );
     const answers = here.write('go.yaml', 'approvals: { go: [{ by: 山田 花子, credential_env: PASS }] }\n');
-    await good('run', runbook, '--mode', 'rehearsal', '--operator', 'Олег Бойко', '--answers', answers);
-    await good('finding', 'add', '--run', 'last', '--title', 'Slow', '--severity', 'low', '--by', '김민준');
+    await good('rehearse', runbook, '--operator', 'Олег Бойко', '--answers', answers);
+    await good('action-items', 'add', '--run', 'last', '--title', 'Slow', '--severity', 'low', '--by', '김민준');
     await good('report', 'sign', 'last', '--as', 'олег-бойко', '--passphrase-env', 'PASS');
     await good('report', 'last', '-o', 'report.html');
     await good('report', 'verify', 'report.html');
-    await good('record', 'verify');
+    await good('audit-log', 'verify');
   });
 
   it('tells apart names that differ only in another script', async () => {
@@ -77,7 +77,7 @@ describe('a tabletop', () => {
   it('lists each person once', async () => {
     const names = ['Ким Ли', '李 Wei', '张 Wei', 'علی\u200cرضا'];
     const answers = answersWith([...names, 'Kim\u00a0Lee']);
-    await good('scenario', 'hold', 'ransomware', '--answers', answers, '--facilitator', 'Kim\u202fLee');
+    await good('tabletop', 'run', 'ransomware', '--answers', answers, '--facilitator', 'Kim\u202fLee');
     const report = Report.parse(JSON.parse(await good('report', 'last', '--format', 'json')));
     expect(isTabletopReport(report) && attendanceOf(report).map(({ name }) => name)).toEqual([...names, 'Kim Lee']);
     await good('report', 'last', '-o', 'table.html');
@@ -89,11 +89,11 @@ describe('a tabletop', () => {
     const runbook = here.write('talk.runbook.md', wikiRunbook(wikiStep('look', 'kind: run\nrun: ["true"]')));
     const empty = ['', '# To do\n'];
     for (const file of [answersWith(['???']), ...empty.map((text, index) => here.write(`${index}.yaml`, text))]) {
-      expect((await here.run('scenario', 'hold', 'ransomware', '--answers', file)).status).toBe(4);
-      expect((await here.run('run', runbook, '--mode', 'tabletop', '--answers', file)).status).toBe(4);
+      expect((await here.run('tabletop', 'run', 'ransomware', '--answers', file)).status).toBe(4);
+      expect((await here.run('tabletop', 'run', runbook, '--answers', file)).status).toBe(4);
     }
     const unfilled = here.write('unfilled.yaml', 'exercise: { participants: [] }');
-    expect((await here.run('scenario', 'hold', 'ransomware', '--answers', unfilled)).status).toBe(4);
+    expect((await here.run('tabletop', 'run', 'ransomware', '--answers', unfilled)).status).toBe(4);
     expect(await countRuns()).toBe(before);
   });
 });

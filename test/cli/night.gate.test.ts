@@ -24,7 +24,7 @@ it(
         patienceMs: 60_000,
       });
 
-    const first = sit('run', 'shop-restore', '--mode', 'live', '--what', 'The disk died');
+    const first = sit('recover', 'shop-restore', '--description', 'The disk died');
     await first.at('Passphrase for', NINA.passphrase);
     await first.at('Incident start (UTC)', '10 min ago');
     await first.at('the dump is truncated');
@@ -101,7 +101,7 @@ it(
       'Aylin, by phone',
       1,
     ]);
-    expect((await cli.run('record', 'verify')).status).toBe(0);
+    expect((await cli.run('audit-log', 'verify')).status).toBe(0);
 
     expect(night.read('shop/system.yaml')).toMatch(
       new RegExp(`port: ${night.port}, user: \\S+ \\} # the spare server`, 'u'),

@@ -12,7 +12,7 @@ let report: Report;
 const printed = new Map<string, string>();
 
 async function rehearse(id: string): Promise<Report> {
-  const { stdout, stderr } = await here.run('run', id, '--mode', 'rehearsal', '--operator', 'Kim', '--runbooks', '.');
+  const { stdout, stderr } = await here.run('rehearse', id, '--operator', 'Kim', '--runbooks', '.');
   printed.set(id, stdout);
   expect(stderr).not.toContain('blackstart: ');
   return Report.parse((await here.run('report', 'last', '--format', 'json')).json());

@@ -68,7 +68,7 @@ describe('a backup with odd names', () => {
     writeArchive(here, ODD, [ODD, 'x\u2067y', 'notes –old', 'plain']);
     let printed = '';
     for (const argv of [
-      ['prove', 'nas', '--no-save', '--page', 'page.html'],
+      ['prove', 'nas', '--no-save', '--report', 'page.html'],
       ['prove', '--list'],
       ['prove', '--list', '--json'],
       ['restore', 'nas', '--to', 'back'],

@@ -28,7 +28,7 @@ afterEach(() => here.remove());
 const isDead = (view: ServiceStatusView, id: string): boolean | undefined =>
   view.lifelines.find((lifeline) => lifeline.id === id)?.dead;
 async function shown(): Promise<ServiceStatusView> {
-  return ServiceStatusView.parse((await here.run('outage', 'show', '--json')).json());
+  return ServiceStatusView.parse((await here.run('service-status', 'show', '--json')).json());
 }
 
 describe('service status', () => {
@@ -42,19 +42,19 @@ describe('service status', () => {
   });
 
   it('keeps what is marked down, who marked it and what depends on it, until it is cleared', async () => {
-    const marked = await here.run('outage', 'mark', 'cluster', 'dns', '--by', 'Kim Lee');
+    const marked = await here.run('service-status', 'mark', 'cluster', 'dns', '--by', 'Kim Lee');
     expect(marked.status, marked.stderr).toBe(0);
     expect(marked.stdout).toMatch(/^Set by Kim Lee at /u);
     expect(marked.stdout).toMatch(/down cluster: \d+ references in \d+ runbooks?\n/u);
     const view = await shown();
     expect(view.marked?.by).toBe('Kim Lee');
     expect([isDead(view, 'cluster'), isDead(view, 'dns'), isDead(view, 'chat')]).toEqual([true, true, false]);
-    expect((await here.run('outage', 'mark', '--by', 'Kim Lee')).status).toBe(0);
+    expect((await here.run('service-status', 'mark', '--by', 'Kim Lee')).status).toBe(0);
     expect((await shown()).lifelines.filter(({ dead }) => dead)).toEqual([]);
   });
 
   it('rejects a service that no runbook depends on, lists the valid ones, and marks nothing', async () => {
-    const refused = await here.run('outage', 'mark', 'dns', 'the-moon', '--by', 'Kim Lee', '--json');
+    const refused = await here.run('service-status', 'mark', 'dns', 'the-moon', '--by', 'Kim Lee', '--json');
     expect(refused.status).toBe(3);
     expect(errorOf(refused)).toMatchObject({
       message: `${TEXTS.noRunbookDepends} the-moon.`,
@@ -64,14 +64,16 @@ describe('service status', () => {
   });
 
   it('requires the name of the person making the change', async () => {
-    expect((await here.run('outage', 'mark', 'dns')).status).toBe(2);
+    expect((await here.run('service-status', 'mark', 'dns')).status).toBe(2);
   });
 
   it('fails a passing check, and shows its previous result', async () => {
     here.write('dump.txt', 'content');
     here.write('wiki.runbook.md', LEANING);
     expect((await here.run('ready', 'wiki-restore', '--runbooks', here.folder)).status).toBe(0);
-    expect((await here.run('outage', 'mark', 'store', '--by', 'Kim Lee', '--runbooks', here.folder)).status).toBe(0);
+    expect(
+      (await here.run('service-status', 'mark', 'store', '--by', 'Kim Lee', '--runbooks', here.folder)).status,
+    ).toBe(0);
     const dead = await here.run('ready', 'wiki-restore', '--runbooks', here.folder, '--json');
     expect(dead.status).toBe(1);
     expect(ReadinessReport.parse(dead.json())).toMatchObject({
@@ -89,32 +91,30 @@ describe('an exercise on the command line', () => {
 
   it('simulates the given services as down without changing the service status', async () => {
     const path = here.write('wiki.runbook.md', DRILL);
-    const done = await here.run('run', path, '--mode', 'rehearsal', '--dead', 'store', 'phone', '--json');
+    const done = await here.run('rehearse', path, '--simulate-down', 'store', 'phone', '--json');
     expect(done.status, done.stderr).toBe(0);
     expect(done.json()).toMatchObject({
       run: { state: 'succeeded', steps: [{ state: 'succeeded' }, { state: 'succeeded' }] },
     });
     expect((await shown()).marked).toBeNull();
-    expect((await here.run('run', path, '--mode', 'rehearsal', '--json')).status).toBe(1);
+    expect((await here.run('rehearse', path, '--json')).status).toBe(1);
   });
 
-  it('rejects --dead for an unknown dependency or a live run', async () => {
+  it('rejects --simulate-down for an unknown dependency or a live run', async () => {
     const path = here.write('wiki.runbook.md', DRILL);
-    const unknown = await here.run('run', path, '--mode', 'rehearsal', '--dead', 'stor', '--json');
+    const unknown = await here.run('rehearse', path, '--simulate-down', 'stor', '--json');
     expect([unknown.status, errorOf(unknown).hint]).toEqual([3, 'Did you mean store?']);
     await here.run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'WORDS');
     const live = await here.run(
-      'run',
+      'recover',
       path,
-      '--mode',
-      'live',
       '--operator',
       'Kim Lee',
       '--acknowledge-unsigned',
       'r',
       '--proceed-not-ready',
       'r',
-      '--dead',
+      '--simulate-down',
       'store',
       '--json',
     );

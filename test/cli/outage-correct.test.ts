@@ -10,12 +10,12 @@ let here: CommandFolder;
 beforeEach(async () => {
   here = commandFolder({ WORDS: 'four words of a kind' });
   here.write('wiki.runbook.md', wikiRunbook(`## Restore\n${wikiStep('look', 'kind: manual\nconfirm: It is back.')}`));
-  await here.run('run', 'wiki.runbook.md', '--mode', 'rehearsal', '--outage-at', '2026-01-02 03:00');
+  await here.run('rehearse', 'wiki.runbook.md', '--incident-start', '2026-01-02 03:00');
 });
 afterEach(() => here.remove());
 
 const correct = (time: string, reason = 'First alert') =>
-  here.run('outage', 'correct', 'last', '--outage-at', time, '--reason', reason, '--by', 'Kim Lee', '--json');
+  here.run('incident', 'correct', 'last', '--incident-start', time, '--reason', reason, '--by', 'Kim Lee', '--json');
 async function good(...argv: string[]): Promise<void> {
   const { status, stderr, stdout } = await here.run(...argv);
   expect(status, stderr + stdout).toBe(0);
@@ -36,7 +36,7 @@ it('keeps every outage time in a valid audit log, for a paused run and after the
   expect(report).toMatch(/from 2026-01-02 02:00[^<]* to 2026-01-02 01:00[^<]*The log/u);
   expect(report).toContain('draft of revision 2');
   await good('report', 'verify', 'signed.html');
-  await good('record', 'verify');
+  await good('audit-log', 'verify');
 });
 
 it('rejects an impossible time, a missing reason, and a tabletop', async () => {
@@ -44,6 +44,6 @@ it('rejects an impossible time, a missing reason, and a tabletop', async () => {
   expect(errorOf(await correct('2026-01-02 03:00')).message).toContain('already');
   expect(errorOf(await correct('soon')).message).toContain('is not a valid time');
   expect(errorOf(await correct('2026-01-02 02:00', ' ')).message).toContain('a reason');
-  await here.run('run', 'wiki.runbook.md', '--mode', 'tabletop');
+  await here.run('tabletop', 'run', 'wiki.runbook.md');
   expect(errorOf(await correct('2026-01-02 02:00')).message).toContain('exercise clock');
 });

@@ -24,7 +24,7 @@ it('suggests commands for the data folder that was named, and names it once', ()
   const hint = 'To see all runs, run: blackstart runs';
   expect(withDataFolder(hint, '/my data')).toBe("To see all runs, run: blackstart --data-dir '/my data' runs");
   expect(withDataFolder(hint, undefined)).toBe(hint);
-  for (const same of ['Resume it: blackstart resume last --data-dir /d', 'For help, run: blackstart run --help'])
+  for (const same of ['Resume it: blackstart resume last --data-dir /d', 'For help, run: blackstart recover --help'])
     expect(withDataFolder(same, '/d')).toBe(same);
 });
 

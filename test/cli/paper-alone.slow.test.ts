@@ -35,12 +35,12 @@ async function addSystem(system: string, sources: string, more = ''): Promise<vo
 }
 
 const kept = (system: string, ...where: string[]) =>
-  good('escrow', 'kept', '--system', system, '--secret', 'passphrase', ...where);
+  good('keys', 'secret-location', '--system', system, '--secret', 'passphrase', ...where);
 
 async function status() {
   const { paper_alone: paper } = z
     .object({ paper_alone: PaperAlone })
-    .parse((await here.run('escrow', 'status', '--json')).json());
+    .parse((await here.run('keys', 'status', '--json')).json());
   return {
     answers: Object.fromEntries(paper.systems.map(({ system, answer }) => [system, answer])),
     warnings: paper.warnings.map(({ kind, systems }) => `${kind} ${systems.toSorted().join()}`).toSorted(),
@@ -65,7 +65,7 @@ async function sealBackup(passphrase: string): Promise<void> {
   encrypter.setPassphrase(passphrase);
   encrypter.setScryptWorkFactor(8);
   writeFileSync(join(here.folder, 'shop.sql.age'), await encrypter.encrypt('CREATE TABLE lamps (id int);'));
-  await good('escrow', 'set', '--key', 'k', '--backups', 'shop.sql.age');
+  await good('keys', 'backup-set', '--key', 'k', '--backups', 'shop.sql.age');
 }
 
 it('answers yes only while enough shares are valid and their key decrypts the backup', async () => {
@@ -73,7 +73,7 @@ it('answers yes only while enough shares are valid and their key decrypts the ba
   await addSystem('shop', '[{ escrow: k }]');
   const inDoubt = { answers: { shop: 'unknown' }, warnings: ['unproven shop'] };
   expect(await status()).toMatchObject(inDoubt);
-  await good('escrow', 'verify', '--key', 'k', '--shares', 'shares');
+  await good('keys', 'verify', '--key', 'k', '--shares', 'shares');
   expect(await status()).toMatchObject(inDoubt);
 
   await sealBackup(PASSPHRASE);
@@ -85,7 +85,7 @@ it('answers yes only while enough shares are valid and their key decrypts the ba
   expect(await status()).toMatchObject(inDoubt);
 
   for (const file of files.slice(1))
-    await here.run('escrow', 'verify-share', '--key', 'k', '--share', flippedShare(file, file));
+    await here.run('keys', 'verify-share', '--key', 'k', '--share', flippedShare(file, file));
   expect(await status()).toMatchObject({ answers: { shop: 'no' }, warnings: ['out-of-reach shop'] });
 });
 
@@ -93,9 +93,7 @@ it('asks once where a secret is stored, and reports a cycle and its dependents u
   await addSystem('vault', '[prompt]');
   await addSystem('shop', '[{ env: SHOP_PASSPHRASE }, prompt]');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown', vault: 'unknown' }, warnings: [] });
-  expect((await here.run('escrow', 'status')).stdout).toContain(
-    'keys secret-location --system shop --secret passphrase',
-  );
+  expect((await here.run('keys', 'status')).stdout).toContain('keys secret-location --system shop --secret passphrase');
 
   await kept('shop', '--in', 'The Vault');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown' }, open: ['vault'] });
@@ -117,9 +115,9 @@ it('asks once where a secret is stored, and reports a cycle and its dependents u
   });
   await kept('vault', '--with', 'Kim Lee', '--at', 'Safe');
   expect((await status()).warnings).toEqual([]);
-  expect(errorOf(await here.run('escrow', 'kept', '--system', 'shop', '--secret', 'other', '--json')).code).toBe(
-    'not-found',
-  );
+  expect(
+    errorOf(await here.run('keys', 'secret-location', '--system', 'shop', '--secret', 'other', '--json')).code,
+  ).toBe('not-found');
 });
 
 it('flags too many sheets in one location, a laptop-only secret, and a backup on its own server', async () => {
@@ -130,7 +128,7 @@ it('flags too many sheets in one location, a laptop-only secret, and a backup on
   const place = async (...places: string[]): Promise<void> => {
     for (const [index, { x }] of shares.entries())
       await good(
-        'escrow',
+        'keys',
         'custodian',
         'set',
         '--key',
@@ -139,7 +137,7 @@ it('flags too many sheets in one location, a laptop-only secret, and a backup on
         String(x),
         '--name',
         `Holder ${index}`,
-        '--place',
+        '--location',
         places[index] ?? '',
       );
   };

@@ -239,7 +239,7 @@ describe('the backups in one location', () => {
     expect((await prove(folder)).outcome).toBe('pass');
     shell('rm nights/2020-03-03/site.tgz.part');
     expect(await found(folder)).toEqual(['site 2020-03-02/site.tgz 2 warn']);
-    expect((await prove(folder, '--copy', '2020-03-01/site.tgz')).outcome).toBe('pass');
+    expect((await prove(folder, '--restore-point', '2020-03-01/site.tgz')).outcome).toBe('pass');
   });
 
   it('warn if two backups are far apart in time', async () => {

@@ -47,7 +47,7 @@ function shop(env: Record<string, string> = {}) {
 it('saves a rehearsed draft that lints clean, is never overwritten, and checks the next backup', async () => {
   const cli = shop();
   const first = cli.addCopy(1);
-  const kept = keptOf(await cli.save('--planted', "notes.text=it's {{here}}"));
+  const kept = keptOf(await cli.save('--canary', "notes.text=it's {{here}}"));
   expect(kept).toMatchObject({ untried: null, rehearsal: { ok: true }, proof: { level: 'asserted' } });
   expect(kept.proof.checks[0]).toEqual({ title: 'At least 1,200 rows in my {{orders}}', ok: true, found: '1342' });
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
@@ -63,7 +63,7 @@ it('saves a rehearsed draft that lints clean, is never overwritten, and checks t
 
   cli.addCopy(0, { rows: 7 });
   utimesSync(first, new Date(), new Date());
-  const rehearsal = await cli.run('run', kept.id, '--mode', 'rehearsal');
+  const rehearsal = await cli.run('rehearse', kept.id);
   expect([rehearsal.status, rehearsal.stderr]).toEqual([1, expect.stringContaining('has 7 rows')]);
 });
 
@@ -75,7 +75,7 @@ it('fails a recent backup of stale data, and restores live only into a new folde
   expect(cli.text()).toContain('**Untested.** The rehearsal was skipped on request.');
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const live = (...more: string[]) =>
-    cli.run('run', 'shop-restore', '--mode', 'live', '--operator', 'Kim', '--acknowledge-unsigned', 'test', ...more);
+    cli.run('recover', 'shop-restore', '--operator', 'Kim', '--acknowledge-unsigned', 'test', ...more);
   expect(await live()).toMatchObject({ status: 0 });
   const restored = cli.write('shop-restored/shop.db', 'newer data');
   expect((await live()).status).toBe(1);

@@ -74,10 +74,8 @@ it('creates a signed system from the parts of an archive, adds a backup, and res
   const answers = { point_of_no_return: typed, confirmations: { stop: {}, start: {}, notify: {} } };
   const live = () =>
     cli.run(
-      'run',
+      'recover',
       'desk-restore',
-      '--mode',
-      'live',
       '--operator',
       'Kim',
       '--answers',

@@ -56,7 +56,7 @@ describe('prove', () => {
     ]);
     expect(proof.evidence['full_size']).toBe(1e9);
     expect((await place.run('prove', '--list')).stdout).toContain(proof.id);
-    expect((await prove('nas', '--copy', 'wiki-2020-03-01.sql')).proof).toMatchObject({
+    expect((await prove('nas', '--restore-point', 'wiki-2020-03-01.sql')).proof).toMatchObject({
       outcome: 'fail',
       choice: { by: 'person', among: 2 },
     });

@@ -55,7 +55,7 @@ it('fails the nightly run, ready, prove and status on every night, until the cha
   const second = await cli.run('prove', 'nas', '--no-save');
   expect([second.status, second.stdout]).toEqual([1, expect.stringContaining('Failed: Signs of ransomware')]);
   expect((await cli.run('ready', 'shop-restore')).status).toBe(1);
-  expect((await cli.run('prove', 'nas', '--no-save', '--copy', `shop-${day(1)}.tar.gz`)).status).toBe(0);
+  expect((await cli.run('prove', 'nas', '--no-save', '--restore-point', `shop-${day(1)}.tar.gz`)).status).toBe(0);
   const { exit, headline, row } = await status();
   expect([exit, headline, row.state]).toEqual([1, 'Signs of ransomware in the backups of Shop', 'NOT_READY']);
   expect(row.ransomware?.last_clean_at).toBe(backups[0]?.ransomware?.last_clean_at);

@@ -95,7 +95,7 @@ places:
   ];
   async function recover(...more: string[]): Promise<string> {
     await cli.run(...ENROLL);
-    const { status, stdout, stderr } = await cli.run('run', path, '--mode=live', ...live, ...more);
+    const { status, stdout, stderr } = await cli.run('recover', path, ...live, ...more);
     return `${status}: ${stdout}${stderr}`.replace(/\s+/gu, ' ');
   }
   return { cli, path, ready, recover };

@@ -94,7 +94,7 @@ describe('a result', () => {
     expect((await ready('one', '--param', 'file=b.env')).state).toBe('READY');
     expect(await known('one')).toEqual({ settings: 'unknown' });
     const stateOfRun = async (...argv: string[]): Promise<string> => {
-      await call('run', 'one', '--mode', 'rehearsal', ...argv);
+      await call('rehearse', 'one', ...argv);
       const report = z.object({ readiness: z.object({ state: z.string() }) });
       await call('report', 'last', '--format', 'json', '-o', 'report.json');
       const text = readFileSync(join(cli.folder, 'report.json'), 'utf8');
@@ -196,7 +196,7 @@ describe('a runbook that calls others', () => {
       },
     );
     const answer = (text: string) => ['--answers', cli.write('a.yaml', `confirmations: { ${text}: {} }`)];
-    expect((await call('run', 'outer', '--mode', 'rehearsal', ...answer('all/files/seen'))).status).toBe(5);
+    expect((await call('rehearse', 'outer', ...answer('all/files/seen'))).status).toBe(5);
     const Step = z.object({ id: z.string(), state: z.string(), attempts: z.int(), finished_at: z.string() });
     const resumed = await call('resume', 'last', ...answer('start'));
     const { steps } = z.object({ run: z.object({ steps: z.array(Step) }) }).parse(resumed.json()).run;

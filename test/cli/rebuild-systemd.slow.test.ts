@@ -148,7 +148,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const fresh = await lab.startHost({ systemd: true, packages: ['curl', 'uidmap'] });
     await takeBillingUid(fresh);
     await fresh.run(ALLOW_SANDBOX);
-    const chooseSandbox = () => cli.run('system', 'sandbox', 'billing', fresh.url, ...UNLOCK);
+    const chooseSandbox = () => cli.run('system', 'set', 'billing', '--sandbox', fresh.url, ...UNLOCK);
     const chosen = await chooseSandbox();
     expect(readFileSync(at('billing.system.yaml'), 'utf8')).toContain('rebuild_only: true');
     expect(chosen.stdout, chosen.stderr).toContain('Billing will be rehearsed on');

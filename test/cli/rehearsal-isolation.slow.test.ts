@@ -42,7 +42,7 @@ function laptop({ hasSandbox }: { hasSandbox: boolean }) {
     const front = `scratch: ${scratch}\nparams: { dump: { type: file, default: '${cli.write('dump.sql', dump)}' } }\n`;
     const body = Object.entries(steps).map(([id, yaml]) => wikiStep(id, `kind: run\n${yaml}`));
     const runbook = cli.write('wiki.runbook.md', wikiRunbook(body.join(''), front));
-    const result = await cli.run('run', runbook, '--mode', 'rehearsal', '--json');
+    const result = await cli.run('rehearse', runbook, '--json');
     return { ...Answer.parse(result.json()).run, status: result.status, said: result.stdout + result.stderr };
   };
   return { ...cli, env, marks, rehearse, secret: cli.write('secret', 'canary') };
@@ -151,7 +151,7 @@ it('asks at a terminal before a rehearsal without isolation, and Enter declines'
     status: 0,
     shown: expect.stringContaining('The rehearsal was skipped on request.'),
   });
-  const running = spawnInTerminal(['run', 'shop-restore', '--mode', 'rehearsal', '--data-dir', cli.data], place);
+  const running = spawnInTerminal(['rehearse', 'shop-restore', '--data-dir', cli.data], place);
   await running.at('Rehearse without isolation? [y/N]', '');
   expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('The run was not started.') });
 });
@@ -174,7 +174,7 @@ it.runIf(process.getuid?.() === 0)('reports that the server of a restore test ha
     refusing,
   ];
   const place = { env: cli.env, cwd: cli.folder, as: (argv: readonly string[]) => [...withoutNamespaces, ...argv] };
-  const result = await blackstart(['prove', 'site.tar', '--page', 'page.html', '--data-dir', cli.data], place);
+  const result = await blackstart(['prove', 'site.tar', '--report', 'page.html', '--data-dir', cli.data], place);
   expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(NOT_ISOLATED.restoreTest) });
   expect(readFileSync(join(cli.folder, 'page.html'), 'utf8')).toContain(NOT_ISOLATED.restoreTest);
 });

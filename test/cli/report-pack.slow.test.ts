@@ -55,7 +55,7 @@ beforeAll(async () => {
   await run('prove', 'site.tgz', '--by', 'Kim');
   await run('prove', resolve('docs/examples/wiki/backup'));
   await run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'PASS');
-  const rehearse = () => run('run', 'wiki.runbook.md', '--mode', 'rehearsal', '--operator', 'kim-lee');
+  const rehearse = () => run('rehearse', 'wiki.runbook.md', '--operator', 'kim-lee');
   await rehearse();
   await run('report', 'sign', 'last', '--as', 'kim-lee', '--passphrase-env', 'PASS');
   await rehearse();

@@ -28,9 +28,9 @@ test('a rehearsal of an emulation or a draft closes no gap, also after the runbo
   const { run, write, year } = place();
   const step = wikiStep('restore', "kind: run\nrun: ['true']\nmodes: { rehearsal: run }");
   const rehearse = async (more: string) => {
-    expect(
-      await run('run', write('wiki.runbook.md', wikiRunbook(step, more)), '--mode', 'rehearsal', '--runbooks', '.'),
-    ).toMatchObject({ status: 0 });
+    expect(await run('rehearse', write('wiki.runbook.md', wikiRunbook(step, more)), '--runbooks', '.')).toMatchObject({
+      status: 0,
+    });
   };
   await rehearse('rehearsal_emulates: AWS\n');
   await rehearse('draft: true\n');

@@ -166,7 +166,7 @@ describe('a folder', () => {
       { outcome: 'warn' },
     ]);
     sh('cp second.tar backups/first.tar');
-    expect([await source(), await source('--dead', 'nas')]).toEqual([
+    expect([await source(), await source('--simulate-down', 'nas')]).toEqual([
       bench.at('backups/first.tar'),
       bench.at('second.tar'),
     ]);

@@ -45,7 +45,7 @@ function shop(env: Record<string, string> = {}) {
     },
     live(params: Record<string, string | number>) {
       const given = Object.entries(params).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
-      return cli.run('run', 'shop-restore', '--mode', 'live', '--operator', 'Kim', ...reasons, ...given);
+      return cli.run('recover', 'shop-restore', '--operator', 'Kim', ...reasons, ...given);
     },
   };
 }

@@ -34,7 +34,7 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     await run('people', 'enroll', 'Ruth Adeyemi', '--role', 'approver', '--passphrase-env', 'RUTH');
     const env = { PATH: process.env['PATH'] ?? '' };
-    const first = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data], { env, cwd: folder });
+    const first = spawnInTerminal(['recover', book, '--data-dir', data], { env, cwd: folder });
     await first.at('Operator (number or name)', 'Priya Raman');
     await first.at('Passphrase for Priya Raman:', 'something else');
     await first.at('Passphrase for Priya Raman:', ENV.PRIYA);
@@ -83,13 +83,10 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     const answers = write('answers.yaml', 'confirmations: { told: { note: By phone } }');
     const given = ['--operator', 'priya-raman', '--acknowledge-unsigned', 'a drill', '--proceed-not-ready', 'a drill'];
-    const typist = spawnInTerminal(
-      ['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given],
-      {
-        env: { PATH: process.env['PATH'] ?? '' },
-        cwd: folder,
-      },
-    );
+    const typist = spawnInTerminal(['recover', book, '--data-dir', data, '--answers', answers, ...given], {
+      env: { PATH: process.env['PATH'] ?? '' },
+      cwd: folder,
+    });
     await typist.at('Passphrase for Priya Raman:', ENV.PRIYA);
     await typist.at('Without --incident-start');
     expect((await typist.end()).status).toBe(0);
@@ -115,7 +112,7 @@ describe('a runbook with stages in a terminal', () => {
         'pace: lines\n',
       ),
     );
-    const typist = spawnInTerminal(['run', book, '--mode', 'rehearsal', '--data-dir', data], {
+    const typist = spawnInTerminal(['rehearse', book, '--data-dir', data], {
       env: { PATH: process.env['PATH'] ?? '' },
       cwd: folder,
     });
@@ -141,7 +138,7 @@ describe('an unattended run', () => {
       wikiStep('told', 'kind: manual\nconfirm: The team knows.') +
         wikiStep('look', "kind: run\nrun: [ls, '{{runbook_dir}}/later']"),
     );
-    const waiting = await run('run', book, '--mode', 'rehearsal');
+    const waiting = await run('rehearse', book);
     expect(waiting.status).toBe(5);
     expect(waiting.stderr).toContain('Step told requires confirmation: The team knows.');
     const file = /--answers (\S+)/u.exec(waiting.stderr)?.[1] ?? '';

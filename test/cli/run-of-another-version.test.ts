@@ -16,13 +16,13 @@ beforeAll(() => {
 afterAll(() => cli.remove());
 
 it.each([
-  ['run', runbook, '--mode', 'rehearsal'],
+  ['rehearse', runbook],
   ['runs'],
   ['status', 'last'],
   ['report', 'last', '--output', join(cli.folder, 'report.html')],
-  ['finding', 'list'],
-  ['record', 'export', 'last', '--output', join(cli.folder, 'bundle')],
-  ['record', 'verify'],
+  ['action-items', 'list'],
+  ['audit-log', 'export', 'last', '--output', join(cli.folder, 'bundle')],
+  ['audit-log', 'verify'],
 ])('%s %s', async (...words) => {
   const { status, stderr } = await cli.run(...words);
   expect(status, stderr).toBe(0);

@@ -64,7 +64,7 @@ it('a copy is signed and runs without its original, with what it includes, calls
   await add(outer);
   rmSync(at('wiki'), { recursive: true });
   expect((await add(outer, '--sign')).signature.state).toBe('signed');
-  expect((await here.run('run', 'outer', '--mode', 'rehearsal', '--operator', 'Kim')).status).toBe(0);
+  expect((await here.run('rehearse', 'outer', '--operator', 'Kim')).status).toBe(0);
 });
 
 it('a link stays signed after a new backup but not a script edit, and its folder is never written', async () => {
@@ -106,7 +106,7 @@ it('an update and a removal leave what a run wrote beside the copy', async () =>
   writeFileSync(join(folder, 'before-restore.dump'), 'the only copy');
   expect((await add(writeBook('own', wikiStep('ask', 'kind: manual\nconfirm: Done.')))).folder).toBe(folder);
   expect(existsSync(join(folder, 'my script.sh'))).toBe(false);
-  await here.run('run', 'own', '--mode', 'rehearsal', '--operator', 'Kim');
+  await here.run('rehearse', 'own', '--operator', 'Kim');
   expect(errorOf(await here.run('runbook', 'remove', 'own', '--json')).message).toContain('is still open');
   await here.run('abort', 'last', '--reason', 'Enough', '--by', 'Kim');
   await here.run('runbook', 'remove', 'own');

@@ -6,6 +6,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { ROOT } from '../integration/command-line.ts';
+import { START_COMMAND } from '../support/start-command.ts';
+import type { Mode } from '../../electron/contract/vocabulary.ts';
 
 let here: CommandFolder;
 beforeEach(() => {
@@ -14,11 +16,22 @@ beforeEach(() => {
 afterEach(() => here.remove());
 
 const DRAFT = 'work.runbook.md';
-const NEW = ['runbook', 'new', '--what', 'the wiki', '--onto', '# {{db2}}', '--works', 'yes', '--tell', 'Kim: 1'];
+const NEW = [
+  'runbook',
+  'new',
+  '--system',
+  'the wiki',
+  '--target',
+  '# {{db2}}',
+  '--health-check',
+  'yes',
+  '--notify',
+  'Kim: 1',
+];
 const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
 const deleteLines = (field: string) => here.write(DRAFT, read(DRAFT).replace(new RegExp(`^${field}:.*\n`, 'gmu'), ''));
-const run = (file: string, mode = 'rehearsal') =>
-  here.run('run', file, '--runbooks', '.', '--mode', mode, '--answers', here.write('answers.yaml', '{}'));
+const run = (file: string, mode: Mode = 'rehearsal') =>
+  here.run(START_COMMAND[mode], file, '--runbooks', '.', '--answers', here.write('answers.yaml', '{}'));
 
 async function importScript(body: string): Promise<string> {
   const script = here.write('work.sh', `#!/bin/bash\nset -eu\ncd '${here.folder}'\n${body}\n`);
@@ -35,7 +48,7 @@ it('writes a runbook that passes the linter, and never overwrites a file', async
 });
 
 it('gives a new runbook a real check when the backup is on this laptop', async () => {
-  await here.run(...NEW, '--backup', join(ROOT, 'docs/examples/wiki/backup'), '--out', DRAFT);
+  await here.run(...NEW, '--backup', join(ROOT, 'docs/examples/wiki/backup'), '--output', DRAFT);
   expect(read(DRAFT)).toContain('engine: tar');
   expect(await here.run('ready', DRAFT)).toMatchObject({ status: 0 });
 });
@@ -47,7 +60,7 @@ it('runs nothing unreviewed, even when called from another runbook', async () =>
     'caller.runbook.md',
     wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
   );
-  for (const mode of ['live', 'rehearsal', 'tabletop'])
+  for (const mode of ['live', 'rehearsal', 'tabletop'] as const)
     expect((await run(DRAFT, mode)).stderr).toContain('unreviewed imported step');
   expect((await run(caller)).stderr).toContain('unreviewed imported step');
   expect((await here.run('runbook', 'review', DRAFT)).stderr).toContain('requires an interactive terminal');

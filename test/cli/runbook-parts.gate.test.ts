@@ -25,16 +25,7 @@ const errors = async (): Promise<string[]> =>
     findings.filter(({ severity }) => severity === 'error').map(({ line, message }) => `${line}: ${message}`),
   );
 const rehearse = (id: string, answers: object) =>
-  here.run(
-    'run',
-    id,
-    '--runbooks',
-    'books',
-    '--mode',
-    'rehearsal',
-    '--answers',
-    here.write('answers.yaml', JSON.stringify(answers)),
-  );
+  here.run('rehearse', id, '--runbooks', 'books', '--answers', here.write('answers.yaml', JSON.stringify(answers)));
 
 describe('an included file', () => {
   const include = block('include', 'file: shared.md');
@@ -95,7 +86,7 @@ describe('a part', () => {
   it('keeps the history of a known gap under its ID, even after the gap is removed', async () => {
     const text = whole + part('always: [last]');
     save(text + block('findings', '- { id: no-copy, title: No second copy }'), front);
-    const finding = (...words: string[]) => here.run('finding', ...words, '--runbooks', 'books');
+    const finding = (...words: string[]) => here.run('action-items', ...words, '--runbooks', 'books');
     const changed = await finding(
       'change',
       'wiki-short/no-copy',

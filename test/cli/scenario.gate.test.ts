@@ -31,7 +31,7 @@ async function succeed(...argv: string[]) {
   expect(result.status, result.stderr).toBe(0);
   return result;
 }
-const show = async (...argv: string[]) => Shown.parse((await succeed('scenario', 'show', ...argv, '--json')).json());
+const show = async (...argv: string[]) => Shown.parse((await succeed('tabletop', 'show', ...argv, '--json')).json());
 
 function addSystem(system: string, more = '', severity = 'high'): void {
   mkdirSync(join(here.data, 'runbooks'), { recursive: true });
@@ -39,8 +39,7 @@ function addSystem(system: string, more = '', severity = 'high'): void {
   const text = wikiRunbook(body, more).replaceAll('wiki', system).replace('severity: high', `severity: ${severity}`);
   here.write(`data/runbooks/${system}.runbook.md`, text);
 }
-const rehearse = (system: string, by: string) =>
-  succeed('run', `${system}-restore`, '--mode', 'rehearsal', '--operator', by);
+const rehearse = (system: string, by: string) => succeed('rehearse', `${system}-restore`, '--operator', by);
 
 it('uses no facts from the examples on a new laptop, and prints the handouts', async () => {
   await show('ransomware');
@@ -52,7 +51,7 @@ it('uses no facts from the examples on a new laptop, and prints the handouts', a
   expect(handout).toContain('A reporter calls');
   expect(handout).not.toContain('Article 33');
   expect(sheet).toContain('Article 33');
-  expect((await here.run('scenario', 'show', 'ransomware', '--fact', 'copy_age=1 h')).status).toBe(2);
+  expect((await here.run('tabletop', 'show', 'ransomware', '--fact', 'copy_age=1 h')).status).toBe(2);
 });
 
 it('reads systems, times and the only person from the audit log, never from another system', async () => {
@@ -87,8 +86,8 @@ it('uses the age and location of the verified backup, and the key custodian', as
   utimesSync(copy, made, made);
   await succeed('prove', 'nas', '--save');
   here.write('key', 'copper lantern harbour tide');
-  await succeed('escrow', 'enroll', '--key', 'nas', '--title', 'NAS', '--scheme', 'passphrase', '--secret-file', 'key');
-  await succeed('escrow', 'custodian', 'set', '--key', 'nas', '--share', '1', '--name', 'Mira Sandoval');
+  await succeed('keys', 'enroll', '--key', 'nas', '--title', 'NAS', '--scheme', 'passphrase', '--secret-file', 'key');
+  await succeed('keys', 'custodian', 'set', '--key', 'nas', '--share', '1', '--name', 'Mira Sandoval');
   const { facts, plan, unknown } = await show('ransomware');
   expect(plan.story).toMatch(/The latest verified backup of Shop is 9 h 3\d min old\./u);
   expect(facts).toMatchObject({ key: 'NAS', key_holders: 'Mira Sandoval' });
@@ -97,29 +96,40 @@ it('uses the age and location of the verified backup, and the key custodian', as
 });
 
 it('runs a scenario saved on Windows, and carries its open action item into the next exercise', async () => {
-  await succeed('scenario', 'copy', 'ransomware', 'ours.md');
-  expect((await here.run('scenario', 'copy', 'ransomware', 'ours.md')).status).toBe(4);
+  await succeed('tabletop', 'copy', 'ransomware', 'ours.md');
+  expect((await here.run('tabletop', 'copy', 'ransomware', 'ours.md')).status).toBe(4);
   const text = readFileSync(join(here.folder, 'ours.md'), 'utf8');
   here.write('ours.md', `\ufeff${text.replace('Monday', 'Sunday').replaceAll('\n', '\r\n')}`);
   expect((await show('ours.md')).plan.story).toMatch(/^Sunday, 07:30\. A ransom note/u);
-  await succeed('scenario', 'hold', 'ours.md', '--answers', ANSWERS, '--facilitator', 'Jonas Reuter');
-  await succeed('drill', 'score', 'last');
-  await succeed('record', 'verify');
-  await succeed('finding', 'add', '--run', 'last', '--title', 'Print {{system}}', '--severity', 'low', '--by', 'Kim');
-  expect((await succeed('scenario', 'show', 'region-lost')).stdout).toMatch(
+  await succeed('tabletop', 'run', 'ours.md', '--answers', ANSWERS, '--facilitator', 'Jonas Reuter');
+  await succeed('exercises', 'score', 'last');
+  await succeed('audit-log', 'verify');
+  await succeed(
+    'action-items',
+    'add',
+    '--run',
+    'last',
+    '--title',
+    'Print {{system}}',
+    '--severity',
+    'low',
+    '--by',
+    'Kim',
+  );
+  expect((await succeed('tabletop', 'show', 'region-lost')).stdout).toMatch(
     /still open when .*“Print \{\{system\}\}”/u,
   );
 
   const path = here.write('ours.md', text.replace('{{copy_age}}', '{{copy_ag}}'));
   const line = text.split('\n').findIndex((one) => one.includes('{{copy_age}}')) + 1;
-  expect(errorOf(await here.run('scenario', 'show', 'ours.md', '--json')).at).toEqual({ file: path, line });
+  expect(errorOf(await here.run('tabletop', 'show', 'ours.md', '--json')).at).toEqual({ file: path, line });
 });
 
 it.each(['ratings: { backups: { rating: P } }', 'scores: { other: [] }', 'reuse: last'])(
   'records nothing when the answers say %s',
   async (entry) => {
     const answers = here.write('answers.yaml', `exercise: { ${entry} }\n`);
-    expect((await here.run('scenario', 'hold', 'ransomware', '--answers', answers)).status).toBe(4);
+    expect((await here.run('tabletop', 'run', 'ransomware', '--answers', answers)).status).toBe(4);
     expect((await succeed('runs', '--json')).json()).toMatchObject({ runs: [] });
   },
 );

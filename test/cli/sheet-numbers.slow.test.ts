@@ -32,7 +32,7 @@ it('reconstructs the key from sheets with a wrong number or none', async () => {
   const sheets = [typedAs(1, 2), unnumbered(3)];
   expect((await keys('read-back', '--sheets', ...sheets)).json()).toMatchObject({ proven: true, unread: [1] });
   expect(
-    await keys('combine', '--scheme', 'ssss', '--shares', ...sheets, '--out', 'key.txt', '--i-understand'),
+    await keys('combine', '--scheme', 'ssss', '--shares', ...sheets, '--output', 'key.txt', '--i-understand'),
   ).toMatchObject({ status: 0 });
   expect(readFileSync(join(cli.folder, 'key.txt'), 'utf8')).toBe(identity);
 }, 120_000);

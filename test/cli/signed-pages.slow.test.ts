@@ -15,6 +15,8 @@ import { decideVerdict } from '../../electron/verifier/verdict.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { START_COMMAND } from '../support/start-command.ts';
+import type { Mode } from '../../electron/contract/vocabulary.ts';
 
 useCheapScryptStandIn();
 
@@ -31,8 +33,8 @@ async function good(...argv: string[]): Promise<unknown> {
   return said.json();
 }
 
-async function run(mode: string, ...more: string[]): Promise<string> {
-  await good('run', 'wiki.runbook.md', '--mode', mode, '--operator', 'kim-lee', ...more);
+async function run(mode: Mode, ...more: string[]): Promise<string> {
+  await good(START_COMMAND[mode], 'wiki.runbook.md', '--operator', 'kim-lee', ...more);
   const report = await here.run('report', 'last', '--format', 'json');
   return z.object({ identity: z.object({ run: z.string() }) }).parse(JSON.parse(report.stdout)).identity.run;
 }
@@ -75,7 +77,7 @@ const PAGES = {
   'incident without a run': () => ['incident', 'report', 'last', '-o'],
   'test report': () => ['report', 'restore-test', 'last', '-o'],
   'annual summary': () => ['report', 'year', '-o'],
-  'escrow record': () => ['keys', 'record', 'last', '-o'],
+  'keys record': () => ['keys', 'record', 'last', '-o'],
   'custodian card': () => ['keys', 'card', '--key', 'master', '-o'],
   'facilitator guide': () => ['exercises', 'print', ids.tabletop, '--sheet'],
   'scenario handout': () => ['tabletop', 'show', 'ransomware', '--handout'],
@@ -171,7 +173,7 @@ describe('a page that cannot be signed', () => {
   it('says that the device key was locked', async () => {
     const copy = copyLaptop();
     await copy.run('audit-log', 'protect-key', '--new-passphrase-env', 'PASS', '--by', 'Kim Lee');
-    await expectUnsigned(copy, [...READ_ONLY, 'escrow record', 'custodian card'], 'the device key was locked');
+    await expectUnsigned(copy, [...READ_ONLY, 'keys record', 'custodian card'], 'the device key was locked');
     const unlocked = ['--device-passphrase-env', 'PASS', '-o'];
     expect(await exportPage(copy, ['report', ids.draft, ...unlocked])).toContain(key.fingerprint);
   });

@@ -40,9 +40,7 @@ beforeAll(async () => {
   ] as const)
     expect((await here.run('people', 'enroll', name, '--role', role, '--passphrase-env', 'PASS')).status).toBe(0);
   expect((await here.run('people', 'revoke', 'rita-gone')).status).toBe(0);
-  expect((await here.run('run', 'wiki.runbook.md', '--mode', 'rehearsal', '--operator', 'jonas-weidmann')).status).toBe(
-    0,
-  );
+  expect((await here.run('rehearse', 'wiki.runbook.md', '--operator', 'jonas-weidmann')).status).toBe(0);
 });
 afterAll(() => {
   here.remove();
@@ -91,7 +89,7 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     ).toBe(3);
     for (const person of ['jonas-weidmann', 'ruth-adeyemi', 'sofia-marchetti'])
       expect((await sign(person)).status, person).toBe(0);
-    expect((await here.run('record', 'verify')).status).toBe(0);
+    expect((await here.run('audit-log', 'verify')).status).toBe(0);
   });
 
   it('is verified with exit status 0 valid, 1 altered, 3 not found, 4 not a report', async () => {
@@ -155,43 +153,43 @@ describe('a printed checkpoint', { timeout: 180_000 }, () => {
   let words: string;
 
   it('matches by its words, its signed note or a photo of its QR code', async () => {
-    const made = await here.run('record', 'checkpoint', '--json');
+    const made = await here.run('audit-log', 'checkpoint', '--json');
     const { checkpoint }: { checkpoint: { note: string; size: number; words: string } } = JSON.parse(made.stdout);
     here.write('checkpoint.note', checkpoint.note);
     words = `${checkpoint.size} ${checkpoint.words}`;
-    const byWords = await here.run('record', 'match', ...words.split(' '), '--json');
+    const byWords = await here.run('audit-log', 'match', ...words.split(' '), '--json');
     expect([byWords.status, RecordMatch.parse(byWords.json())]).toMatchObject([
       0,
       { answer: 'matches', size: checkpoint.size, kind: 'words' },
     ]);
     expect(
-      RecordMatch.parse((await here.run('record', 'match', '--file', 'checkpoint.note', '--json')).json()),
+      RecordMatch.parse((await here.run('audit-log', 'match', '--file', 'checkpoint.note', '--json')).json()),
     ).toMatchObject({ answer: 'matches', kind: 'note', signatures: [{ kind: 'device', holds: true }] });
   });
 
   it('does not match with a wrong word, and reveals a rolled-back audit log', async () => {
     const other = words.replace(/\w+$/u, words.endsWith('zoo') ? 'abandon' : 'zoo');
-    const differs = await here.run('record', 'match', other, '--json');
+    const differs = await here.run('audit-log', 'match', other, '--json');
     expect([differs.status, RecordMatch.parse(differs.json()).answer]).toEqual([1, 'differs']);
-    const newer = await here.run('record', 'match', words.replace(/^\d+/u, '99999'), '--json');
+    const newer = await here.run('audit-log', 'match', words.replace(/^\d+/u, '99999'), '--json');
     expect([newer.status, RecordMatch.parse(newer.json()).answer]).toEqual([1, 'newer']);
   });
 
   it('is rejected if invalid, with a description of the expected input', async () => {
-    expect((await here.run('record', 'match', 'one', 'two')).status).toBe(4);
+    expect((await here.run('audit-log', 'match', 'one', 'two')).status).toBe(4);
     expect(
-      errorOf(await here.run('record', 'match', ...Array.from({ length: 12 }, () => 'abxndon'), '--json')),
+      errorOf(await here.run('audit-log', 'match', ...Array.from({ length: 12 }, () => 'abxndon'), '--json')),
     ).toMatchObject({ code: 'refused', hint: expect.stringContaining('abandon') });
-    expect((await here.run('record', 'match')).status).toBe(2);
-    expect((await here.run('record', 'match', '--file', 'gone.note')).status).toBe(3);
-    expect((await second.run('record', 'match', words)).status).toBe(3);
+    expect((await here.run('audit-log', 'match')).status).toBe(2);
+    expect((await here.run('audit-log', 'match', '--file', 'gone.note')).status).toBe(3);
+    expect((await second.run('audit-log', 'match', words)).status).toBe(3);
   });
 
   it('is witnessed by a second laptop that knows this one, and the report then names it', async () => {
     const out = join(second.folder, 'seen.note');
-    expect((await second.run('record', 'cosign', file('checkpoint.note'), '-o', out)).status).toBe(4);
+    expect((await second.run('audit-log', 'cosign', file('checkpoint.note'), '-o', out)).status).toBe(4);
     const seen = await second.run(
-      'record',
+      'audit-log',
       'cosign',
       file('checkpoint.note'),
       '-o',
@@ -202,19 +200,19 @@ describe('a printed checkpoint', { timeout: 180_000 }, () => {
     );
     expect(seen.status).toBe(0);
     const { cosigned }: { cosigned: { vkey: string; by: string } } = JSON.parse(seen.stdout);
-    expect((await here.run('record', 'witnessed', out)).status).toBe(4);
+    expect((await here.run('audit-log', 'witnessed', out)).status).toBe(4);
     mkdirSync(join(here.data, 'trust'), { recursive: true });
     writeFileSync(join(here.data, 'trust', 'second.vkey'), `${cosigned.vkey}\n`);
-    expect((await here.run('record', 'witnessed', out)).status).toBe(0);
+    expect((await here.run('audit-log', 'witnessed', out)).status).toBe(0);
     expect((await here.run('report', 'last', '--format', 'md', '-o', 'now.md')).status).toBe(0);
-    expect((await here.run('record', 'verify')).status).toBe(0);
+    expect((await here.run('audit-log', 'verify')).status).toBe(0);
   });
 });
 
 describe('a bundle from another laptop', { timeout: 180_000 }, () => {
   it('is listed as imported, with its state and a byte-identical report', async () => {
-    expect((await here.run('record', 'export', 'last', '-o', 'evidence.zip')).status).toBe(0);
-    expect((await second.run('record', 'import', file('evidence.zip'))).status).toBe(0);
+    expect((await here.run('audit-log', 'export', 'last', '-o', 'evidence.zip')).status).toBe(0);
+    expect((await second.run('audit-log', 'import', file('evidence.zip'))).status).toBe(0);
     const {
       runs,
     }: { runs: { id: string; state: string; imported: { device: string; ok: boolean; known: boolean } }[] } =
@@ -235,10 +233,10 @@ describe('a bundle from another laptop', { timeout: 180_000 }, () => {
     const bytes = readFileSync(file('evidence.zip'));
     bytes[Math.floor(bytes.length / 2)] = (bytes[Math.floor(bytes.length / 2)] ?? 0) ^ 1;
     writeFileSync(file('broken.zip'), bytes);
-    expect((await second.run('record', 'import', file('broken.zip'))).status).toBe(4);
-    expect((await second.run('record', 'import', file('wiki.runbook.md'))).status).toBe(4);
-    expect((await here.run('record', 'import', file('evidence.zip'))).status).toBe(4);
-    expect((await second.run('record', 'import', file('gone.zip'))).status).toBe(3);
+    expect((await second.run('audit-log', 'import', file('broken.zip'))).status).toBe(4);
+    expect((await second.run('audit-log', 'import', file('wiki.runbook.md'))).status).toBe(4);
+    expect((await here.run('audit-log', 'import', file('evidence.zip'))).status).toBe(4);
+    expect((await second.run('audit-log', 'import', file('gone.zip'))).status).toBe(3);
     expect(readdirSync(join(second.data, 'imported'))).toHaveLength(1);
   });
 

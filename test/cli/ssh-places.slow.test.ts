@@ -25,7 +25,7 @@ useCheapScryptStandIn();
 let lab: SshLab;
 let cli: CommandFolder;
 const books = (): string[] => ['--runbooks', join(cli.folder, 'shop')];
-const LIVE = ['--mode', 'live', '--operator', 'Kim', '--outage-at', new Date().toISOString()];
+const LIVE = ['--operator', 'Kim', '--incident-start', new Date().toISOString()];
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 
 function write(server: object, steps: object[], system: object = {}): void {
@@ -52,7 +52,7 @@ async function carry(words: string[], answers: object = {}) {
   return { ...said, ...z.object({ run: RunDocument }).parse(said.json()) };
 }
 const enrolKim = () => cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
-const start = (answers?: object) => carry(['run', 'whole', ...LIVE, ...ANYWAY], answers);
+const start = (answers?: object) => carry(['recover', 'whole', ...LIVE, ...ANYWAY], answers);
 const resume = (id: string, answers?: object) => carry(['resume', id, '--operator', 'Kim'], answers);
 
 describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
@@ -81,7 +81,7 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
     expect(existsSync(lab.knownHosts)).toBe(false);
     const bundle = join(cli.folder, 'bundle.zip');
     for (const words of [['verify'], ['export', first.run.id, '--output', bundle], ['verify-bundle', bundle]]) {
-      const { status, stderr } = await cli.run('record', ...words);
+      const { status, stderr } = await cli.run('audit-log', ...words);
       expect(status, stderr).toBe(0);
     }
   });
@@ -263,7 +263,7 @@ describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
       { rehearsal: { places: { server: direct(host) } } },
     );
     const env = { PATH: process.env['PATH'] ?? '', HOME: lab.home };
-    const kim = spawnInTerminal(['run', 'whole', '--mode', 'rehearsal', ...books(), '--data-dir', cli.data], {
+    const kim = spawnInTerminal(['rehearse', 'whole', ...books(), '--data-dir', cli.data], {
       env,
       cwd: cli.folder,
     });

@@ -69,8 +69,7 @@ it('offers a newer backup that matches the pattern under another name, never ski
   const name = copyOfDay(4).replace('.tar', '-b.tar');
   const path = join(cli.folder, 'backups', name);
   copyFileSync(join(cli.folder, 'backups', copyOfDay(2)), path);
-  const run = (...more: string[]) =>
-    cli.run('run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--json', ...more);
+  const run = (...more: string[]) => cli.run('recover', 'restore-files', '--operator', KIM.name, '--json', ...more);
   expect((await run()).stderr).toContain(`A newer backup matches the pattern for files: ${path}.`);
   expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 3');
 
@@ -103,10 +102,8 @@ it.runIf(isLongRun)('restores the backup selected for a called runbook, and reje
   const cli = await prepareDatedCopies();
   const run = (param: string) =>
     cli.run(
-      'run',
+      'recover',
       'after-attack',
-      '--mode',
-      'live',
       '--operator',
       KIM.name,
       '--proceed-not-ready',

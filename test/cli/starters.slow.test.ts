@@ -68,7 +68,7 @@ it.each(Object.entries(RELEASED))('%s accepts its released names, and needs no n
 it('creates a separate system for a second copy, and leaves existing files unchanged', async () => {
   here.write('old.runbook.md', '---\nsystem: mariadb\n---\n');
   here.write('mariadb-2.former.yaml', 'mine');
-  const paths = [await copy('mariadb'), await copy('mariadb', '--out', 'blog.runbook.md')];
+  const paths = [await copy('mariadb'), await copy('mariadb', '--output', 'blog.runbook.md')];
   expect(paths.map((path) => read(path).system?.file)).toEqual(['mariadb-3.system.yaml', 'mariadb-4.system.yaml']);
   expect(textOf('mariadb-2.former.yaml')).toBe('mine');
 });
@@ -89,10 +89,8 @@ it.runIf(process.getuid?.() === 0)("makes the service account the owner of a rec
   await here.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   // Without an answer, the run pauses before it stops the service.
   const { stderr } = await here.run(
-    'run',
+    'recover',
     path,
-    '--mode',
-    'live',
     '--operator',
     'Kim',
     '--answers',
@@ -129,7 +127,7 @@ it.each([
   [['../stock/injects'], 3],
   [['redis', '--backup', '.'], 2],
   [['redis', '--backup', 's3://bucket/key'], 2],
-  [['redis', '--what', 'Cache'], 2],
+  [['redis', '--system', 'Cache'], 2],
 ])('beside a copy of mysql, refuses %j', async (argv, status) => {
   await copy('MySQL');
   expect((await here.run('runbook', 'new', '--from', ...argv)).status).toBe(status);

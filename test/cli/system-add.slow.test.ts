@@ -278,7 +278,7 @@ it.runIf(process.platform === 'linux').each(['system add', 'prove --save'])(
 it('keeps both runbooks signed when their system file is edited', async () => {
   const cli = shop();
   await cli.add(...FROM, ...UPLOADS, '--yes', '--sign');
-  await cli.run('system', 'not-needed', 'shop', 'tls', '--reason', 'Office only', '--vault-passphrase-env', 'VAULT');
+  await cli.run('system', 'set', 'shop', '--not-needed', 'tls=Office only', '--vault-passphrase-env', 'VAULT');
   expect(cli.read('shop.system.yaml')).toContain('Office only');
   const { stdout } = await cli.run('runbook', 'list');
   expect(stdout.match(/(?<=^shop-\w+ +)\w+/gmu)).toEqual(['signed', 'signed']);
@@ -340,7 +340,15 @@ it('adds a system, refuses its name for another, and takes a further backup late
     cli.read('shop-rebuild.runbook.md').replace('- start\n', '- start # Ask Kim.\n'),
   );
   execFileSync('tar', ['-czf', 'nas/complete.tar.gz', 'uploads'], { cwd: cli.folder });
-  const replaced = await cli.add('--backup-for', 'uploads=nas/complete.tar.gz', '--replace-backup', '--yes');
+  const replaced = await cli.run(
+    'system',
+    'set',
+    'shop',
+    '--backup-for',
+    'uploads=nas/complete.tar.gz',
+    '--vault-passphrase-env',
+    'VAULT',
+  );
   expect(cli.read('shop.system.yaml'), replaced.stderr).not.toContain('uploads.tar.gz');
   expect(cli.read('shop-rebuild.runbook.md')).toMatch(/the volume uploads, backup: complete, [^]*# Ask Kim/u);
   expect(cli.read('shop.runbook.md').match(/backup: \w+/gu)).toEqual(['backup: complete', 'backup: exports']);

@@ -13,7 +13,7 @@ it('status says "Data only" of a system whose backups restore, and what its reco
   await cli.run('ready', 'till-restore');
   expect(await status()).toMatch(/Till: Data only\..*\n +Backups +OK[^]*Recovery time: not measured \(RTO 2 h\)/u);
   expect((await cli.run('status', '--json')).json()).toMatchObject({ systems: [{ recoverable: 'probably' }] });
-  const { stdout } = await cli.run('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Kim Lee');
+  const { stdout } = await cli.run('rehearse', 'till-restore', '--by', 'Kim Lee');
   const [time = 'missing'] = /Recovery time: \d+ s, data restore only/u.exec(stdout) ?? [];
   expect(stdout).not.toMatch(/RTO.*: met|recovered/u);
   expect(await status()).toMatch(new RegExp(`Till: Data only\\.[^]*${time} \\(RTO 2 h\\)\\n +Data loss: +\\d`, 'u'));

@@ -16,7 +16,8 @@ async function company() {
   onTestFinished(cli.remove);
   const login = await addSmallSystem(cli, 'login');
   const shop = await addSmallSystem(cli, 'shop');
-  const set = (...words: string[]) => cli.run('system', 'depends-on', ...words, '--by', 'Kim', '--json');
+  const set = (system: string, names: string) =>
+    cli.run('system', 'set', system, '--depends-on', names, '--by', 'Kim', '--json');
   const status = async () => Status.parse(JSON.parse((await cli.run('status', '--json')).stdout));
   return { cli, login, shop, set, status };
 }
@@ -26,14 +27,13 @@ it('sets and removes dependencies, keeps the signature, and refuses cycles and u
   const file = (): string => readFileSync(join(shop, 'system.yaml'), 'utf8');
   const before = file();
   const saved = await set('shop', 'Login,login');
-  expect(JSON.parse(saved.stdout)).toMatchObject({ system: 'shop', depends_on: ['login'], signed: true });
+  expect(JSON.parse(saved.stdout)).toMatchObject({ system: 'shop', signed: true });
   expect(file()).toBe(`${before}depends_on: [login]\n`);
   expect((await cli.run('status', 'shop')).stdout).toMatch(/Depends on: +Login/u);
   expect(errorOf(await set('login', 'shop')).message).toContain('login → shop → login');
   expect(errorOf(await set('shop', 'shop')).message).toContain('shop → shop');
   expect(errorOf(await set('shop', 'logn'))).toMatchObject({ code: 'not-found', hint: 'Did you mean login?' });
-  for (const wrong of [[], ['login', '--none']]) expect(errorOf(await set('shop', ...wrong)).code).toBe('usage');
-  expect(JSON.parse((await set('shop', '--none')).stdout)).toMatchObject({ depends_on: [], signed: true });
+  expect(JSON.parse((await set('shop', 'none')).stdout)).toMatchObject({ signed: true });
   expect(file()).toBe(before);
 });
 
@@ -54,7 +54,7 @@ it('a cycle in edited files is a lint error, and the systems can still be signed
   for (const folder of [login, shop])
     expect((await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim')).status).toBe(0);
   expect((await status()).systems.map((row) => row.depends_on)).toEqual([['shop'], ['login', 'logn']]);
-  expect(JSON.parse((await set('login', '--none')).stdout)).toMatchObject({ signed: true });
+  expect(JSON.parse((await set('login', 'none')).stdout)).toMatchObject({ signed: true });
   expect(await lint()).toMatchObject({ exit: 0, findings: [unknown] });
 });
 

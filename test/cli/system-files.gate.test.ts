@@ -60,7 +60,7 @@ it('accepts a check\'s former ID in the options and answers of "ready", and in t
 it('overrides a step of a run by the former id of its check', async () => {
   writeRenamedChecks();
   const answers = cli.write('a.yaml', stringify({ overrides: { 'env-here': WORD } }));
-  const said = await cli.run('run', 'whole', '--runbooks', shop, '--mode', 'rehearsal', '--answers', answers, '--json');
+  const said = await cli.run('rehearse', 'whole', '--runbooks', shop, '--answers', answers, '--json');
   expect(said.json()).toMatchObject({ run: { steps: [{ id: 'look', state: 'overridden' }] } });
 });
 

@@ -39,7 +39,7 @@ it('rehearses a system by its name in any case, shows it, and names the report f
     system: { system: 'wiki', last_drill: { kind: 'rehearsal', status: 'met' } },
     runbooks: [{ id: 'wiki-restore' }],
   });
-  expect((await run('system', 'show', 'wiki', '--json')).json()).toEqual(shown);
+  expect((await run('status', 'wiki', '--json')).json()).toEqual(shown);
   expect((await run('system', 'list', '--json')).json()).toMatchObject({ systems: [{ system: 'wiki' }], examples: [] });
   const report = async () => z.object({ path: z.string() }).parse((await run('report', 'last', '--json')).json()).path;
   const first = await report();

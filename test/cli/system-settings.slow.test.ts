@@ -84,7 +84,6 @@ it('moves a backup with its pattern, changes other settings, and saves nothing o
     ['--location', 'uploads=none'],
     ['--location', 'uploads=sftp://kim:secret@nas.invalid/shop'],
     ['--second-location', 'uploads=nas'],
-    ['--sandbox-cluster', 'test'],
     ['--sandbox', 'kubernetes://test'],
     ['--sandbox', 'test'],
     ['--sandbox', 'none'],
@@ -133,7 +132,7 @@ it('records and withdraws what is not needed, and selects this laptop as the san
   expect(cli.file()).toMatchObject({ not_needed: { tls: 'Office only' }, master_key: { none: 'Unused' } });
   await cli.set('--not-needed', 'tls=none', '--not-needed', 'master-key=none');
   expect(cli.read()).not.toMatch(/not_needed|master_key/u);
-  await cli.set('--without-master-key', 'Retired');
+  await cli.set('--not-needed', 'master-key=Retired');
   expect(cli.file().master_key).toEqual({ none: 'Retired' });
   await cli.set('--master-key', 'APP_KEY');
   await cli.set('--not-needed', 'master-key=none');

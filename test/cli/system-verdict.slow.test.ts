@@ -81,21 +81,15 @@ it('a nightly message says which findings are new, and a finding keeps its start
   expect(refused.stderr).toContain('cannot be accepted');
 });
 
-it('not-needed records and withdraws a reason, and changes nothing else', async () => {
+it('--not-needed records and withdraws a reason, and changes nothing else', async () => {
   const cli = await addTill();
   const before = readFileSync(systemFile(cli), 'utf8');
-  const notNeeded = (...args: string[]) =>
-    cli.run('system', 'not-needed', 'Till', ...args, '--by', 'Kim Lee', '--json');
-  for (const wrong of [
-    ['tls'],
-    ['tls', '--reason', ' '],
-    ['dns', '--reason', 'None'],
-    ['tls', '--undo', '--reason', 'x'],
-  ])
-    expect((await notNeeded(...wrong)).status).toBe(2);
-  expect((await notNeeded('TLS', '--reason', 'Ends at: the "balancer" # 2')).json()).toMatchObject({ signed: true });
-  expect((await cli.run('system', 'show', 'till')).stdout).toMatch(/TLS +Not needed +Ends at: the "balancer" # 2\./u);
-  await notNeeded('tls', '--undo');
+  const notNeeded = (value: string) =>
+    cli.run('system', 'set', 'Till', '--not-needed', value, '--by', 'Kim Lee', '--json');
+  for (const wrong of ['tls', 'dns=None']) expect((await notNeeded(wrong)).status).toBe(2);
+  expect((await notNeeded('TLS=Ends at: the "balancer" # 2')).json()).toMatchObject({ signed: true });
+  expect((await cli.run('status', 'till')).stdout).toMatch(/TLS +Not needed +Ends at: the "balancer" # 2\./u);
+  await notNeeded('tls=none');
   expect(readFileSync(systemFile(cli), 'utf8')).toBe(before);
 });
 

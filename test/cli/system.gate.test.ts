@@ -18,18 +18,7 @@ afterEach(() => cli.remove());
 
 async function rehearse(system: object, runbooks: Record<string, string>, ...more: string[]) {
   const folder = writeSystem(join(cli.folder, 'shop'), system, runbooks);
-  const said = await cli.run(
-    'run',
-    'whole',
-    '--runbooks',
-    folder,
-    '--mode',
-    'rehearsal',
-    '--operator',
-    'Kim',
-    '--json',
-    ...more,
-  );
+  const said = await cli.run('rehearse', 'whole', '--runbooks', folder, '--operator', 'Kim', '--json', ...more);
   return { ...said, steps: said.stdout === '' ? [] : Answer.parse(JSON.parse(said.stdout)).run.steps };
 }
 

@@ -31,10 +31,8 @@ function rehearse(step: string, ...failures: object[]) {
   );
   const load = failures.map((answer) => ({ by: 'Kim Lee', reason: 'Looked at it', ...answer }));
   return here.run(
-    'run',
+    'rehearse',
     file,
-    '--mode',
-    'rehearsal',
     '--json',
     '--answers',
     here.write('answers.yaml', JSON.stringify({ failures: { load } })),
@@ -58,7 +56,7 @@ it('resumes at that row without repeating completed ones', async () => {
   expect(step?.state).toBe('succeeded');
   expect(step?.assertions.map(({ actual }) => actual).join()).toMatch(/earlier attempt.*loaded users.*loaded files/su);
   expect(started()).toEqual(['pages', 'users', 'users', 'files']);
-  expect((await here.run('record', 'verify')).status).toBe(0);
+  expect((await here.run('audit-log', 'verify')).status).toBe(0);
 });
 
 it('begins with the first row in a resumed rehearsal, whose work may have been cleaned up', async () => {

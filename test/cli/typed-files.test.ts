@@ -29,7 +29,7 @@ it('accepts any characters in pasted output, and still rejects them elsewhere', 
   const runbook = here.write('wiki.runbook.md', wikiRunbook(`## Work\n${step}`));
   const statusWith = async (reason: string, output: string): Promise<number | null> => {
     const text = `failures: { ask: [{ do: done, by: Kim, reason: "${reason}", pasted: { exit_code: 0, output: "${output}" } }] }`;
-    return (await here.run('run', runbook, '--mode', 'rehearsal', '--answers', here.write('a.yaml', text))).status;
+    return (await here.run('rehearse', runbook, '--answers', here.write('a.yaml', text))).status;
   };
   const pasted = String.raw`\uFEFF{\"rows\":\u00A02}\r\n`;
   expect(await statusWith('Elsewhere', pasted)).toBe(0);

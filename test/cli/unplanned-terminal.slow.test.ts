@@ -18,7 +18,7 @@ import { useCheapScryptStandIn } from '../support/scrypt.ts';
 useCheapScryptStandIn();
 
 const PASSPHRASE = 'kim opens a terminal';
-const LIVE = ['--mode', 'live', '--outage-at', '5 min ago'];
+const LIVE = ['--incident-start', '5 min ago'];
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const CLOSE_KEY = '\u001d';
 
@@ -29,7 +29,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
   const whole = runbookText('whole', [{ id: 'fail', kind: 'run', on: 'laptop', run: ['false'] }, ...laterSteps]);
   const books = ['--runbooks', writeSystem(join(cli.folder, 'shop'), { places: places(cli.folder) }, { whole })];
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-  const { stderr } = await cli.run('run', 'whole', '--operator', 'Kim', ...LIVE, ...ANYWAY, ...books);
+  const { stderr } = await cli.run('recover', 'whole', '--operator', 'Kim', ...LIVE, ...ANYWAY, ...books);
   const id = /^Run (\S+)$/mu.exec(stderr)?.[1] ?? expect.fail(stderr);
   const resume = async (): Promise<TerminalDriver> => {
     const env = { PATH: process.env['PATH'] ?? '', HOME: home ?? cli.folder };
@@ -44,7 +44,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
   const report = async (): Promise<string> => {
     await cli.run('abort', id, '--reason', 'Enough', '--by', 'Kim');
     await cli.run('report', id, '--format', 'md', '-o', 'report.md');
-    expect((await cli.run('record', 'verify')).status).toBe(0);
+    expect((await cli.run('audit-log', 'verify')).status).toBe(0);
     return readFileSync(join(cli.folder, 'report.md'), 'utf8');
   };
   return { cli, id, books, resume, report };

@@ -37,11 +37,11 @@ async function good(...argv: string[]): Promise<CommandResult> {
 
 describe('vault', () => {
   it('stores a value from a file, a variable or stdin, lists only names, and deletes', async () => {
-    await good('vault', 'set', 'blackstart/one', '--value-file', 'value', '--by', 'Priya Raman', ...OPEN_VAULT);
-    await good('vault', 'set', 'blackstart/two', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart/one', '--value-file', 'value', '--by', 'Priya Raman', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart/two', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
     const piped = spawnSync(
       BLACKSTART,
-      ['vault', 'set', 'blackstart/three', '--value-stdin', '--data-dir', here.data, ...OPEN_VAULT],
+      ['credentials', 'set', 'blackstart/three', '--value-stdin', '--data-dir', here.data, ...OPEN_VAULT],
       {
         cwd: here.folder,
         input: 'from-standard-input\n',
@@ -59,25 +59,25 @@ describe('vault', () => {
     });
     const { credentials } = z
       .object({ credentials: z.array(Credential) })
-      .parse((await good('vault', 'list', '--json')).json());
+      .parse((await good('credentials', 'list', '--json')).json());
     expect(credentials.map(({ name, place, state, by }) => [name, place, state, by])).toEqual([
       ['blackstart/one', 'vault', 'kept', 'priya-raman'],
       ['blackstart/three', 'vault', 'kept', null],
       ['blackstart/two', 'vault', 'kept', null],
     ]);
-    await good('vault', 'remove', 'blackstart/two', ...OPEN_VAULT);
-    const checked = await good('vault', 'list', '--check', ...OPEN_VAULT);
+    await good('credentials', 'remove', 'blackstart/two', ...OPEN_VAULT);
+    const checked = await good('credentials', 'list', '--check', ...OPEN_VAULT);
     expect(checked.stdout).toMatch(
       /^blackstart\/one +the credential file, stored .* by priya-raman, available\nblackstart\/three +the credential file, stored .*, available\n$/u,
     );
-    expect((await run('vault', 'list', '--check')).stdout).toContain('locked');
+    expect((await run('credentials', 'list', '--check')).stdout).toContain('locked');
     rmSync(join(here.folder, 'value'));
     for (const secret of [MARKER, 'from-standard-input']) expect(filesWith(here.folder, secret)).toEqual([]);
   });
 
   it('shows which credential store is used and why, and lets the user choose it', async () => {
     const status = async (): Promise<CredentialsView> =>
-      z.object({ vault: CredentialsView }).parse((await good('vault', 'status', '--json')).json()).vault;
+      z.object({ vault: CredentialsView }).parse((await good('credentials', 'status', '--json')).json()).vault;
     expect(await status()).toMatchObject({
       setting: 'auto',
       set_by: 'default',
@@ -86,15 +86,17 @@ describe('vault', () => {
       keyring: { state: 'unavailable' },
       vault: { state: 'none' },
     });
-    await good('vault', 'use', 'keyring');
+    await good('credentials', 'use', 'keyring');
     expect(await status()).toMatchObject({ setting: 'keyring', set_by: 'record', place: 'keyring' });
-    const refused = await run('vault', 'set', 'blackstart/one', '--value-file', 'value', '--json');
+    const refused = await run('credentials', 'set', 'blackstart/one', '--value-file', 'value', '--json');
     expect([refused.status, errorOf(refused).code]).toEqual([3, 'not-found']);
     expect(errorOf(refused).message).toContain('The system keyring could not be updated');
-    expect((await good('vault', 'list')).stdout).toBe('No credentials stored yet.\n');
-    await good('vault', 'set', 'blackstart/one', '--value-file', 'value', '--in', 'vault', ...OPEN_VAULT);
-    expect((await good('vault', 'use', 'auto')).stdout).toContain('Store for new credentials: the credential file.');
-    expect((await run('vault', 'use', 'paper')).status).toBe(2);
+    expect((await good('credentials', 'list')).stdout).toBe('No credentials stored yet.\n');
+    await good('credentials', 'set', 'blackstart/one', '--value-file', 'value', '--in', 'vault', ...OPEN_VAULT);
+    expect((await good('credentials', 'use', 'auto')).stdout).toContain(
+      'Store for new credentials: the credential file.',
+    );
+    expect((await run('credentials', 'use', 'paper')).status).toBe(2);
   });
 
   it.each([
@@ -109,16 +111,16 @@ describe('vault', () => {
     ['5 without any value, with nobody to ask', ['set', 'blackstart/one'], 5],
   ])('exits with %s, and never echoes the value', async (_, argv, status) => {
     const readsStdin = argv.includes('--value-stdin');
-    const result = await (readsStdin ? here.start('vault', ...argv) : run('vault', ...argv));
+    const result = await (readsStdin ? here.start('credentials', ...argv) : run('credentials', ...argv));
     expect(result.status, result.stderr).toBe(status);
     expect(result.stdout + result.stderr).not.toContain(MARKER);
     expect(readdirSync(here.folder)).not.toContain('vault.age');
   });
 
   it('rejects a wrong passphrase, and changes it given the current one', async () => {
-    await good('vault', 'set', 'blackstart/one', '--value-file', 'value', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart/one', '--value-file', 'value', ...OPEN_VAULT);
     const wrong = await run(
-      'vault',
+      'credentials',
       'set',
       'blackstart/two',
       '--value-file',
@@ -128,7 +130,7 @@ describe('vault', () => {
     );
     expect(wrong.status).toBe(3);
     expect(wrong.stderr).toContain(`${TEXTS.notThePassphrase} for the credential file`);
-    await good('vault', 'passphrase', ...OPEN_VAULT, '--new-passphrase-file', 'device-passphrase');
+    await good('credentials', 'passphrase', ...OPEN_VAULT, '--new-passphrase-file', 'device-passphrase');
     expect(await openedByAge(join(here.data, 'vault.age'), DEVICE)).toMatchObject({
       entries: { 'blackstart/one': { text: MARKER } },
     });
@@ -142,22 +144,11 @@ const RUNBOOK = wikiRunbook(
 
 describe('a stored credential', () => {
   it('reaches a step, is masked in its output, and appears in no file, argument or environment', async () => {
-    await good('vault', 'set', 'blackstart/word', '--value-file', 'value', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart/word', '--value-file', 'value', ...OPEN_VAULT);
     rmSync(join(here.folder, 'value'));
     here.write('wiki.runbook.md', RUNBOOK);
     const { run: document } = RunAnswer.parse(
-      (
-        await good(
-          'run',
-          'wiki.runbook.md',
-          '--mode',
-          'rehearsal',
-          '--json',
-          '--acknowledge-unsigned',
-          'a test',
-          ...OPEN_VAULT,
-        )
-      ).json(),
+      (await good('rehearse', 'wiki.runbook.md', '--json', '--acknowledge-unsigned', 'a test', ...OPEN_VAULT)).json(),
     );
     expect(document.state).toBe('succeeded');
     const outputs = readdirSync(join(here.data, 'blobs'), { recursive: true, withFileTypes: true })
@@ -175,9 +166,9 @@ describe('a stored credential', () => {
   });
 
   it('gives a check access to an object store, by default or by name, and is named as the source', async () => {
-    await good('vault', 'set', 'blackstart-s3/default', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart-s3/default', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
     writeFileSync(join(here.folder, 'pair'), `AKIDEXAMPLE00:${MARKER}\n`);
-    await good('vault', 'set', 'blackstart-s3/default', '--value-file', 'pair', ...OPEN_VAULT);
+    await good('credentials', 'set', 'blackstart-s3/default', '--value-file', 'pair', ...OPEN_VAULT);
     rmSync(join(here.folder, 'pair'));
     rmSync(join(here.folder, 'value'));
     const check = (id: string, more = ''): string =>
@@ -221,16 +212,16 @@ describe('the device key on the command line', () => {
     z.object({ device_key: DeviceKeyView }).parse(result.json()).device_key;
 
   it('is protected, is reported as locked without its passphrase, and signs with it', async () => {
-    expect((await run('record', 'key')).status).toBe(3);
-    const first = await good('record', 'checkpoint');
+    expect((await run('audit-log', 'key')).status).toBe(3);
+    const first = await good('audit-log', 'checkpoint');
     expect(first.stderr).toContain(`${TEXTS.signingKeyIs} Not protected. Anyone who`);
-    expect((await run('record', 'protect-key')).status).toBe(2);
-    expect((await run('record', 'protect-key', '--passphrase')).status).toBe(5);
-    expect((await run('record', 'protect-key', '--keyring')).status).toBe(3);
+    expect((await run('audit-log', 'protect-key')).status).toBe(2);
+    expect((await run('audit-log', 'protect-key', '--passphrase')).status).toBe(5);
+    expect((await run('audit-log', 'protect-key', '--keyring')).status).toBe(3);
     expect(
       keyOf(
         await good(
-          'record',
+          'audit-log',
           'protect-key',
           '--new-passphrase-file',
           'device-passphrase',
@@ -240,24 +231,24 @@ describe('the device key on the command line', () => {
         ),
       ),
     ).toMatchObject({ guards: ['passphrase'], locked: null });
-    const locked = await run('record', 'key', '--json');
+    const locked = await run('audit-log', 'key', '--json');
     expect([locked.status, keyOf(locked).locked]).toEqual([5, TEXTS.passphraseNotGiven]);
-    expect(keyOf(await good('record', 'key', '--json', ...OPEN_KEY)).locked).toBeNull();
-    const unsigned = await run('record', 'checkpoint', '--json');
+    expect(keyOf(await good('audit-log', 'key', '--json', ...OPEN_KEY)).locked).toBeNull();
+    const unsigned = await run('audit-log', 'checkpoint', '--json');
     expect([unsigned.status, unsigned.stdout, errorOf(unsigned).code]).toEqual([5, '', 'waiting']);
-    expect((await good('record', 'checkpoint', ...OPEN_KEY)).stderr).toContain(
+    expect((await good('audit-log', 'checkpoint', ...OPEN_KEY)).stderr).toContain(
       `${TEXTS.signingKeyIs} Protected by a passphrase.`,
     );
     expect((await run('runbook', 'sign', '.')).status).toBe(5);
-    await good('record', 'verify');
-    expect((await run('record', 'protect-key', '--unwrap')).status).toBe(5);
-    expect(keyOf(await good('record', 'protect-key', '--unwrap', '--json', ...OPEN_KEY)).guards).toEqual([]);
+    await good('audit-log', 'verify');
+    expect((await run('audit-log', 'protect-key', '--unwrap')).status).toBe(5);
+    expect(keyOf(await good('audit-log', 'protect-key', '--unwrap', '--json', ...OPEN_KEY)).guards).toEqual([]);
     expect(filesWith(here.data, DEVICE)).toEqual([]);
   });
 
   it('does not block a recovery while locked; entries are signed later, and the report says so', async () => {
-    await good('record', 'checkpoint');
-    await good('record', 'protect-key', '--new-passphrase-file', 'device-passphrase');
+    await good('audit-log', 'checkpoint');
+    await good('audit-log', 'protect-key', '--new-passphrase-file', 'device-passphrase');
     here.write(
       'wiki.runbook.md',
       wikiRunbook(
@@ -265,7 +256,7 @@ describe('the device key on the command line', () => {
         'roles: { operator: { min: 1 } }\n',
       ),
     );
-    const begin = ['run', 'wiki.runbook.md', '--mode', 'rehearsal', '--acknowledge-unsigned', 'a test'];
+    const begin = ['rehearse', 'wiki.runbook.md', '--acknowledge-unsigned', 'a test'];
     for (const passphrase of [
       [],
       ['--device-passphrase-env', 'NOT_SET'],
@@ -275,20 +266,20 @@ describe('the device key on the command line', () => {
       expect(locked.stderr).toContain(TEXTS.deviceKeyLocked);
       expect(locked.stderr).toContain('signed once the key is unlocked');
     }
-    await good('record', 'verify');
-    expect((await run('record', 'export', 'last', '-o', 'early.zip')).status).toBe(5);
+    await good('audit-log', 'verify');
+    expect((await run('audit-log', 'export', 'last', '-o', 'early.zip')).status).toBe(5);
     await good('report', 'last', '--format', 'md', '-o', 'early.md');
     expect(readFileSync(join(here.folder, 'early.md'), 'utf8')).toContain(
       'Later entries are recorded but not yet signed',
     );
-    await good('record', 'export', 'last', '-o', 'evidence.zip', ...OPEN_KEY);
-    await good('record', 'verify-bundle', 'evidence.zip');
+    await good('audit-log', 'export', 'last', '-o', 'evidence.zip', ...OPEN_KEY);
+    await good('audit-log', 'verify-bundle', 'evidence.zip');
     await good('report', 'last', '--format', 'md', '-o', 'late.md');
     expect(readFileSync(join(here.folder, 'late.md'), 'utf8')).toContain(
       'Entries from that period were signed afterwards',
     );
     const open = await good(...begin, ...OPEN_KEY);
     expect(open.stderr).not.toContain('is locked');
-    await good('record', 'verify');
+    await good('audit-log', 'verify');
   });
 });

@@ -5,6 +5,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { START_COMMAND } from '../support/start-command.ts';
+import type { Mode } from '../../electron/contract/vocabulary.ts';
 
 const Answer = z.object({ run: z.object({ steps: z.array(z.unknown()) }) });
 const whole = runbookText('whole', [{ id: 'works', kind: 'check', check: 'works' }]);
@@ -31,15 +33,13 @@ async function listen(page: string, ...statuses: number[]) {
   return { asked, http: `http://127.0.0.1:${z.object({ port: z.number() }).parse(server.address()).port}/health` };
 }
 
-async function run(mode: string, system: object, ...more: string[]) {
+async function run(mode: Mode, system: object, ...more: string[]) {
   const folder = writeSystem(join(cli.folder, 'shop'), system, { whole });
   const said = await cli.run(
-    'run',
+    START_COMMAND[mode],
     'whole',
     '--runbooks',
     folder,
-    '--mode',
-    mode,
     '--operator',
     'Kim',
     '--json',

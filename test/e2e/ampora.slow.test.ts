@@ -253,7 +253,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', () 
       source: 'prompt',
       length: masterKey.length,
     });
-    const verified = await command('record', 'verify', '--json');
+    const verified = await command('audit-log', 'verify', '--json');
     expect(verified.json()).toMatchObject({ ok: true, problems: [] });
   });
 

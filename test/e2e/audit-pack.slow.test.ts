@@ -25,7 +25,7 @@ it('exports the pack with one button, and opens the summary', async () => {
   execFileSync('tar', ['-czf', 'site.tgz', 'wiki.runbook.md'], { cwd: here.folder });
   await here.run('prove', 'site.tgz', '--full-size', '1MB');
   await here.run('runbook', 'add', 'wiki.runbook.md', '--by', 'Kim');
-  await here.run('run', 'wiki.runbook.md', '--mode', 'rehearsal');
+  await here.run('rehearse', 'wiki.runbook.md');
   const opened = await launchConsole({ dataDir: here.data });
   onTestFinished(() => opened.close());
   const { page, app } = opened;

@@ -83,7 +83,7 @@ async function enrolHarbourLog(): Promise<void> {
     kit.write(`${name}.enc`, sealed(sealing));
   const answer = kit.write('answer.yaml', ANSWER);
   await ok(
-    'escrow',
+    'keys',
     'enroll',
     '--key',
     'harbour-log',
@@ -106,24 +106,24 @@ async function enrolHarbourLog(): Promise<void> {
     ['copy', 'Cross-region copy'],
   ] as const)
     await ok(
-      'escrow',
-      'set',
+      'keys',
+      'backup-set',
       '--key',
       'harbour-log',
       '--set',
       set,
       '--title',
       title,
-      '--known-answer',
+      '--canary',
       answer,
       '--oldest',
       join(kit.folder, `${set}-old.enc`),
-      '--newest',
+      '--latest',
       join(kit.folder, `${set}-new.enc`),
       '--by',
       'Jonas Weidmann',
     );
-  expect((await kit.run('escrow', 'verify', '--key', 'harbour-log', '--shares', dir, '--backups')).status).toBe(1); // The latest backup cannot be decrypted.
+  expect((await kit.run('keys', 'verify', '--key', 'harbour-log', '--shares', dir, '--backups')).status).toBe(1); // The latest backup cannot be decrypted.
   rmSync(dir, { recursive: true });
 }
 

@@ -54,10 +54,7 @@ beforeAll(async () => {
   ] as const)
     await command('people', 'enroll', name, '--role', role, '--passphrase-env', 'PASS');
   for (const _ of [1, 2])
-    runs.push(
-      RunAnswer.parse(await command('run', 'wiki-restore', '--mode', 'rehearsal', '--operator', 'jonas-weidmann')).run
-        .id,
-    );
+    runs.push(RunAnswer.parse(await command('rehearse', 'wiki-restore', '--operator', 'jonas-weidmann')).run.id);
   store = await startS3StandIn();
   opened = await launchConsole({
     dataDir,

@@ -468,12 +468,12 @@ describe('the documents', () => {
     execFileSync(PYTHON, ['-m', 'zipfile', '-e', bundle, unpacked]);
     expect(execFileSync(PYTHON, [join(unpacked, 'verify.py')], { encoding: 'utf8' })).toMatch(/\nVERIFIED\n$/u);
     const place = { env: { PATH: process.env['PATH'] ?? '', HOME: papers, BLACKSTART_DATA: dataDir }, cwd: papers };
-    const judged = await blackstart(['record', 'verify', '--json'], place);
+    const judged = await blackstart(['audit-log', 'verify', '--json'], place);
     expect(z.object({ ok: z.boolean(), problems: z.array(z.unknown()) }).parse(judged.json())).toEqual({
       ok: true,
       problems: [],
     });
-    expect((await blackstart(['record', 'verify-bundle', bundle], place)).status).toBe(0);
+    expect((await blackstart(['audit-log', 'verify-bundle', bundle], place)).status).toBe(0);
     for (const secret of [GATE_PASSWORD, VAULT_KEY, OPERATOR.passphrase, ADA.passphrase, JONAS.passphrase])
       expect(filesWith(dataDir, secret)).toEqual([]);
   });

@@ -48,7 +48,7 @@ it.runIf(process.platform === 'linux')(
         interval: 500,
       })
       .toMatch(/^(?:interrupted|waiting)$/u);
-    const record = await run('record', 'verify', '--json');
+    const record = await run('audit-log', 'verify', '--json');
     expect(record.status, record.stdout).toBe(0);
     expect(RecordVerification.parse(record.json())).toMatchObject({ ok: true, problems: [] });
 
@@ -105,7 +105,7 @@ describe.runIf(process.platform === 'linux')('npm start after losing its display
     const data = join(folder, "data of o'neil");
     const command = (words: readonly string[]): Promise<CommandResult> =>
       blackstart(words, { cwd: folder, env: { PATH: process.env['PATH'] ?? '' } });
-    expect((await command(['run', 'first-drill', '--mode', 'tabletop', '--data-dir', data])).status).toBe(5);
+    expect((await command(['tabletop', 'run', 'first-drill', '--data-dir', data])).status).toBe(5);
 
     const { status, said } = await loseDisplay(data);
     expect(status).not.toBe(0);

@@ -380,8 +380,8 @@ PATH=\${PATH#*:} exec psql "$@"
 `;
   writeFileSync(join(standIns, 'psql'), hangs, { mode: 0o755 });
   const values = ['--param', `db_port=${port}`, '--param', `copy_of_database=${copies.proven}`];
-  const live = ['--mode', 'live', '--operator', NINA.name, '--proceed-not-ready', 'A test', '--json'];
-  const killed = spawnInTerminal(['run', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
+  const live = ['--operator', NINA.name, '--proceed-not-ready', 'A test', '--json'];
+  const killed = spawnInTerminal(['recover', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
     env: { PATH: `${standIns}:${process.env['PATH'] ?? ''}` },
     cwd: cli.folder,
   });

@@ -28,7 +28,7 @@ beforeAll(async () => {
   const step = wikiStep('restore', 'kind: run\nrun: ["true"]\nrestores_service: true\nmodes: { rehearsal: run }');
   for (const system of ['accounts', 'shop'])
     here.write(`data/runbooks/${system}.runbook.md`, wikiRunbook(`## Work\n${step}`).replaceAll('wiki', system));
-  await here.run('run', 'accounts-restore', '--mode', 'rehearsal', '--operator', 'Nina Vogt');
+  await here.run('rehearse', 'accounts-restore', '--operator', 'Nina Vogt');
   opened = await launchConsole({ dataDir: here.data });
   page = opened.page;
   dialog = page.getByRole('dialog');

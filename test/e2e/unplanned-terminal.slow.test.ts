@@ -26,7 +26,7 @@ it('accepts all keystrokes and pasted text, and stays open behind the run', { ti
   const books = ['--runbooks', writeSystem(join(cli.folder, 'shop'), {}, { whole })];
   const anyway = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-  await cli.run('run', 'whole', '--mode', 'live', '--operator', 'Kim', ...anyway, ...books);
+  await cli.run('recover', 'whole', '--operator', 'Kim', ...anyway, ...books);
   const opened = await launchConsole({ dataDir: cli.data, env: { HOME: cli.folder } });
   onTestFinished(() => opened.close());
   const { page } = opened;

@@ -113,7 +113,7 @@ it('rehearses and rebuilds a project of rootless Docker', { timeout: FIRST_START
   const answers = laptop.write('in-place.yaml', IN_PLACE_ANSWERS);
   await laptop.run('ready', 'gallery-restore');
   const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', answers];
-  const inPlace = await laptop.run('run', 'gallery-restore', '--mode', 'live', ...start);
+  const inPlace = await laptop.run('recover', 'gallery-restore', ...start);
   expect(inPlace.status, inPlace.stdout + inPlace.stderr).toBe(0);
   await expectRestored(rootless);
   await rootless.destroy();

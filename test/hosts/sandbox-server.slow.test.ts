@@ -47,7 +47,7 @@ it('rehearses on a sandbox server, also at night', { timeout: FIRST_START_MS }, 
   expect(await status()).toMatchObject({ verdict: 'at-risk', fix: { action: 'choose-sandbox' } });
   expect((await run('rehearse', 'shop')).shown).toContain('system set shop --sandbox');
 
-  expect((await run('system', 'sandbox', 'shop', old.url)).shown).toContain("production's host key");
+  expect((await run('system', 'set', 'shop', '--sandbox', old.url)).shown).toContain("production's host key");
   expect((await run('system', 'set', 'shop', '--sandbox', server.url)).shown).toContain(server.fingerprint);
   const mails = lab.mail.messages.length;
   const rehearsed = await run('rehearse', 'shop', '--sandbox', server.url, '--accept-host-key', server.fingerprint);

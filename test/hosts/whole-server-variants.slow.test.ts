@@ -27,7 +27,7 @@ it('adds and recovers a server behind nginx', SLOW, async () => {
   // No data is found for a proxy that systemd runs.
   for (const { system, source, prerequisites } of await admin.systems())
     if (source === 'systemd' && prerequisites.backups.state === 'not-checked')
-      await admin.run('system', 'not-needed', system, 'backups', '--reason', 'It only forwards requests');
+      await admin.run('system', 'set', system, '--not-needed', 'backups=It only forwards requests');
   await admin.expectReady(shown);
   await server.destroy();
   await admin.recover(await admin.lab.startHost({ ...officeHost('nginx'), name: 'app2' }));

@@ -140,7 +140,7 @@ describe.runIf(canMakeRoots)('the Linux packages', () => {
       expect(first.driveWindow()).toContain('A small shop is running');
       first.must('blackstart kit rollback "It was only a test"');
       expect(first.run('blackstart --version').stdout).toBe(`${VERSION}\n`);
-      first.must('blackstart record verify');
+      first.must('blackstart audit-log verify');
     });
   });
 });

@@ -68,13 +68,11 @@ describe.skipIf(!hasServer)('drill 1 of AKKO', { timeout: 120_000 }, () => {
     const { port } = z.object({ port: z.int() }).parse(storage.address());
     const values = [`last_good=${lastGood}`, `kit=${folder}/kit`, `s3_endpoint=http://127.0.0.1:${port}`];
     const done = await command(
-      'run',
+      'rehearse',
       'akko-single-database',
-      '--mode',
-      'rehearsal',
-      '--dead',
+      '--simulate-down',
       'object-storage',
-      '--outage-at',
+      '--incident-start',
       lastGood,
       '--answers',
       'answers.yaml',

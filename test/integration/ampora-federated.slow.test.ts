@@ -37,9 +37,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     });
   }
   const rehearse = async (handover: 'move' | 'stay'): Promise<RunAnswer> =>
-    RunAnswer.parse(
-      (await command('run', 'ampora-federated', '--mode', 'rehearsal', '--answers', lab.answers(handover))).json(),
-    );
+    RunAnswer.parse((await command('rehearse', 'ampora-federated', '--answers', lab.answers(handover))).json());
 
   it('checks the peer and certificate, simulates moving the agents, and lists the measured steps', async () => {
     const answer = await rehearse('move');

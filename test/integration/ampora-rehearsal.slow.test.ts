@@ -48,12 +48,10 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     blackstart(argv, { env: lab.env, cwd: lab.folder, as: asLabAccount });
   const rehearse = (data: string, values = lab.values, answers = lab.answers) =>
     command(
-      'run',
+      'rehearse',
       'ampora-total-loss',
-      '--mode',
-      'rehearsal',
       ...paramOptions(values),
-      '--outage-at',
+      '--incident-start',
       lab.outageAt,
       '--answers',
       answers,

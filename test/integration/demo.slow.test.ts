@@ -32,8 +32,7 @@ const env = {
 let material: Material;
 const command = async (...argv: string[]) =>
   toResult(await callCommand({ env, cwd: material.dataDir }, ...argv, '--data-dir', material.dataDir));
-const rehearse = () =>
-  command('run', 'first-drill', '--mode', 'rehearsal', '--answers', join(RUNBOOK_DIR, 'answers.yaml'), '--json');
+const rehearse = () => command('rehearse', 'first-drill', '--answers', join(RUNBOOK_DIR, 'answers.yaml'), '--json');
 async function ready(): Promise<ReturnType<typeof ReadyAnswer.parse>> {
   const result = await command('ready', 'first-drill', '--json');
   return ReadyAnswer.parse(result.json());
@@ -118,7 +117,7 @@ describe('the demo', () => {
   });
 
   it('leaves an audit log that verifies', async () => {
-    const result = await command('record', 'verify', '--json');
+    const result = await command('audit-log', 'verify', '--json');
     expect(result.status, result.stdout).toBe(0);
     expect(result.json()).toMatchObject({ ok: true, problems: [] });
   });

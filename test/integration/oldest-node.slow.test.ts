@@ -30,7 +30,7 @@ function run(program: string, ...words: string[]): { status: number | null; said
 
 function enroll(scheme: string, key: string | Buffer): ReturnType<typeof run> {
   writeFileSync(join(home, scheme), key, { mode: 0o600 });
-  return run(launcher, 'escrow', 'enroll', '--key', scheme, '--scheme', scheme, '--secret-file', scheme);
+  return run(launcher, 'keys', 'enroll', '--key', scheme, '--scheme', scheme, '--secret-file', scheme);
 }
 
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -56,7 +56,7 @@ describe.runIf(hasPinnedNode)(`on Node ${OLDEST_NODE}`, () => {
   it('the demo passes, and every Node that it starts is that one', () => {
     const trace = join(home, 'trace');
     const traced = ['-f', '--successful-only', '--seccomp-bpf', '-e', 'trace=execve', '-o', trace];
-    expect(run('strace', ...traced, launcher, 'drill', 'first')).toEqual({
+    expect(run('strace', ...traced, launcher, 'exercises', 'first')).toEqual({
       status: 0,
       said: expect.stringMatching(/Recovery time:.+: met/u),
     });

@@ -65,7 +65,7 @@ export interface Prepared {
   env?: Record<string, string>;
   /** Time of the injected failure (RFC 3339, UTC). The RTO clock starts here. */
   outageAt?: string;
-  /** Extra options for `blackstart run`, if the runbook needs them. */
+  /** Extra options for `recover` or `rehearse`, if the runbook needs them. */
   options?: readonly string[];
 }
 

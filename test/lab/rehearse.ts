@@ -197,14 +197,12 @@ function commandOf(
 ): string[] {
   const values = Object.entries(params).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
   return [
-    'run',
+    isLive === true ? 'recover' : 'rehearse',
     file ?? runbook,
-    '--mode',
-    isLive === true ? 'live' : 'rehearsal',
     '--operator',
     'Operator of the lab',
     ...values,
-    ...(outageAt === undefined ? [] : ['--outage-at', outageAt]),
+    ...(outageAt === undefined ? [] : ['--incident-start', outageAt]),
     ...options,
     '--answers',
     answers,

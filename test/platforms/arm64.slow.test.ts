@@ -56,7 +56,7 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
   });
 
   it('runs the demo through to its report offline', { timeout: DRILL_MS }, () => {
-    const drill = run('blackstart', 'drill', 'first');
+    const drill = run('blackstart', 'exercises', 'first');
     expect(drill).toEqual({ status: 0, said: expect.stringContaining('Recovery time') });
     expect(readFileSync(/\/\S+\.html/u.exec(drill.said)?.[0] ?? '', 'utf8')).toContain('Demo: recover a web shop');
   });

@@ -210,13 +210,8 @@ describe.runIf(process.getuid?.() === 0).each([
     const places = { app: { container: 'app', engine: 'podman' } };
     const books = ['--runbooks', writeSystem(join(laptop.folder, 'shop'), { places }, { whole })];
     await laptop.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-    const live = [
-      '--mode=live',
-      '--outage-at=5 min ago',
-      '--acknowledge-unsigned=A test',
-      '--proceed-not-ready=A test',
-    ];
-    const { stderr } = await laptop.run('run', 'whole', '--operator', 'Kim', ...live, ...books);
+    const live = ['--incident-start=5 min ago', '--acknowledge-unsigned=A test', '--proceed-not-ready=A test'];
+    const { stderr } = await laptop.run('recover', 'whole', '--operator', 'Kim', ...live, ...books);
     const id = /^Run (\S+)$/mu.exec(stderr)?.[1] ?? expect.fail(stderr);
     const typist = spawnInTerminal(['resume', id, ...books, '--data-dir', laptop.data], {
       env: laptop.env,

@@ -46,7 +46,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
   });
 
   it('runs the demo through to its report, and leaves no scratch folder', async () => {
-    const drill = await laptop.blackstart('drill', 'first');
+    const drill = await laptop.blackstart('exercises', 'first');
     expectStatus(drill, 0);
     expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain(
       'Demo: recover a web shop',
@@ -127,10 +127,10 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
 
     it('is created as one sheet, which is read back with CRLF line endings and decrypts the backup', async () => {
       const from = ['--backups', 'sealed backups', '--secret-file', 'the key.txt'];
-      await answerOf(0, 'escrow', 'create', '--key', 'shop', ...from, '--people', 'Nina', '--folder', 'the sheets');
+      await answerOf(0, 'keys', 'create', '--key', 'shop', ...from, '--people', 'Nina', '--folder', 'the sheets');
       const page = readFileSync(inWork('the sheets\\sheet-1.html'), 'utf8');
       writeFileSync(inWork('as typed.txt'), typedPage(1, page).replaceAll('\n', '\r\n'));
-      expect(await answerOf(0, 'escrow', 'read-back', '--key', 'shop', '--sheets', 'as typed.txt')).toMatchObject({
+      expect(await answerOf(0, 'keys', 'read-back', '--key', 'shop', '--sheets', 'as typed.txt')).toMatchObject({
         finished: true,
         verification: { level: 'L4' },
       });
@@ -142,10 +142,10 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       for (const [index, share] of (await vaultShares(Buffer.from(identity), 3, 2)).entries())
         writeFileSync(inWork(`the shares\\${index + 1}.share`), share);
       const split = ['--scheme', 'vault', '--threshold', '2', '--shares', '3', '--from-dir', 'the shares'];
-      await answerOf(0, 'escrow', 'enroll', '--key', 'split', ...split, '--generated');
-      await answerOf(0, 'escrow', 'set', '--key', 'split', '--backups', 'sealed backups');
+      await answerOf(0, 'keys', 'enroll', '--key', 'split', ...split, '--generated');
+      await answerOf(0, 'keys', 'backup-set', '--key', 'split', '--backups', 'sealed backups');
       const two = ['the shares\\1.share', 'the shares\\3.share'];
-      expect(await answerOf(0, 'escrow', 'verify', '--key', 'split', '--shares', ...two, '--backups')).toMatchObject({
+      expect(await answerOf(0, 'keys', 'verify', '--key', 'split', '--shares', ...two, '--backups')).toMatchObject({
         level: 'L4',
       });
     });
@@ -157,8 +157,8 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     const log = inWork('the runbook\\steps.log');
     await answerOf(0, 'people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
     const reasons = ['--acknowledge-unsigned', 'It is a test', '--proceed-not-ready', 'It has no checks'];
-    const live = ['--mode', 'live', '--operator', 'Kim Lee', ...reasons];
-    const running = laptop.blackstart('run', 'the runbook\\killed.runbook.md', ...live);
+    const live = ['--operator', 'Kim Lee', ...reasons];
+    const running = laptop.blackstart('recover', 'the runbook\\killed.runbook.md', ...live);
     await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8')).toBeTruthy();
     expectStatus(await laptop.blackstart('resume', 'last'), 6);
     expectStatus(await laptop.run('taskkill', '/F', '/PID', readFileSync(pidFile, 'utf8')), 0);
@@ -172,6 +172,6 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     );
     expectStatus(await laptop.blackstart('resume', 'last', '--answers', 'the answers.yaml'), 0);
     expect(readFileSync(log, 'utf8')).toBe('first step\nslow step\nslow step\n');
-    expectStatus(await laptop.blackstart('record', 'verify'), 0);
+    expectStatus(await laptop.blackstart('audit-log', 'verify'), 0);
   });
 });

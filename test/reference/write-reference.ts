@@ -6,7 +6,6 @@ import type { Command, Option } from 'commander';
 import { CliCommand, wordsOf } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { listCommands, type ListedCommand } from '../../electron/cli/command-tree.ts';
-import { FORMER_NAMES, REPLACEMENTS } from '../../electron/cli/former-names.ts';
 import { capitalize, toSentence } from '../../electron/contract/wording.ts';
 import { createFieldReader, type Field, type HandlerLocation } from './json-fields.ts';
 
@@ -95,22 +94,5 @@ ${commands.flatMap(formatCommand).join('\n')}
 | field | printed by | contains |
 |---|---|---|
 ${objectRows.toSorted().join('\n')}
-
-## Former names
-
-These commands and options still work with the same arguments and output, but the help no longer offers them.
-
-| replaced | by |
-|---|---|
-${[...REPLACEMENTS].map(([path, current]) => `| ${code([path])} | ${current.map((one) => code([one])).join(', ')} |`).join('\n')}
-
-These were only renamed:
-
-| former | current |
-|---|---|
-${[...Map.groupBy(FORMER_NAMES, ([current, former]) => `${former} ${current.split(' ').at(-1) ?? ''}`).values()]
-  .map((same) => `| \`${same[0]?.[1] ?? ''}\` | ${same.map(([current]) => code([current])).join(', ')} |`)
-  .toSorted()
-  .join('\n')}
 `;
 writeFileSync(process.argv[2] ?? '', page);

@@ -25,14 +25,14 @@ export const COMPANY_VIEWS: Readonly<Record<string, readonly string[]>> = {
   runs: ['runs'],
   people: ['people', 'list'],
   proofs: ['prove', '--list'],
-  escrow: ['escrow', 'status'],
-  custody: ['escrow', 'record', 'last'],
+  escrow: ['keys', 'status'],
+  custody: ['keys', 'record', 'last'],
   incidents: ['incident', 'list'],
   incident: ['incident', 'show'],
-  findings: ['finding', 'list', '--all', '--runbooks', 'systems'],
-  score: ['drill', 'score', 'last'],
-  scenario: ['scenario', 'show', './flood.scenario.md'],
-  record: ['record', 'verify'],
+  findings: ['action-items', 'list', '--all', '--runbooks', 'systems'],
+  score: ['exercises', 'score', 'last'],
+  scenario: ['tabletop', 'show', './flood.scenario.md'],
+  record: ['audit-log', 'verify'],
 };
 
 export const SIGNED_FILES = ['proof.html', 'tabletop.html', 'tabletop.md', 'outage.html', 'outage.csv'] as const;

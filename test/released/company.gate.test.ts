@@ -90,13 +90,13 @@ describe.each(RELEASES)('the company of release %s', (release) => {
   ])('the share sheets %i and %i rebuild the key', async (...numbers) => {
     const shares = ['--shares', ...numbers.map((x) => `sheets/typed-${x}.txt`)];
     const out = `key-${numbers.join('-')}.txt`;
-    await good('escrow', 'combine', '--scheme', 'ssss', ...shares, '--out', out, '--i-understand');
+    await good('keys', 'combine', '--scheme', 'ssss', ...shares, '--output', out, '--i-understand');
     expect(read(out).trim()).toBe(read('identity.txt').trim());
   });
 
   it('its share sheets decrypt the backups', async () => {
     const shares = ['--shares', 'sheets/typed-1.txt', 'sheets/typed-3.txt'];
-    const said = await good('escrow', 'verify', '--key', 'bakery', ...shares, '--backups', '--json');
+    const said = await good('keys', 'verify', '--key', 'bakery', ...shares, '--backups', '--json');
     expect(said).toContain('"level":"L4"');
   });
 
@@ -109,7 +109,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
   });
 
   it('its scenario file and answers record another tabletop', async () => {
-    await good('scenario', 'hold', './flood.scenario.md', '--answers', 'table.yaml', '--facilitator', 'Kim Lee');
+    await good('tabletop', 'run', './flood.scenario.md', '--answers', 'table.yaml', '--facilitator', 'Kim Lee');
     const said = await good('runs', '--json');
     expect(said.match(/"mode":"tabletop"/gu)).toHaveLength(2);
   });
@@ -118,13 +118,11 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     const target = inCompany('second-restore');
     await good('ready', 'recipes-restore');
     await good(
-      'run',
+      'recover',
       'recipes-restore',
-      '--mode',
-      'live',
       '--operator',
       'kim-lee',
-      '--outage-at',
+      '--incident-start',
       new Date().toISOString(),
       '--answers',
       'live.yaml',
@@ -132,12 +130,12 @@ describe.each(RELEASES)('the company of release %s', (release) => {
       `folder=${target}`,
     );
     expect(globSync('**/*.txt', { cwd: target }).sort()).toEqual(['recipes/rye.txt', 'recipes/spelt.txt']);
-    await good('record', 'verify');
+    await good('audit-log', 'verify');
   });
 
   it.runIf(isLongRun)('its saved PostgreSQL systems are rehearsed', { timeout: 300_000 }, async () => {
     backUpDatabases();
     for (const system of ['orders', 'shop', 'cluster', 'ledger'])
-      await good('run', runbookOf(system), '--mode', 'rehearsal', '--by', 'Kim Lee');
+      await good('rehearse', runbookOf(system), '--by', 'Kim Lee');
   });
 });

@@ -63,7 +63,7 @@ async function expectRebuilt(host: Host): Promise<void> {
   expect(variables).toContain(`VERSION=${RECORDED_VERSION}\n`);
   expect(await host.run('stat -c %a /srv/board/.env')).toBe('600\n');
   expect(await host.run('docker ps --format {{.Names}}')).toBe('board-web-1\n'); // The worker stays paused.
-  await good('record', 'verify');
+  await good('audit-log', 'verify');
 }
 
 beforeAll(() => takeLock(SYSTEMS_LOCK), 0);

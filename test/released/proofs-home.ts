@@ -20,7 +20,7 @@ export const PROOF_VIEWS: Readonly<Record<string, readonly string[]>> = {
   runbook: ['runbook', 'show', 'till-restore'],
   runs: ['runs'],
   timer: ['timer', 'status'],
-  record: ['record', 'verify'],
+  record: ['audit-log', 'verify'],
   page: ['report', 'verify', 'proof.html'],
   year: ['report', 'verify', 'year.html'],
 };

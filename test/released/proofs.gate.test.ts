@@ -53,8 +53,8 @@ describe.each(RELEASES)('restore tests of release %s', (release) => {
   });
 
   it('its saved runbook is rehearsed, and the audit log verifies afterwards', async () => {
-    expect((await call('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind')).status).toBe(0);
-    expect((await call('record', 'verify')).status).toBe(0);
+    expect((await call('rehearse', 'till-restore', '--by', 'Mara Lind')).status).toBe(0);
+    expect((await call('audit-log', 'verify')).status).toBe(0);
   });
 
   it('the report of a live run of its saved runbook shows the restored backup and the data loss', async () => {
@@ -73,13 +73,11 @@ describe.each(RELEASES)('restore tests of release %s', (release) => {
     );
     expect(enrolled.status, enrolled.stderr).toBe(0);
     const run = await call(
-      'run',
+      'recover',
       'till-restore',
-      '--mode',
-      'live',
       '--operator',
       'Kim Lee',
-      '--outage-at',
+      '--incident-start',
       outageAt,
       '--param',
       `backup=${older}`,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 const named = z.array(z.looseObject({ id: z.string() })).transform((all) => all.map(({ id }) => id));
 
-/** Extracts the runbooks' known issues from `finding list --json`, preserving their order. */
+/** Extracts the runbooks' known issues from `action-items list --json`, preserving their order. */
 export function readGaps(listed: string): object[] {
   const text = z.string().nullable();
   const gap = z.object({ runbook: text, id: text, title: text, severity: text, owner: text, description: text });

@@ -19,7 +19,7 @@ export const SYSTEMS = ['board', 'ledger', 'kiosk', JOBS, 'pantry'] as const;
 export const SYSTEM_VIEWS: Readonly<Record<string, readonly string[]>> = {
   status: ['status'],
   systems: ['system', 'list'],
-  ...Object.fromEntries(SYSTEMS.map((system) => [`show ${system}`, ['system', 'show', system]])),
+  ...Object.fromEntries(SYSTEMS.map((system) => [`show ${system}`, ['status', system]])),
   ...Object.fromEntries(SYSTEMS.map((system) => [`snapshots ${system}`, ['system', 'snapshots', system]])),
   ...Object.fromEntries(SYSTEMS.map((system) => [`comparison ${system}`, ['system', 'comparison', system]])),
   runs: ['runs'],
@@ -29,7 +29,7 @@ export const SYSTEM_VIEWS: Readonly<Record<string, readonly string[]>> = {
   plan: ['plan', '--check'],
   'plan file': ['report', 'verify', 'plan.html'],
   'audit pack': ['report', 'verify', 'audit.zip'],
-  'audit log': ['record', 'verify'],
+  'audit log': ['audit-log', 'verify'],
 };
 
 /** The output of `system access --json` for a host. */

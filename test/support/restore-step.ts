@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { CommandResult } from '../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from './command-folder.ts';
 import { runbookText, writeSystem } from './system-folder.ts';
+import { START_COMMAND } from './start-command.ts';
 
 const Step = z.looseObject({ state: z.string(), reason: z.string().nullish() });
 const Answer = z.object({
@@ -48,7 +49,7 @@ export class RestoreBench {
       await this.cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
     this.#isEnrolled ||= mode === 'live';
     const reasons = mode === 'live' ? ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'] : [];
-    return this.#carry('run', 'whole', '--mode', mode, ...reasons, ...more);
+    return this.#carry(START_COMMAND[mode], 'whole', ...reasons, ...more);
   }
 
   retry(): Promise<RestoreRun> {

@@ -12,9 +12,9 @@ export async function tryEscrowedKey(
   const here = commandFolder(env);
   try {
     const key = ['--key', 'k', '--secret-file', here.write('k', passphrase)];
-    await here.run('escrow', 'enroll', ...key, '--scheme', 'passphrase');
-    await here.run('escrow', 'set', '--key', 'k', '--backups', ...place);
-    const done = await here.run('escrow', 'verify', ...key, '--backups', '--json');
+    await here.run('keys', 'enroll', ...key, '--scheme', 'passphrase');
+    await here.run('keys', 'backup-set', '--key', 'k', '--backups', ...place);
+    const done = await here.run('keys', 'verify', ...key, '--backups', '--json');
     return z.object({ proofs: z.array(SampleProof) }).parse(done.json()).proofs;
   } finally {
     here.remove();

@@ -51,7 +51,6 @@ async function prepareRow(session: Session, draft: Draft, options: AddOptions): 
   );
   if (problem !== null)
     throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
-  if (options.replaceBackup === true) draft.addition.reopen(pairs.map(([id]) => id));
   draft.addition.findSandbox();
   draft.addition.requireValidAnswers();
   draft.addition.findDependencies();

@@ -43,7 +43,6 @@ export interface AddOptions extends SourceOptions, CheckOptions {
   backupsFromJobs?: boolean;
   backupFor: string[];
   databaseLogin: string[];
-  replaceBackup?: boolean;
   exclude: string[];
   paused?: string;
   masterKey?: string;
@@ -79,7 +78,6 @@ const OF_ONE_SYSTEM = [
   'template',
   'project',
   'unit',
-  'replaceBackup',
   'paused',
   'masterKey',
   'healthCheck',
@@ -135,7 +133,6 @@ export function withAddOptions(command: CliCommand): CliCommand {
       'administrator or ssh://USER@HOST of a database outside the cluster',
     )
     .option('--time <time>', 'for a lost server, use the last restore point before this time')
-    .option('--replace-backup', 'let --backup-for replace the backup that the data already has')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .repeatableOption('--ignore <item=reason>', 'state why something on the server needs no protection')
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')

@@ -6,16 +6,10 @@ import { Severity } from '../../contract/report-facts.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { ActionItemStatus, ACTION_ITEM_STATUS_LABELS } from '../../contract/vocabulary.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
 import { parseDayOption } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
-import {
-  createImprovementPlan,
-  findActionItem,
-  readActionItems,
-} from '../../engine/audit-log/action-items/action-items.ts';
-import { hasUserHiddenExamples } from '../../engine/runbooks/format/examples.ts';
+import { findActionItem, readActionItems } from '../../engine/audit-log/action-items/action-items.ts';
 
 export function actionItemsCommand(): CliCommand {
   return new CliCommand('action-items')
@@ -34,9 +28,10 @@ function listCommand(): CliCommand {
     .example('blackstart action-items list --json')
     .handle((session, { runbook, all = false }: { runbook?: string; all?: boolean }) => {
       const { terminal } = session;
-      const findings = listActionItems(session).filter(
-        (one) => (all || !one.closed) && (runbook === undefined || one.runbook === runbook),
-      );
+      const findings = session
+        .reader()
+        .improvementPlan()
+        .findings.filter((one) => (all || !one.closed) && (runbook === undefined || one.runbook === runbook));
       terminal.document({ findings });
       for (const finding of findings) terminal.line(lineOf(terminal, finding));
       if (findings.length === 0)
@@ -47,14 +42,6 @@ function listCommand(): CliCommand {
         );
       return findings.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
-}
-
-/** Scripts that run the released `finding list --json` still get the examples' items, unless the user has hidden them. */
-function listActionItems({ terminal, reader, io, folderOptions }: Session): ActionItem[] {
-  const folder = reader();
-  const isReleased = terminal.json && !io.argv.includes('action-items');
-  if (!isReleased || hasUserHiddenExamples(folderOptions.dataDir)) return folder.improvementPlan().findings;
-  return createImprovementPlan(readActionItems(folder.journal), folder.library.runbooks(), Date.now()).findings;
 }
 
 function lineOf(terminal: Terminal, finding: ActionItem): string {

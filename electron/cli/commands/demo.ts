@@ -134,7 +134,7 @@ async function runDemo(session: Session, request: DemoRequest): Promise<ExitStat
       { ...session, io: { ...session.io, env: { ...session.io.env, ...DEMO_ENVIRONMENT } } },
       folder,
       {
-        startAgain: [...(example === undefined ? ['drill', 'first'] : ['demo', example]), '--fresh'],
+        startAgain: [...(example === undefined ? ['exercises', 'first'] : ['demo', example]), '--fresh'],
         jsonLines,
         isBrief,
         verbose: isVerbose,

@@ -98,7 +98,7 @@ function toolCommand(): CliCommand {
     .description(`run a helper tool of the demo: ${Object.keys(DEMO_TOOLS).join(', ')}`)
     .argument('<argv...>', 'tool name and arguments')
     .allowUnknownOption()
-    .example('blackstart drill tool query --database shop.sqlite --sql "SELECT count(*) FROM orders"')
+    .example('blackstart exercises tool query --database shop.sqlite --sql "SELECT count(*) FROM orders"')
     .action(async (argv: string[]) => {
       await runDemoTool(argv, (text) => void process.stdout.write(text));
     });

@@ -1,6 +1,7 @@
 /**
  * `keys verify-share` checks a single share against its public hash. It also works on a machine without the register.
  */
+import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { VerifiedShare } from '../../contract/escrow-register.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
@@ -23,6 +24,8 @@ interface ShareOptions {
   key?: string;
   share: string[];
   publicHashes?: string;
+  /** The name of `--public-hashes` on cards that custodians still hold. */
+  commitments?: string;
   trust: string[];
 }
 
@@ -32,13 +35,15 @@ export function escrowVerifyShareCommand(): CliCommand {
     .option('--key <id>', 'key ID; not required with --public-hashes')
     .requiredOption('--share <file...>', 'share file or share sheet photo; - reads standard input')
     .option('--public-hashes <file>', 'file created by "keys export"; no data folder is needed with this option')
+    .addOption(new Option('--commitments <file>').hideHelp())
     .repeatableOption('--trust <vkey>', 'with --public-hashes: the public key that must have signed the file')
     .example('blackstart keys verify-share --key ampora-master --share - < my.share')
-    .handle((session, options: ShareOptions) =>
-      options.publicHashes === undefined
+    .handle((session, options: ShareOptions) => {
+      const file = options.publicHashes ?? options.commitments;
+      return file === undefined
         ? verifyAgainstRegister(session, options)
-        : verifyAgainstHashFile(session, options, options.publicHashes),
-    );
+        : verifyAgainstHashFile(session, options, file);
+    });
 }
 
 async function inputsFor(session: Session, named: readonly string[], scheme: ShareScheme): Promise<ShareInput[]> {

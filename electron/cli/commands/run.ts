@@ -1,5 +1,4 @@
 import { devNull } from 'node:os';
-import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import type { Runbook } from '../../contract/runbook.ts';
@@ -16,7 +15,7 @@ import { paceAtTerminal, runInTerminal } from '../run-in-terminal.ts';
 import { askBeforeRehearsal } from '../run-in-terminal/before-start.ts';
 import { readRunParams, readStartFields, type RunOptions, withRunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
-import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
+import { chooseRunbook } from '../system-argument.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { rehearseSeveral, rehearseWithDependencies } from '../rehearse-together.ts';
 import { startsDependencies } from '../../engine/features/start-incident/select-systems.ts';
@@ -25,8 +24,6 @@ import { isRebuild } from '../../contract/step.ts';
 
 type ExerciseOptions = RecoverOptions & RehearsalOptions & { keep?: boolean };
 
-const ALL_MODES: readonly Mode[] = ['live', 'rehearsal', 'tabletop'];
-
 export function recoverCommand(): CliCommand {
   const command = new CliCommand('recover')
     .description('start a live recovery, which changes the real targets')
@@ -34,14 +31,14 @@ export function recoverCommand(): CliCommand {
     .option('--all', 'recover all your systems, in dependency order')
     .option('--identity <file>', 'SSH key file, if the new server refuses your keys')
     .option('--ssh-password-env <name>', 'variable with its password, used once to install a key');
-  return withRunOptions(command, ['live'])
+  return withRunOptions(command, 'live')
     .example('blackstart recover shop --incident-start "20 min ago"')
     .example('blackstart recover --all --to ssh://root@new.example.com')
     .handle((session, names: string[], options: RecoverOptions) => recoverSystems(session, names, options));
 }
 
 export function rehearseCommand(): CliCommand {
-  return withRunOptions(new CliCommand('rehearse'), ['rehearsal'])
+  return withRunOptions(new CliCommand('rehearse'), 'rehearsal')
     .description('rehearse a recovery in a sandbox, and measure the recovery time')
     .argument('[system...]', 'system names, runbook IDs or runbook paths; their dependencies are started too')
     .option('--all', 'rehearse all your systems together, in dependency order')
@@ -71,20 +68,6 @@ function rehearse(session: Session, names: readonly string[], options: ExerciseO
       hint: `Name one system, or remove ${option}.`,
     });
   return rehearseSeveral(session, names, options);
-}
-
-export function runCommand(): CliCommand {
-  const command = new CliCommand('run')
-    .description('start a run in any mode; the same as "recover", "rehearse" or "tabletop"')
-    .argument(...SYSTEM_OR_RUNBOOK)
-    .addOption(
-      new Option('--mode <mode>', 'run mode: live, rehearsal or tabletop').choices(ALL_MODES).makeOptionMandatory(),
-    );
-  return withRunOptions(command, ALL_MODES)
-    .example('blackstart rehearse shop --answers answers.yaml --json')
-    .handle((session, name: string, { mode, ...options }: RunOptions & { mode: Mode }) =>
-      mode === 'live' ? recoverSystems(session, [name], options) : startExercise(session, name, mode, options),
-    );
 }
 
 export async function startExercise(

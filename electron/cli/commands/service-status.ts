@@ -3,15 +3,13 @@ import { pluralize } from '../../contract/wording.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
-import { incidentCorrectCommand } from './incident-correct.ts';
 import { markOutage, viewServiceStatus } from '../../engine/features/status/service-status.ts';
 
 export function serviceStatusCommand(): CliCommand {
   return new CliCommand('service-status')
     .description('show or set which services are down')
     .addCommand(showCommand())
-    .addCommand(markCommand())
-    .addCommand(incidentCorrectCommand());
+    .addCommand(markCommand());
 }
 
 function showCommand(): CliCommand {

@@ -33,7 +33,7 @@ import {
   type SandboxLoginOptions,
   setSandboxServer,
   withSandboxLoginOptions,
-} from './system-sandbox.ts';
+} from '../sandbox-server.ts';
 
 interface Options extends CheckOptions, SourceOptions, SandboxLoginOptions {
   rto?: string;
@@ -47,10 +47,8 @@ interface Options extends CheckOptions, SourceOptions, SandboxLoginOptions {
   choice?: string;
   dependsOn?: string;
   masterKey?: string;
-  withoutMasterKey?: string;
   notNeeded: string[];
   sandbox?: string;
-  sandboxCluster?: string;
   sandboxRegistry?: string;
   paused?: string;
   data?: string;
@@ -84,7 +82,6 @@ export function systemSetCommand(): CliCommand {
     .option('--choice <id>', 'the backup to use if --backup-for finds no clear match')
     .option('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
-    .option('--without-master-key <reason>', 'state why the system has no master key')
     .repeatableOption(
       '--not-needed <what=reason>',
       `state why the system does not need one of: ${NOT_NEEDED.join(', ')}`,
@@ -93,7 +90,6 @@ export function systemSetCommand(): CliCommand {
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
-    .option('--sandbox-cluster <context>', 'cluster that rehearses a namespace')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox cluster pulls from');
   return withSourceOptions(withCheckOptions(withSandboxLoginOptions(command)))
     .option(...BY_OPTION)
@@ -184,11 +180,11 @@ function readSandboxServer({ sandbox = '' }: Options, flags: string[], settings:
 }
 
 function readSandboxCluster(options: Options, settings: Settings): SystemEdit['sandbox_cluster'] {
-  const { sandbox: address, sandboxCluster, sandboxRegistry } = options;
-  if ((address ?? sandboxCluster ?? sandboxRegistry) === undefined) return undefined;
+  const { sandbox: address, sandboxRegistry } = options;
+  if ((address ?? sandboxRegistry) === undefined) return undefined;
   const context = address === undefined || address === 'none' ? address : readSandbox(address);
   const { sandbox = '', registry = '' } = settings().cluster ?? {};
-  return { context: orEmpty(context ?? sandboxCluster ?? sandbox), registry: orEmpty(sandboxRegistry ?? registry) };
+  return { context: orEmpty(context ?? sandbox), registry: orEmpty(sandboxRegistry ?? registry) };
 }
 
 function readNotNeeded(options: Options, settings: Settings): SystemEdit {
@@ -207,7 +203,7 @@ function readNotNeeded(options: Options, settings: Settings): SystemEdit {
 /** @param reason An empty reason withdraws the statement that there is no master key, but keeps a named key. */
 function readMasterKey(options: Options, reason: string | undefined, settings: Settings): SystemEdit['master_key'] {
   const { masterKey: secret } = options;
-  const none = reason || options.withoutMasterKey;
+  const none = reason || undefined;
   if (secret !== undefined && none !== undefined)
     throw invalid('The options name a master key, and also state that there is none.', 'Remove one of them.');
   if (secret !== undefined) return secret === 'none' ? null : { secret };

@@ -3,18 +3,13 @@ import { loadHome } from '../../engine/features/status/collect-home.ts';
 import { listSystems, validRunbooksOf } from '../../engine/data-folder/open/find-system.ts';
 import { listUnloaded } from '../../engine/runbooks/format/library.ts';
 import { CliCommand } from '../cli-command.ts';
-import { paintAnswer, printMissingPaths, printSystem } from '../print-systems.ts';
-import { requireSystem } from '../system-argument.ts';
+import { paintAnswer, printMissingPaths } from '../print-systems.ts';
 import { accessCommand } from './system-access.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
-import { systemDependsOnCommand } from './system-depends-on.ts';
-import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
 import { toSystemJson } from '../system-json.ts';
 import { systemAcceptCommand, systemComparisonCommand } from './system-comparison.ts';
 import { ignoreCommand, inventoryCommand } from './system-inventory.ts';
-import { systemObjectivesCommand } from './system-objectives.ts';
-import { systemSandboxCommand } from './system-sandbox.ts';
 import { systemRemoveCommand } from './system-remove.ts';
 import { systemSetCommand } from './system-set.ts';
 
@@ -23,7 +18,6 @@ export function systemCommand(): CliCommand {
     .description('list, add, change and refresh your systems')
     .addCommand(systemAddCommand())
     .addCommand(listCommand(), { isDefault: true })
-    .addCommand(showCommand())
     .addCommand(systemSetCommand())
     .addCommand(systemRemoveCommand())
     .addCommand(systemComparisonCommand())
@@ -32,11 +26,7 @@ export function systemCommand(): CliCommand {
     .addCommand(inventoryCommand())
     .addCommand(ignoreCommand())
     .addCommand(accessCommand())
-    .addCommand(snapshotsCommand())
-    .addCommand(systemObjectivesCommand())
-    .addCommand(systemSandboxCommand())
-    .addCommand(systemDependsOnCommand())
-    .addCommand(systemNotNeededCommand());
+    .addCommand(snapshotsCommand());
 }
 
 function listCommand(): CliCommand {
@@ -82,16 +72,5 @@ function listCommand(): CliCommand {
         terminal.line('No systems yet. To add one, run: blackstart system add --all --from ssh://USER@HOST');
       if (examples.length > 0) terminal.line('', 'Built-in examples:');
       print(examples);
-    });
-}
-
-function showCommand(): CliCommand {
-  return new CliCommand('show')
-    .description('show whether a system can be recovered now, and list its runbooks')
-    .argument('<system>', 'system name')
-    .example('blackstart system show kravn')
-    .handle((session, name: string) => {
-      const folder = session.reader();
-      return printSystem(session, folder, requireSystem(folder.library, name));
     });
 }

@@ -141,7 +141,7 @@ function runCommand(): CliCommand {
     .argument('<name>', 'scenario, system or runbook')
     .option(...FACT_OPTION)
     .option('--facilitator <name>', 'name of the facilitator');
-  return withRunOptions(command, ['tabletop'])
+  return withRunOptions(command, 'tabletop')
     .note('A scenario takes --answers, --fact and --facilitator. The other options are for a system or runbook.')
     .example('blackstart tabletop ransomware --answers table.yaml --facilitator "Kim Lee"')
     .handle((session, name: string, options: ExerciseOptions) => {

@@ -60,7 +60,7 @@ describe('an incremental tar -g chain', () => {
 
   it('tests an older increment, and compares the next one with it', async () => {
     const folder = make('', chain);
-    const older = await expectOutcome(`${folder}/nas`, 'pass', '8 files', '--copy', SECOND ?? '');
+    const older = await expectOutcome(`${folder}/nas`, 'pass', '8 files', '--restore-point', SECOND ?? '');
     expect(older.evidence['depends_on']).toHaveLength(1);
     expect((await expectOutcome(`${folder}/nas`, 'pass')).comparison?.changes).toEqual([]);
   });

@@ -85,7 +85,7 @@ it('allows commands and the nightly run, and shows their results', async () => {
 it('blocks commands only while the window has a run in progress', async () => {
   await keepBackup('--no-rehearse');
   const { run } = await call('run.start', { id: waitsForPerson(), mode: 'rehearsal', params: {} });
-  const refused = await cli.start('outage', 'mark', 'dns', '--by', 'Mara Lind', '--json');
+  const refused = await cli.start('service-status', 'mark', 'dns', '--by', 'Mara Lind', '--json');
   expect(errorOf(refused)).toMatchObject({ code: 'locked', hint: expect.stringContaining('run is in progress') });
   expect((await cli.start('prove', '--all')).status).toBe(6);
   await call('run.command', { run, command: { do: 'abort', reason: 'It was only a try' } });
@@ -114,12 +114,7 @@ it("follows a terminal's run read-only, and can resume it if the terminal is kil
   const begun = join(cli.folder, 'begun');
   const done = join(cli.folder, 'never');
   const wait = `kind: run\nrun: [sh, -c, "touch ${begun}; while [ -e ${begun} ] && [ ! -e ${done} ]; do sleep 1; done"]`;
-  const terminal = startInTerminal(
-    'run',
-    cli.write('wiki.runbook.md', wikiRunbook(wikiStep('wait', wait))),
-    '--mode',
-    'rehearsal',
-  );
+  const terminal = startInTerminal('rehearse', cli.write('wiki.runbook.md', wikiRunbook(wikiStep('wait', wait))));
   await expect.poll(() => existsSync(begun)).toBe(true);
   const [{ id: run } = { id: '' }] = (await call('run.list', {})).runs;
   expect(await call('run.view', { run })).toMatchObject({ state: 'running', in_terminal: true });
@@ -134,15 +129,15 @@ it("follows a terminal's run read-only, and can resume it if the terminal is kil
 
 it('lets a terminal do the demo that it has prepared', async () => {
   await call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} });
-  await good('drill', 'first');
+  await good('exercises', 'first');
   expect((await call('run.list', {})).runs).toMatchObject([{ state: 'succeeded' }]);
 });
 
 it('learns that the key was protected, and signs what a command left unsigned', async () => {
-  await good('record', 'protect-key', '--new-passphrase-env', 'WORDS', '--by', 'Mara Lind');
+  await good('audit-log', 'protect-key', '--new-passphrase-env', 'WORDS', '--by', 'Mara Lind');
   expect(await call('device.view', {})).toMatchObject({ guards: ['passphrase'], locked: null });
   const passes = cli.write('wiki.runbook.md', wikiRunbook(wikiStep('say', 'kind: run\nrun: [echo, back]')));
-  await good('run', passes, '--mode', 'rehearsal');
+  await good('rehearse', passes);
   const [{ id: run } = { id: '' }] = (await call('run.list', {})).runs;
   expect((await call('report.html', { run })).html).toContain('The key was locked from');
   expect(await call('record.verify', {})).toMatchObject({ ok: true });
@@ -152,7 +147,7 @@ it('asks for the passphrase of the credential file again when a command has chan
   await call('credentials.unlock', { passphrase: Buffer.from(WORDS) });
   const set = () => call('credentials.set', { name: 'till/code', value: Buffer.from('lantern-4711'), by: 'Mara Lind' });
   await set();
-  await good('vault', 'passphrase', '--vault-passphrase-env', 'WORDS', '--new-passphrase-env', 'OTHER');
+  await good('credentials', 'passphrase', '--vault-passphrase-env', 'WORDS', '--new-passphrase-env', 'OTHER');
   await expect(set()).rejects.toMatchObject({ code: 'waiting' });
   expect((await call('credentials.view', {})).vault.state).toBe('locked');
 });

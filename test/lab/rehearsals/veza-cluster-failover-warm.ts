@@ -27,7 +27,7 @@ export const rehearsal: Rehearsal = {
     const answers = failoverAnswers('');
     return {
       params: { dump_file: chosen, users_min: String(USERS) },
-      options: ['--dead', 'vault'],
+      options: ['--simulate-down', 'vault'],
       system: sandbox(place),
       answers: writeAnswers(place, { ...answers, decisions: { ...answers.decisions, 'begin-activation': 'full' } }),
     };

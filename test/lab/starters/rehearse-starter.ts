@@ -63,7 +63,7 @@ async function missedFaults(site: Site, scenario: Scenario, params: Record<strin
   const missed: string[] = [];
   for (const fault of scenario.faults) {
     if (fault.spoil !== undefined) site.sh(fault.spoil);
-    const argv = ['run', FILE, '--mode', 'rehearsal', '--operator', OPERATOR, '--answers', 'answers.yaml', '--json'];
+    const argv = ['rehearse', FILE, '--operator', OPERATOR, '--answers', 'answers.yaml', '--json'];
     const result = await command(site, [...argv, ...paramOptions(params)], { ...scenario.env, ...fault.env });
     const failed = RunAnswer.parse(result.json()).run.steps.find(({ state }) => state === 'failed')?.id;
     if (failed !== fault.step) missed.push(`a fault should stop ${fault.step}, and stopped ${failed ?? 'nothing'}`);
@@ -110,7 +110,7 @@ export function rehearseStarter(scenario: Scenario, mode: 'rehearsal' | 'live'):
         scenario.starter,
         '--backup',
         backup,
-        '--out',
+        '--output',
         FILE,
       ]);
       if (copied.status !== 0) throw new Error(copied.stderr);

@@ -15,7 +15,7 @@ const Step = z.looseObject({ id: z.string(), state: z.string(), reason: z.string
 const Answer = z.object({ run: z.object({ id: z.string(), steps: z.array(Step) }) });
 
 export const WORKS_STEP = { id: 'works', kind: 'check', check: 'works', restores_service: true };
-export const REHEARSE = ['run', 'whole', '--mode', 'rehearsal', '--operator', 'Kim', '--json'];
+export const REHEARSE = ['rehearse', 'whole', '--operator', 'Kim', '--json'];
 
 export function folderOfTest(env: Record<string, string> = {}): CommandFolder {
   const cli = commandFolder(env);

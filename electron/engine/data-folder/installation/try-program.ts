@@ -48,7 +48,7 @@ export async function tryProgram(program: Program, trial: Trial): Promise<void> 
   const said = await ask(program, ['--version'], trial);
   if (said !== program.version) failTrial(program, `it reports version "${said.slice(0, 40)}"`);
   trial.progress('Running the demo in a separate data folder');
-  await ask(program, ['drill', 'first'], trial);
+  await ask(program, ['exercises', 'first'], trial);
 }
 
 /**

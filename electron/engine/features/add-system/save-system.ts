@@ -62,7 +62,6 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     const about = {
       host: scan.host,
       tls: survey.tls,
-      reopened: scan.reopened,
       measured: scan.measured?.measurement.databases.flatMap(({ kind, item }) => (kind === 'database' ? item : [])),
       snapshot: scan.source.settings,
       deployment: reading.deployment,

@@ -37,8 +37,6 @@ export interface Scan {
   name: string;
   into: string;
   existing: OwnSystemFile | null;
-  /** The ids of the data items whose backup may be replaced. */
-  reopened?: readonly string[];
   /** The example that a new system adopts. */
   example?: ExampleTemplate | undefined;
   host: Target;

@@ -229,11 +229,6 @@ export class SystemAddition {
     return [...existing, ...siblings.filter((name) => names.includes(name))];
   }
 
-  /** Offers backups for these data items, even if they have one. They keep it unless another is selected. */
-  reopen(ids: readonly string[]): void {
-    this.#scan = { ...this.#scan, reopened: ids };
-  }
-
   /** Call this first, then `update`. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
     const { existing, access, reading } = this.#scan;

@@ -18,8 +18,6 @@ export const TEMPLATE_FILE = 'template.yaml';
 const EXAMPLE_SYSTEMS: ReadonlySet<string> = new Set(['akko', 'ampora', 'demo-shop', 'kravn', 'kredete', 'veza']);
 /** Stored as a file rather than a journal entry, so the CLI can set it while the window has the data folder locked. */
 const SWITCH_FILE = 'show-examples';
-/** Exists once the user has hidden them. Earlier releases showed them by default. */
-const HIDDEN_FILE = 'hide-examples';
 
 /** A copy of an example in a kit or another folder counts as the user's own runbook. */
 export function isExample({ path, runbook }: Pick<LibraryEntry, 'path' | 'runbook'>): boolean {
@@ -49,15 +47,13 @@ export function areExamplesHidden(dataDir: string): boolean {
   return !existsSync(join(dataDir, SWITCH_FILE));
 }
 
-export const hasUserHiddenExamples = (dataDir: string): boolean => existsSync(join(dataDir, HIDDEN_FILE));
-
 /** @throws EngineError `disk` */
 export function setExamplesHidden(dataDir: string, hidden: boolean): void {
   withDiskErrors('saving the setting', () => {
     createPrivateFolder(dataDir);
-    const [chosen, other] = hidden ? [HIDDEN_FILE, SWITCH_FILE] : [SWITCH_FILE, HIDDEN_FILE];
-    writeFileDurably(join(dataDir, chosen), `To undo this, run: blackstart examples ${hidden ? 'show' : 'hide'}\n`);
-    rmSync(join(dataDir, other), { force: true });
+    const path = join(dataDir, SWITCH_FILE);
+    if (hidden) rmSync(path, { force: true });
+    else writeFileDurably(path, 'To undo this, run: blackstart examples hide\n');
   });
 }
 

@@ -236,7 +236,7 @@ describe('an index that cannot be written', () => {
 describe('a forged index', () => {
   it('hides entries, but is detected by audit-log verify and before evidence is signed', async () => {
     const verified = await verifyRecord(dir);
-    const verify = () => callCommand({ env: {}, cwd: root }, 'record', 'verify', '--data-dir', dir);
+    const verify = () => callCommand({ env: {}, cwd: root }, 'audit-log', 'verify', '--data-dir', dir);
     expect(await verify()).toMatchObject({ status: 0 });
     forgeIndexFile(dir, 'entries', hideTestA);
     expect(await verifyRecord(dir)).toEqual(verified);

@@ -170,7 +170,7 @@ it('lets a system have the name of its example, whose runbooks keep their ids', 
     ['runbook', 'add', folder, '--link'],
     ['examples', 'show'],
     ['runbook', 'show', 'kravn-restore'],
-    ['system', 'not-needed', 'kravn', 'tls', '--reason', 'It ends at the load balancer'],
+    ['system', 'set', 'kravn', '--not-needed', 'tls=It ends at the load balancer'],
   ]) {
     const { status, stdout, stderr } = await cli.run(...command);
     expect(status, stdout + stderr).toBe(0);

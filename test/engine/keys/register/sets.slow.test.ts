@@ -117,15 +117,15 @@ describe('a backup set', () => {
     writeFileSync(good, 'kind: age\n');
     const said = async (...argv: string[]) =>
       (
-        await blackstart(['escrow', 'set', '--key', 'door', ...argv, '--data-dir', join(folder, 'data')], {
+        await blackstart(['keys', 'backup-set', '--key', 'door', ...argv, '--data-dir', join(folder, 'data')], {
           cwd: folder,
           env: { PATH: process.env['PATH'] ?? '' },
         })
       ).stderr;
     const words = {
-      unknown: await said('--set', 'daily', '--known-answer', answer, '--samples', 'x'),
-      none: await said('--set', 'daily', '--known-answer', good),
-      id: await said('--set', 'a b', '--known-answer', good, '--samples', 'x'),
+      unknown: await said('--set', 'daily', '--canary', answer, '--samples', 'x'),
+      none: await said('--set', 'daily', '--canary', good),
+      id: await said('--set', 'a b', '--canary', good, '--samples', 'x'),
       gone: await said('--set', 'weekly', '--remove', '--reason', 'x'),
     };
     engine = open();

@@ -152,7 +152,7 @@ describe('an unsplit key', { timeout: LONG }, () => {
     writeFileSync(join(folder, 'blob'), 'wrapped');
     const enrolled = await blackstart(
       [
-        'escrow',
+        'keys',
         'enroll',
         '--data-dir',
         join(folder, 'data'),

@@ -76,9 +76,9 @@ test('a failed check is never among those that are left out', () => {
 test('prove writes the page, and never over a backup', async () => {
   auditor.write('note.txt', 'hello');
   execFileSync('tar', ['-czf', 'site.tgz', 'note.txt'], { cwd: auditor.folder });
-  expect((await auditor.run('prove', '--page', 'site.tgz', 'site.tgz')).stderr).toContain('must end in .html');
+  expect((await auditor.run('prove', '--report', 'site.tgz', 'site.tgz')).stderr).toContain('must end in .html');
   const [, written = ''] = /Test report: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
-  await auditor.run('report', 'proof', 'last', '-o', 'again.html');
+  await auditor.run('report', 'restore-test', 'last', '-o', 'again.html');
   for (const file of [written, 'again.html'])
     expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup was read in full"');
 });

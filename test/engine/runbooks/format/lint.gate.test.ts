@@ -205,7 +205,7 @@ const RULES: readonly [rule: string, bad: string, good: string][] = [
   ['opaque-script', run(['/opt/scripts/rotate-secrets.sh']), run(['/opt/bin/rotate-secrets'])],
   ['opaque-script', run(['bash', 'scripts/dr-smoke-test.sh']), run(['python3', '-m', 'http.server'])],
   ['opaque-script', run(['bash', '{{runbook_dir}}/../x.sh']), run(['bash', '{{runbook_dir}}/scripts/x.sh'])],
-  ['opaque-script', run(['python3', '{{run_dir}}/check.py']), run(['{{blackstart}}', 'record', 'verify'])],
+  ['opaque-script', run(['python3', '{{run_dir}}/check.py']), run(['{{blackstart}}', 'audit-log', 'verify'])],
   ['opaque-script', run(['env', 'A=1', 'tests/post-deploy/run-all.sh']), run(['env', 'A=1', 'id'])],
   ['shell-word', run(['cd', '/x']), run(['id'])],
   [
