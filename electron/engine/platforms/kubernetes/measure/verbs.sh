@@ -50,7 +50,7 @@ do_claim_tree() {
       status=$?
       # Only with the status 1 does a message show that something was left out.
       echo $((status == 0 ? 1 : status))
-    } 2>&1 | grep -av ': No such file or directory$' | tail -n 2 >&2
+    } 2>&1 | without_deleted | tail -n 2 >&2
   } 4>&1
 }
 

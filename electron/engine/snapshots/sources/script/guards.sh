@@ -62,6 +62,23 @@ allow() {
   refuse "$1"
 }
 
+# Succeeds if nothing is at the absolute path $1. A folder that may not be searched does not prove that, and neither
+# does an entry that is listed but cannot be examined, such as a lost mount.
+is_missing() (
+  path=$(readlink -m "$1" 2>/dev/null) || path=$1
+  [ ! -e "$path" ] || exit 1
+  until [ -e "${path%/*}/." ] || [ -e "${path%/*}" ]; do path=${path%/*}; done
+  [ ! -d "${path%/*}/" ] || [ -x "${path%/*}/" ] || exit 1
+  set +f
+  for listed in "${path%?}"?*; do [ "$listed" != "$path" ] || exit 1; done
+)
+
+# Drops the errors about entries that were deleted during a listing. Programs only report the errno as libc's text, with
+# their own words around it. Any other line stays, and makes the listing incomplete.
+without_deleted() {
+  grep -avE ': No such file or directory[^/:]*$'
+}
+
 # A platform redefines this to add what changes between logins to the scope.
 extend_scope() {
   :

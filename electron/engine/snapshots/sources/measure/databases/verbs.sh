@@ -10,8 +10,10 @@ database_file() {
   allow "$file"
   [ ! -h "$file" ] || refuse "$file"
   [ ! -f "$file" ] || return 0
-  # A folder that may not be searched does not prove that the file is missing.
-  case $(stat "$file" 2>&1) in *'Permission denied'*) exit 1 ;; esac
+  [ -e "$file" ] || is_missing "$file" || {
+    echo "$file cannot be examined" >&2
+    exit 1
+  }
   exit "$no_database_status"
 }
 

@@ -40,7 +40,7 @@ enter_with_files() {
 do_tree() {
   allow "$1"
   find / -maxdepth 0 -printf '' 2>/dev/null || exit 69
-  case $(stat -L -c %F "$1" 2>&1) in *': No such file or directory' | regular*) exit 66 ;; esac
+  if [ -f "$1" ] || is_missing "$1"; then exit 66; fi
   enter_folder "$1"
   limit_load "$2"
   shift 2
@@ -56,7 +56,7 @@ do_tree() {
       $gently find . -ignore_readdir_race \( -path ./lost+found -o -path './.blackstart-*' "$@" \) -prune \
         -o -printf '%y%d %s %T@ %C@ %U %G %m %P\0' 2>&1 >&4
       echo "$?"
-    } | grep -av ': No such file or directory$' | tail -n 2 >&2
+    } | without_deleted | tail -n 2 >&2
   } 4>&1
 }
 
