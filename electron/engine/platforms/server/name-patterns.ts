@@ -1,5 +1,5 @@
 /** Matches paths and names with the patterns of `not-restored.ts`. */
-import { OWN_PACKAGES, OWN_SNAPS, OWN_UNITS } from './not-restored.ts';
+import { KERNEL_RELEASE_PACKAGES, OWN_PACKAGES, OWN_SNAPS, OWN_UNITS } from './not-restored.ts';
 
 const SYNTAX: Readonly<Record<string, string>> = { '**': '.*?', '*': '[^/]*', '{': '(?:', ',': '|', '}': ')' };
 
@@ -21,6 +21,7 @@ export function nameMatcher(patterns: readonly string[], suffix = ''): (name: st
 /** Perl reads it in the same way. */
 export const OWN_PACKAGE_PATTERN = `^(?:${sourceOf(OWN_PACKAGES)})$`;
 export const isOwnPackage = nameMatcher(OWN_PACKAGES);
+export const isOfKernelRelease = nameMatcher(KERNEL_RELEASE_PACKAGES);
 /** Such a package requires systemd's exact version, so it must follow if systemd is updated. */
 export const followsSystemd = (name: string): boolean => isOwnPackage(name) && name.startsWith('systemd-');
 export const isOwnUnit = nameMatcher(OWN_UNITS, String.raw`\.(?:service|socket|timer|path|target|mount)`);

@@ -36,7 +36,11 @@ const AGENTS = [
   '{open-vm-tools*,oracle-cloud-agent*,qemu-guest-agent,vgauth,vmtoolsd,waagent,walinuxagent}',
 ];
 
+/** The parts of one kernel release. A package that requires one of them is the server's own too. */
+export const KERNEL_RELEASE_PACKAGES = ['linux-*.*.*{-,+}*'];
+
 export const OWN_PACKAGES = [
+  ...KERNEL_RELEASE_PACKAGES,
   'linux-{image,headers,modules,tools,cloud-tools,firmware,generic,virtual,aws,azure,gcp,kvm,oracle}*',
   '{grub*,shim-*,systemd-boot*,firmware-*,*-microcode,*initramfs*,dracut*}',
   '{ifupdown*,netplan*,network-manager*,openresolv,resolvconf,systemd-resolved}',

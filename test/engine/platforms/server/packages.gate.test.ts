@@ -41,6 +41,7 @@ async function plan(production: string[], own: string[]): Promise<Record<string,
     removed: existsSync(target.at('/bin/dpkg.removed')) ? target.read('/bin/dpkg.removed') : '',
     skipped: /its own: (.*)/u.exec(todo)?.[1] ?? '',
     broken: /fix-broken install" for (.*)/u.exec(todo)?.[1] ?? '',
+    modules: /counterparts of (.*)/u.exec(todo)?.[1] ?? '',
   };
   return Object.fromEntries(Object.entries(lists).filter(([, names]) => names !== ''));
 }
@@ -76,6 +77,16 @@ describe('the packages of a merge', () => {
   it('are those that are missing or newer, apart from the kernel and the network', async () => {
     const production = ['a 2', 'b 1', 'c 1', 'd 1', 'linux-image-amd64 6', 'netplan.io 1'];
     expect(await plan(production, ['a 1', 'b 2', 'c 1'])).toEqual({ copied: 'a d' });
+  });
+
+  it("leave out what requires production's kernel release, but not what works with any", async () => {
+    const production = [
+      'linux-image-6.12.9+deb13-amd64 1',
+      'linux-signatures-video-6.12.9+deb13-amd64 1',
+      'tape+modules 1; Depends: tool, linux-image-6.12.9+deb13-amd64 | linux-image-6.12.9+deb13-amd64-unsigned',
+      'tool 1; Depends: linux-image-6.12.9+deb13-amd64 | linux-image-amd64',
+    ];
+    expect(await plan(production, ['linux-image-amd64 1'])).toEqual({ copied: 'tool', modules: 'tape+modules' });
   });
 
   it('keep the older version of a source if a package of either side requires it', async () => {

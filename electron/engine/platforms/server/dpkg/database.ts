@@ -1,4 +1,5 @@
 /** Parses dpkg's files `status` and `diversions`. */
+import { isOfKernelRelease, isOwnPackage } from '../name-patterns.ts';
 import { compareVersions } from './versions.ts';
 
 export const DPKG_FOLDER = '/var/lib/dpkg';
@@ -18,6 +19,8 @@ export interface Package {
   /** False if at most its configuration is left. */
   isInstalled: boolean;
   isEssential: boolean;
+  /** True if each server keeps its own version, or none. */
+  isOwn: boolean;
   /** Each entry lists alternatives. */
   depends: Relation[][];
   provides: Relation[];
@@ -45,23 +48,29 @@ function parseRelation(text: string): Relation[] {
   return name === undefined ? [] : [{ name, operator, version }];
 }
 
+export function parseRelations(field: string): Relation[][] {
+  const entries = field.split(',').map((entry) => entry.split('|').flatMap(parseRelation));
+  return entries.filter(({ length }) => length > 0);
+}
+
+/** Such a package, usually a prebuilt module, cannot be installed beside another kernel. */
+export const requiresKernelRelease = (depends: Package['depends']): boolean =>
+  depends.some((alternatives) => alternatives.every(({ name }) => isOfKernelRelease(name)));
+
 function parsePackage(paragraph: string): Package {
   const fields = new Map(paragraph.split(/\n(?=\S)/u).map((line) => [line.split(':', 1)[0], line]));
   const field = (name: string): string => (fields.get(name) ?? '').slice(name.length + 1).trim();
-  const relations = (...names: string[]): Relation[][] =>
-    names
-      .flatMap((name) => field(name).split(','))
-      .map((entry) => entry.split('|').flatMap(parseRelation))
-      .filter(({ length }) => length > 0);
   const name = field('Package');
+  const depends = parseRelations(`${field('Pre-Depends')},${field('Depends')}`);
   return {
     id: field('Multi-Arch') === 'same' ? `${name}:${field('Architecture')}` : name,
     name,
     version: field('Version'),
     isInstalled: !/ (?:config-files|not-installed)$/u.test(field('Status')),
     isEssential: field('Essential') === 'yes' || field('Protected') === 'yes',
-    depends: relations('Pre-Depends', 'Depends'),
-    provides: relations('Provides').flat(),
+    isOwn: isOwnPackage(name) || requiresKernelRelease(depends),
+    depends,
+    provides: parseRelations(field('Provides')).flat(),
     conffiles: field('Conffiles').match(/(?<=^ ?)\/.*(?= [\da-f]{32}$)/gmu) ?? [],
   };
 }

@@ -5,6 +5,7 @@ import type { Account, HostPort, MeasuredServer, Setting, UnitState } from '../.
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { parseListeners } from '../../systemd/read/sockets.ts';
+import { parseRelations, requiresKernelRelease } from '../dpkg/database.ts';
 import { selectMounts } from '../read/server-setup.ts';
 import { ENGINE_PROGRAM } from '../list-server.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
@@ -28,6 +29,14 @@ const tableOf = (output: string, tag: string): Map<string, string> =>
 
 function toAccount([name = '', password, ...groups]: readonly string[]): Account {
   return { name, has_password: password === '1', groups: [...new Set(groups)].toSorted() };
+}
+
+/** A package that requires one kernel release never comes back, so it is not compared. */
+function parsePackages(output: string): Setting[] {
+  const requirements = tagged(output, 'requires').map(toSetting);
+  const modules = requirements.filter(({ value }) => requiresKernelRelease(parseRelations(value)));
+  const installed = tagged(output.replace(/^triggers-\w+/gmu, 'installed'), 'installed').map(toSetting);
+  return installed.filter(({ name }) => !modules.some((module) => module.name === name));
 }
 
 function parseUnits(output: string): UnitState[] {
@@ -56,8 +65,9 @@ function parseMounts(output: string): Setting[] {
   });
 }
 
+/** Since OpenSSH 10.4, the keywords are in mixed case. */
 function parseSshPolicy(output: string, key: Buffer): Setting[] {
-  const byName = Map.groupBy(linesOf(output).map(toSetting), ({ name }) => name);
+  const byName = Map.groupBy(linesOf(output).map(toSetting), ({ name }) => name.toLowerCase());
   byName.delete('hostkey');
   return Array.from(byName, ([name, settings]) => {
     const value = settings
@@ -108,9 +118,7 @@ export async function measureServer(host: ProductionHost, request: ServerRequest
   const isCopy = isLostAddress(host.address);
   return {
     accounts: await read('accounts', (output) => linesOf(output).map(toAccount)),
-    packages: await read('packages', (output) =>
-      tagged(output.replace(/^triggers-\w+/gmu, 'installed'), 'installed').map(toSetting),
-    ),
+    packages: await read('packages', parsePackages),
     units: await read('units', parseUnits),
     mounts: isCopy ? null : await read('mounts', parseMounts),
     kernel: isCopy ? null : await read('kernel', (output) => linesOf(output).map(toSetting)),

@@ -18,7 +18,7 @@ do_state_accounts() {
 }
 
 do_state_packages() {
-  dpkg-query -W -f '${db:Status-Status} ${binary:Package} ${Version}\n'
+  dpkg-query -W -f '${db:Status-Status} ${binary:Package} ${Version}\nrequires ${binary:Package} ${Pre-Depends},${Depends}\n'
 }
 
 # Unlike list-unit-files, the links include the instances of templates.

@@ -3,7 +3,8 @@ import { isUnitName, type WholeServer } from '../../../../contract/snapshot.ts';
 import { archiveOf, type OwnerNames } from '../../../snapshots/store/files-archive.ts';
 import { type ConfigFile, fileOfRoot, privateFileOfRoot, type ServerSetup } from '../../../snapshots/store/source.ts';
 import { ACCOUNT_FILES, formatTable, listUnmergedLines, parseAccounts } from '../account-files.ts';
-import { OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
+import { parseStatus } from '../dpkg/database.ts';
+import { isOwnPackage, OWN_PACKAGE_PATTERN } from '../name-patterns.ts';
 import { HOME_START_FILES } from '../../../snapshots/store/start-files.ts';
 import { listHeldUserUnits, mayHaveUserJobs } from '../user-units.ts';
 import { contentOf, listOwnEdits } from '../own-files.ts';
@@ -31,6 +32,11 @@ export function ownerNamesOf({ accounts, groups }: MergeRequest['server']): Owne
   };
 }
 
+function listKernelModules(status: string): string[] {
+  const own = parseStatus(status).filter(({ isInstalled, isOwn }) => isInstalled && isOwn);
+  return own.map(({ name }) => name).filter((name) => !isOwnPackage(name));
+}
+
 function listsOf(request: MergeRequest): Record<string, readonly string[]> {
   const { system, server, dataFolders, swapFiles, setup, stored, settings } = request;
   const { users, groups } = ownerNamesOf(server);
@@ -39,6 +45,7 @@ function listsOf(request: MergeRequest): Record<string, readonly string[]> {
     system: [system],
     accounts: server.accounts.map(({ name }) => name),
     'own-packages': [OWN_PACKAGE_PATTERN],
+    'kernel-modules': listKernelModules(setup.status),
     'own-updates': setup.own_updates ?? [],
     'own-edits': listOwnEdits(setup).map(({ path }) => path),
     'account-warnings': listUnmergedLines(stored).map(({ summary, advice }) => `Production's ${summary} ${advice}`),

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { SERVER_LIMITS, type StorageClass, type StoragePart } from '../../../../contract/server-storage.ts';
 import type { Package } from '../dpkg/database.ts';
-import { followsSystemd, isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
+import { followsSystemd, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { NOT_NEEDED, OWN_PATHS } from '../not-restored.ts';
 import { changeTimeOf, type DiskEntry } from './disk-listing.ts';
 import type { PackageFiles } from './package-files.ts';
@@ -121,8 +121,7 @@ export class DiskClasses {
     if (path.startsWith(PACKAGE_RECORDS)) this.#packageRecords.push(entry);
     const owner = packages.ownerOf(path);
     const isOwnLink = path.startsWith('/etc/systemd/system/') && isOwnUnit(posix.basename(path));
-    const isOfOwnPackage =
-      type !== 'd' && owner !== undefined && isOwnPackage(owner.name) && !followsSystemd(owner.name);
+    const isOfOwnPackage = type !== 'd' && owner !== undefined && owner.isOwn && !followsSystemd(owner.name);
     if (isOwnLink) return this.#leaveOut('own', entry);
     if (path === '/' || isOfOwnPackage || matchOwn(path) !== '') return this.#addOwn(entry);
     if (owner !== undefined && this.#isSoftware(entry, owner)) return this.#addSoftware(entry, owner);
@@ -147,7 +146,7 @@ export class DiskClasses {
   #isSoftware(entry: DiskEntry, owner: Package): boolean {
     if (entry.type !== 'd') return this.#rules.packages.isUnchanged(entry);
     const isUsual = entry.path.startsWith('/usr/') && entry.stamp.startsWith('755:0:0:');
-    return isUsual && !isOwnPackage(owner.name) && !this.#wanted.includes(entry.path);
+    return isUsual && !owner.isOwn && !this.#wanted.includes(entry.path);
   }
 
   #addSoftware(entry: DiskEntry, owner: Package): void {

@@ -4,7 +4,6 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { DPKG_FOLDER, type Package, parseDiversions, parseStatus } from '../dpkg/database.ts';
-import { isOwnPackage } from '../name-patterns.ts';
 import { type DiskEntry, SLOW_ANSWER } from './disk-listing.ts';
 
 export interface PackageAnswers {
@@ -50,8 +49,7 @@ export class PackageFiles {
   /** Many packages list the same folder. Its owner must not depend on the order of the lists. */
   #claim(path: string, owner: Package): void {
     const other = this.#owners.get(path);
-    const isPreferred =
-      other === undefined || isOwnPackage(other.name) || (owner.id < other.id && !isOwnPackage(owner.name));
+    const isPreferred = other === undefined || other.isOwn || (owner.id < other.id && !owner.isOwn);
     if (isPreferred) this.#owners.set(path, owner);
   }
 

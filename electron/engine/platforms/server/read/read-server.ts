@@ -22,7 +22,6 @@ import { fullUnitName, listUnits } from '../../systemd/read/units.ts';
 import { describeAccounts, listUnmergedLines } from '../account-files.ts';
 import { type Package, withDependencies } from '../dpkg/database.ts';
 import { listServiceInstances } from '../instances.ts';
-import { isOwnPackage } from '../name-patterns.ts';
 import { findOwnCertificates } from './own-certificates.ts';
 import { parseLayout } from './layout.ts';
 import { PackageFiles, readPackageAnswers } from './package-files.ts';
@@ -58,7 +57,7 @@ function listPackages(all: readonly Package[]): WholeServer['packages'] {
   const roots = all.filter(({ name, isEssential }) => isEssential || BASE_PACKAGES.includes(name));
   const base = withDependencies(roots, all);
   return all
-    .filter(({ name }) => !isOwnPackage(name))
+    .filter(({ isOwn }) => !isOwn)
     .map((one) => ({ name: one.id, version: one.version, ...(base.has(one) && { is_base: true as const }) }));
 }
 

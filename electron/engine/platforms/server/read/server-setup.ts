@@ -4,7 +4,7 @@ import type { HostJob } from '../../../../contract/host-jobs.ts';
 import type { ConfigFile, ServerSetup } from '../../../snapshots/store/source.ts';
 import { sortedByPath } from '../../../snapshots/store/digest-reading.ts';
 import { isPartOfOs } from '../../systemd/read/operating-system.ts';
-import { followsSystemd, isOwnPackage, isOwnUnit, pathMatcher } from '../name-patterns.ts';
+import { followsSystemd, isOwnUnit, pathMatcher } from '../name-patterns.ts';
 import { OWN_PATHS } from '../not-restored.ts';
 import { describeOwnFiles } from '../own-files.ts';
 import type { DiskClasses } from './disk-classes.ts';
@@ -67,7 +67,7 @@ export function describeSetup({
       owner !== undefined && (isPartOfOs(owner.name) || owner.isEssential || isPartOfOs(posix.basename(path)));
     return CRON_SCRIPT.test(path) && !isRoutine && !jobs.some(({ file }) => file === path);
   };
-  const conffiles = packages.packages.filter(({ name }) => !isOwnPackage(name)).flatMap((one) => one.conffiles);
+  const conffiles = packages.packages.filter(({ isOwn }) => !isOwn).flatMap((one) => one.conffiles);
   return {
     status: answers.status,
     diversions: answers.diversions,

@@ -9,10 +9,10 @@ use Merge::Admission;
 use Merge::Deviations qw(declare);
 use Merge::Files qw(at has_content is_present matching read_lines remove write_lines);
 use Merge::Policy;
-use Merge::Programs qw(output_of run);
+use Merge::Programs qw(run);
 use Merge::Record qw($STATE set_aside);
 use Merge::Sshd qw($LOGIN $SOCKET_EXCEPTION $SOCKET_FOLDER $SSHD_CONFIG include_exceptions listen_with listening_unit
-  restart_sshd);
+  restart_sshd effective_settings);
 use Merge::Undo;
 
 my $SUDO_RULE = '/etc/sudoers.d/zz-blackstart-recovery';
@@ -169,7 +169,7 @@ sub keep_port($policy, $unit) {
   return write_lines($SOCKET_EXCEPTION, ['[Socket]', "ListenStream=$address"]) if $unit eq 'ssh.socket';
   write_lines("$LOGIN/listen.conf", ["ListenAddress $address"]);
   # That line turns off the default addresses.
-  my %remains = map { $_ => 1 } map { /^listenaddress (.*)/ } output_of(qw(sshd -T));
+  my %remains = map { $_ => 1 } map { /^listenaddress (.*)/ } effective_settings();
   my @lost    = grep { !$remains{$_} } $policy->setting('listenaddress');
   write_lines("$LOGIN/listen.conf", [map { "ListenAddress $_" } $address, @lost]);
 }

@@ -10,7 +10,7 @@ use Merge::Dpkg qw(compare_versions provider_finder);
 
 our @EXPORT_OK = qw(plan_packages by_id ids_of);
 
-my $LOGIN_PACKAGE = qr/^(?:apt|openssh-server|sudo|systemd|systemd-sysv)$/;
+my $LOGIN_PACKAGE = qr/^(?:apt|openssh-server|sudo|sudo-rs|systemd|systemd-sysv)$/;
 
 # Takes the installed packages of both sides, the pattern for a server's own, and the ids of those own ones that may
 # be updated. It returns these lists:

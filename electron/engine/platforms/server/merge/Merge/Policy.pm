@@ -7,7 +7,7 @@ no warnings 'experimental::signatures';
 use List::Util qw(any uniq);
 use Merge::Files qw(at is_present make_folder matching read_file read_lines write_file write_lines);
 use Merge::Programs qw(output_of try_output_of);
-use Merge::Sshd qw($LOGIN $SOCKET_EXCEPTION $SSHD_CONFIG);
+use Merge::Sshd qw($LOGIN $SOCKET_EXCEPTION $SSHD_CONFIG effective_settings);
 
 sub current_account() { return $ENV{SUDO_USER} || 'root' }
 
@@ -58,7 +58,7 @@ sub load($class) {
     port    => $port,
     client  => $client,
     server  => $server,
-    lines   => [output_of('sshd', '-T', '-f', at("$LOGIN/sshd_config"), '-C', $connection)],
+    lines   => [effective_settings('-f', at("$LOGIN/sshd_config"), '-C', $connection)],
   }, $class;
 }
 

@@ -122,7 +122,7 @@ sub list_edited_conffiles(@packages) {
 }
 
 sub own_pattern() {
-  my ($pattern) = requested('own-packages');
+  my $pattern = join '|', requested('own-packages'), map { "^\Q$_\E\$" } requested('kernel-modules');
   return qr/$pattern/;
 }
 
@@ -139,6 +139,9 @@ sub report_remaining_work($plan) {
   answer(todo => qq(Once the server is online, run "apt --fix-broken install" for $broken)) if $broken;
   my $modules = list_some(grep { /-dkms$/ } ids_of($plan->{copied}->@*));
   answer(todo => qq(Install the headers of the new kernel, and run "dkms autoinstall" for $modules)) if $modules;
+  my %is_present = map { $_->{name} => 1 } list_installed($DPKG);
+  my $prebuilt   = list_some(grep { !$is_present{$_} } requested('kernel-modules'));
+  answer(todo => "Install the new kernel's counterparts of $prebuilt") if $prebuilt;
 }
 
 # Writes to disk while the input still arrives. That shortens the sync before the renames.

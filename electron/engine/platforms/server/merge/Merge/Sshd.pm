@@ -7,10 +7,10 @@ no warnings 'experimental::signatures';
 use Exporter 'import';
 use List::Util qw(any);
 use Merge::Files qw(at make_folder read_lines);
-use Merge::Programs qw(run succeeds try_run uninterrupted);
+use Merge::Programs qw(output_of run succeeds try_run uninterrupted);
 
 our @EXPORT_OK = qw($LOGIN $SOCKET_FOLDER $SOCKET_EXCEPTION $SSHD_CONFIG include_exceptions listening_unit restart_sshd
-  listen_with);
+  listen_with effective_settings);
 
 # The exceptions from production's policy are the *.conf files here. sshd reads them in alphabetical order.
 our $LOGIN            = '/etc/ssh/blackstart-recovery';
@@ -23,6 +23,11 @@ sub include_exceptions($config) {
   my $line = "Include $LOGIN/*.conf";
   return if !-f at($config) || any { $_ eq $line } read_lines($config);
   run('sed', '-i', "1i $line", at($config));
+}
+
+# Returns the lines of "sshd -T", with the keywords in lower case as they were before OpenSSH 10.4.
+sub effective_settings(@options) {
+  return map { s/^(\S+)/\L$1/r } output_of(qw(sshd -T), @options);
 }
 
 sub listening_unit() {
