@@ -26,6 +26,7 @@ export const BackupFault = z.enum([
   'damaged',
   'wrong-key',
   'wrong-content',
+  'incomplete', // data is known to be missing or changed, but the rest can be restored
   'ransomware',
   'too-old',
   'archived',

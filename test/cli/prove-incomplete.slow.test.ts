@@ -1,6 +1,8 @@
 // @needs sqlite3
 /** Tests backups that can be read to the end but still show signs of being incomplete. */
 import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
 import { proveIn } from '../support/prove.ts';
@@ -32,19 +34,34 @@ describe('a backup', () => {
     ['against the checksum beside it', 'fail', `${PACK}; (cd nas; sha256sum site.tar > SHA256SUMS); ${SPOIL}`],
     [
       'with the checksum of an earlier one',
-      'warn',
+      'fail',
       `${PACK}; (cd nas; sha256sum site.tar > site.sha256; touch -d yesterday site.sha256); ${SPOIL}`,
     ],
     ['with its own list of checksums', 'pass', `${LIST}; ${PACK}`],
-    ['without a file of its own list', 'warn', `${LIST}; rm site/uploads/scan2.pdf; ${PACK}`],
-    ['against its own list', 'warn', `${LIST}; ${PACK}; ${SPOIL}`],
+    ['without a file of its own list', 'fail', `${LIST}; rm site/uploads/scan2.pdf; ${PACK}`],
+    ['against its own list', 'fail', `${LIST}; ${PACK}; ${SPOIL}`],
+    [
+      'with a log that grew after its list',
+      'pass',
+      `echo 1 > site/job.log; (cd site; sha256sum job.log uploads/* > SHA256SUMS; echo 2 >> job.log); ${PACK}`,
+    ],
+    [
+      'with the list of a download',
+      'warn',
+      `(cd site; for n in 1 2 3; do echo $n > $n.txt; done; sha256sum ?.txt > SHA256SUMS; rm 2.txt 3.txt); ${PACK}`,
+    ],
+    [
+      'with the checksum of its content',
+      'warn',
+      `${PACK}; cd nas; sha256sum < site.tar > site.tar.sha256; gzip site.tar`,
+    ],
     ['with the messages of tar in it', 'fail', '(echo site/; tar -czf - site) > nas/site.tgz'],
     [
       'without most of the files of its rows',
       'warn',
       `sqlite3 site/app.db "CREATE TABLE scans(path TEXT); INSERT INTO scans SELECT 'scan' || value || '.pdf' FROM generate_series(1, 30)"; ${PACK}`,
     ],
-    ['whose documents are empty', 'warn', `truncate -s 0 site/uploads/*; ${PACK}`],
+    ['whose documents are empty', 'fail', `truncate -s 0 site/uploads/*; ${PACK}`],
     ['with a link for its uploads', 'warn', `rm -r site/uploads; ln -s /mnt/disk/uploads site/uploads; ${PACK}`],
     ['with a link to its own uploads', 'pass', `ln -s /srv/site/uploads site/media; ${PACK}`],
     ['that begins a chain of tar', 'pass', 'tar -g state -cf nas/site.tar site'],
@@ -76,6 +93,14 @@ describe('a backup', () => {
   ])('%s is %s', async (name, outcome, script) => {
     const proof = await prove(name.replaceAll(' ', '-'), script);
     expect(proof.outcome, proof.summary).toBe(outcome);
+  });
+
+  it('that is known to lack a file is still restored, with exit status 1', async () => {
+    const proof = await prove('lacking', `${LIST}; rm site/uploads/scan2.pdf; ${PACK}`);
+    expect(proof.evidence['fault']).toBe('incomplete');
+    const { status, stdout } = await place.run('restore', 'lacking/nas', '--to', 'lacking/out');
+    expect([status, stdout]).toEqual([1, expect.stringContaining('missing 1 file listed in')]);
+    expect(readdirSync(join(place.folder, 'lacking/out/site/uploads'))).toHaveLength(7);
   });
 
   it('that is a nightly folder with a database and uploads is compared as one restore point', async () => {

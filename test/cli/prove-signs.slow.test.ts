@@ -34,14 +34,14 @@ describe('the .git of a working copy', () => {
   });
 });
 
-it('warns about an SQLite file copied while open without its WAL, but not about a safe copy', async () => {
+it('fails an SQLite file copied while open without its WAL, but not a safe copy', async () => {
   shell(`mkdir open safe; sqlite3 till.db 'PRAGMA journal_mode=WAL; CREATE TABLE sales(n); INSERT INTO sales VALUES (1)'
     printf '%s\\n' 'INSERT INTO sales VALUES (2);' '.shell cp till.db till.db-shm open/' '.backup safe/till.db' | sqlite3 till.db
     tar -cf open.tar open; tar -cf safe.tar safe`);
   const open = await prove('open.tar');
   const safe = await prove('safe.tar');
   expect([open.outcome, open.tables.at(-1)?.rows, safe.outcome, safe.tables.at(-1)?.rows]).toEqual([
-    'warn',
+    'fail',
     1,
     'pass',
     2,
@@ -58,11 +58,11 @@ describe('the WAL of an SQLite file', () => {
     return `${name}/${name}.db`;
   }
 
-  it.each([0, 3])('causes a warning if block %i is lost', async (block) => {
+  it.each([0, 3])('fails if block %i is lost', async (block) => {
     const copy = copyOpen(`holed${block}`, rows(100), rows(100));
     shell(`dd if=/dev/zero of=${copy}-wal bs=4096 seek=${block} count=1 conv=notrunc`);
     const proof = await prove(copy);
-    expect([proof.outcome, proof.tables[0]?.rows]).toEqual(['warn', 1]);
+    expect([proof.outcome, proof.tables[0]?.rows]).toEqual(['fail', 1]);
     expect(proof.summary).toContain('The -wal file is corrupt');
   });
 

@@ -102,7 +102,7 @@ describe('an archive', () => {
     [
       'with one truncated shard of twelve',
       `each 12 'seq $n 9000 | gzip > shard-$n.dat.gz'; cut shard-7.dat.gz`,
-      'warn',
+      'fail',
       'shard-7.dat.gz',
     ],
     [
@@ -175,7 +175,7 @@ describe('an archive', () => {
 });
 
 describe('a restore into a new folder', () => {
-  it('warns about signs of ransomware', async () => {
+  it('exits with 1 for signs of ransomware', async () => {
     const script = `each 9 'head -c 4000 /dev/urandom > invoice-$n.pdf.locked'; echo pay > HOW_TO_DECRYPT.txt`;
     const { status, stdout } = await place.run(
       'restore',
@@ -183,7 +183,7 @@ describe('a restore into a new folder', () => {
       '--to',
       'locked',
     );
-    expect([status, stdout]).toEqual([0, expect.stringContaining('ransomware')]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('ransomware')]);
   });
 });
 

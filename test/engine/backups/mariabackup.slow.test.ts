@@ -81,10 +81,10 @@ describe('a mariabackup backup', () => {
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
   });
 
-  it('warns about an orphaned data file', async () => {
+  it('fails for an orphaned data file', async () => {
     rmSync(join(unpack('nameless'), 'ferry', 'piers.frm'));
     const { proof } = await proveOnce({}, at('nameless'));
-    expect(proof.outcome).toBe('warn');
+    expect(proof.outcome).toBe('fail');
     expect(proof.summary).toContain('1 table has a data file but no .frm file and could not be restored: ferry.piers.');
   });
 

@@ -70,17 +70,17 @@ describe('a restored mariadb-dump file', () => {
     expect(outcome).toBe('warn');
   });
 
-  it('warns of rows and tables that its options have left out', async () => {
+  it('fails for rows and tables that its options have left out', async () => {
     source.sql(`CREATE DATABASE dock; USE dock; CREATE TABLE owners (id int PRIMARY KEY); INSERT INTO owners VALUES (1);
       CREATE TABLE boats (owner int, FOREIGN KEY (owner) REFERENCES owners (id)); INSERT INTO boats VALUES (1), (1)`);
     writeFileSync(at('b.sql'), source.dump(['--ignore-table=dock.owners', '--where=1 limit 1', 'dock']));
     const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'b.sql');
-    expect(summary).toContain('only a subset of the rows of 1 table.');
+    expect(summary).toContain('only the rows that match a condition, in 1 table.');
     expect(summary).toContain('tables that were not restored: owners.');
-    expect(outcome).toBe('warn');
+    expect(outcome).toBe('fail');
   });
 
-  it('warns about orphaned rows, and about binary data that was treated as text', async () => {
+  it('warns about orphaned rows, and fails for binary data that was treated as text', async () => {
     source.sql(`CREATE DATABASE pier; USE pier; CREATE TABLE crews (a int, b int, token blob, PRIMARY KEY (a, b));
       INSERT INTO crews SELECT seq, 1, unhex(sha2(seq, 256)) FROM seq_1_to_20;
       CREATE TABLE shifts (a int, b int, note blob, FOREIGN KEY (a, b) REFERENCES crews (a, b));
@@ -94,7 +94,7 @@ describe('a restored mariadb-dump file', () => {
     const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'd.sql');
     expect(summary).toContain('2 rows in shifts with no parent in crews.');
     expect(summary).toContain('corrupt in crews.token:');
-    expect(outcome).toBe('warn');
+    expect(outcome).toBe('fail');
   });
 
   it('of only the mysql database has no application data', async () => {

@@ -37,12 +37,14 @@ describe.each([
     expect(found).toMatchObject({ outcome: server === 'mysql' ? 'pass' : 'warn', rows: { lamps: 2 } });
   });
 
-  it('by Adminer fails without its last line, and warns of an error in it', async () => {
+  it('by Adminer fails without its last line, or with an error in it', async () => {
     const cut = adminer.slice(0, adminer.lastIndexOf('-- '));
     for (const text of [cut, cut + adminer, adminer.slice(0, adminer.indexOf('INSERT'))])
       expect((await listed(text)).evidence['fault']).toBe('cut-off');
     expect((await listed(adminer)).outcome).toBe('pass');
-    expect((await listed(adminer.replace('INSERT', '-- permission denied\nINSERT'))).outcome).toBe('warn');
+    expect((await listed(adminer.replace('INSERT', '-- permission denied\nINSERT'))).evidence['fault']).toBe(
+      'incomplete',
+    );
   });
 
   it('by Gitea is restored, and fails when it ends inside a statement', async () => {

@@ -53,6 +53,10 @@ export class FaultError extends Error implements FoundFault {
 export const describeFault = (name: string | null, detail: string): string =>
   name === null ? toSentence(detail) : `${name}: ${toSentence(detail)}`;
 
+/** Returns true if the backup has failed, and a restore must not deliver its data. */
+export const isUnusable = ({ outcome, evidence }: CheckVerdict): boolean =>
+  outcome === 'fail' && evidence.fault !== 'incomplete';
+
 export function backupFailed(fault: BackupFault, summary: string, evidence: BackupFacts): CheckVerdict {
   return fail(summary, { ...evidence, fault });
 }

@@ -4,6 +4,7 @@
  */
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { type Caveats, joinCaveats } from './caveats.ts';
 import type { FoundFault } from './fault.ts';
 
 export const PROOF_LEVELS = ProofLevel.options;
@@ -16,12 +17,10 @@ export function isRestoredLevel(level: unknown): boolean {
   return level === 'restored' || level === 'asserted' || level === 'key-proven';
 }
 
-export type LevelResult = {
+export type LevelResult = Caveats & {
   /** Verification method, such as "sha256 in SHA256SUMS" or "pg_restore --list". */
   by: string;
   detail: string;
-  /** A sentence without a trailing full stop. The level still passes. */
-  warning?: string | undefined;
 } & ({ ok: true | null } | { ok: false; fault: BackupFault; detailWithData?: string });
 
 export type FailedLevel = LevelResult & { ok: false };
@@ -33,8 +32,16 @@ export const levelVerified = (by: string, detail: string): LevelResult => ({ ok:
 export const levelFailed = (by: string, found: FoundFault): FailedLevel => ({ ...found, ok: false, by });
 export const levelUnverified = (by: string, detail: string): LevelResult => ({ ok: null, by, detail });
 
+/** Returns false for a check that could not run and has nothing to report. */
+export const isEvidence = ({ ok, warning, loss }: LevelResult): boolean =>
+  ok === true || (warning ?? loss) !== undefined;
+
 export function levelsBelow(levels: Levels, limit: ProofLevel): Levels {
   return Object.fromEntries(PROOF_LEVELS.flatMap((one) => (isAtLeast(one, limit) ? [] : [[one, levels[one]]])));
+}
+
+export function findLoss(levels: Levels): string | undefined {
+  return joinCaveats(PROOF_LEVELS.flatMap((one) => levels[one] ?? [])).loss;
 }
 
 export function firstFailed(levels: Levels): FailedLevel | undefined {

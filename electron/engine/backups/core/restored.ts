@@ -1,4 +1,5 @@
 /** Types for a backup restored to a temporary server or folder, and the errors from restoring and querying it. */
+import type { Caveats } from './caveats.ts';
 import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
@@ -61,12 +62,10 @@ export interface RestoredContent {
   };
 }
 
-export interface RestoredBackup extends RestoredContent {
+export interface RestoredBackup extends RestoredContent, Caveats {
   /** Stops the server and removes all restored data. */
   stop: () => Promise<void>;
   detail: string;
-  /** A sentence without a trailing full stop. */
-  warning?: string;
   /**
    * Informational sentences on the limits of the test, or on how this laptop differs from the real server. Not a
    * warning.

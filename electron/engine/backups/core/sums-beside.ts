@@ -13,12 +13,15 @@ import {
   readChecksumFile,
 } from './sums.ts';
 import { isDated } from '../names/series.ts';
+import { withoutWrapping } from '../names/endings.ts';
+import { isLog } from '../names/transient-data.ts';
+import { asLoss, asWarning } from './caveats.ts';
 import { faultCorrupt } from './fault.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './ladder.ts';
 
 const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
 const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;
-/** A checksum file that is this much older than the backup may belong to the previous backup. */
+/** A checksum file that is this much older than the backup may belong to the previous backup, so the file can still be restored. */
 const SAME_JOB_MS = 3_600_000;
 
 export const isChecksumList = (path: string): boolean => LIST.test(basename(path));
@@ -51,23 +54,30 @@ export function judgeSumsBeside(
     if (matchesDigests(listed, digests)) {
       // Outside a dated folder, a list also includes backups that retention has since deleted.
       const absent = isDated(basename(folder))
-        ? entries.filter((one) => !names.includes(basename(one.name)) && one.path !== null && !existsSync(one.path))
+        ? entries.filter((one) => one.path !== null && !existsSync(one.path) && !isAccountedFor(one.name, names))
         : [];
-      const warning = `${name} lists ${countOf(absent.length, 'file', 'files')} missing from this dated folder`;
+      const loss = `${name} lists ${countOf(absent.length, 'file', 'files')} missing from this dated folder`;
       return {
         ...levelVerified(by, `the ${algorithm} checksum matches ${name}`),
-        ...(absent.length === 0 ? {} : { warning }),
+        ...(absent.length === 0 ? {} : { loss }),
       };
     }
     const differs = `the ${algorithm} checksum does not match ${name}`;
     const isOlder = mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
-    // A checksum without a file name may refer to the dump before compression.
     if (!isOlder && listed.path !== null)
       return levelFailed(by, faultCorrupt(`the backup is corrupt or was modified: ${differs}`));
-    return {
-      ...levelUnverified(by, differs),
-      warning: `The backup may be corrupt: ${differs}. If that checksum belongs to another file, remove it`,
-    };
+    const advice = 'If that checksum belongs to another file, remove it';
+    // A checksum that is not named after the whole file may refer to the dump before compression.
+    const isOfThisFile = listed.path !== null || name.replace(ENDING, '') === basename(path);
+    const caveats = isOfThisFile
+      ? asLoss(`The backup has changed since its checksum was written: ${differs}. ${advice}`)
+      : asWarning(`The backup may be corrupt: ${differs}. ${advice}`);
+    return { ...levelUnverified(by, differs), ...caveats };
   }
   return null;
+}
+
+/** A job may compress or encrypt a file after it has listed it, and logs are often deleted early. */
+function isAccountedFor(listed: string, names: readonly string[]): boolean {
+  return isLog(listed) || names.some((name) => withoutWrapping(name) === withoutWrapping(basename(listed)));
 }

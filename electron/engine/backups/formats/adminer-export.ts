@@ -1,4 +1,5 @@
 /** Parses the metadata comments of an Adminer export. They are the same for PostgreSQL and MySQL. */
+import type { Caveats } from '../core/caveats.ts';
 
 const FIRST_LINE = /^-- Adminer(?:Evo)? \d\S* (MySQL|MariaDB|PostgreSQL) (?:(.*) )?dump$/u;
 /** The footer is the server time, with an optional time zone. */
@@ -30,10 +31,10 @@ export class AdminerExport {
     return this.#isOpen || this.#wasCut ? 'the timestamp at the end of the Adminer export is missing' : null;
   }
 
-  get warning(): { warning?: string } {
+  get caveats(): Caveats {
     if (this.errorLine === null) return {};
     return {
-      warning: `Line ${this.errorLine} is a comment. Adminer writes a comment instead of rows that it could not read, so check that line`,
+      loss: `Line ${this.errorLine} is a comment. Adminer writes a comment instead of rows that it could not read, so check that line`,
     };
   }
 }

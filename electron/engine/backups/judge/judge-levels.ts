@@ -3,7 +3,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { backupFailed, describeFault } from '../core/fault.ts';
-import { firstFailed, isAtLeast, type Levels, PROOF_LEVELS } from '../core/ladder.ts';
+import { findLoss, firstFailed, isAtLeast, levelFailed, type Levels, PROOF_LEVELS } from '../core/ladder.ts';
 import { pass, type CheckVerdict, warn } from '../core/outcome.ts';
 import type { OpenedNode } from '../tree/node.ts';
 
@@ -41,13 +41,15 @@ export function factsWithLevels({ wanted, levels, facts }: LevelResults): Backup
   return { ...facts, level: highestLevel(levels), wanted, rungs };
 }
 
-/** Passes, possibly with a warning, if the requested level was reached and no level failed. */
+/** Passes, possibly with a warning, if the requested level was reached and no level failed or has found a loss. */
 export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict {
   const { label, wanted, levels, facts } = climb;
   const evidence = factsWithLevels(climb);
   const failed = firstFailed(levels);
   if (failed !== undefined)
     return backupFailed(failed.fault, describeFault(wording.isPart === true ? null : label, failed.detail), evidence);
+  const loss = findLoss(levels);
+  if (loss !== undefined) return judgeLoss(climb, loss, wording);
   const level = highestLevel(levels);
   const done = facts.streamed === true ? 'fully readable (not extracted)' : 'restorable';
   const texts = describeLevels(facts.not_loaded === true ? 'fully readable' : done);
@@ -66,6 +68,15 @@ export function judgeLevels(climb: LevelResults, wording: Wording): CheckVerdict
     facts.note ?? [],
   ];
   return (warnings.length === 0 ? pass : warn)(sentences.flat().join(' '), evidence);
+}
+
+/** The content level must not show as passed while data is missing. */
+function judgeLoss(climb: LevelResults, loss: string, { isPart }: Wording): CheckVerdict {
+  const failed = levelFailed('completeness', { fault: 'incomplete', detail: loss });
+  const levels = { ...climb.levels, asserted: { ...failed, ms: climb.levels.asserted?.ms ?? 0 } };
+  const warnings = PROOF_LEVELS.flatMap((one) => climb.levels[one]?.warning ?? []);
+  const summary = [describeFault(isPart === true ? null : climb.label, loss), ...warnings.map(toSentence)].join(' ');
+  return backupFailed('incomplete', summary, factsWithLevels({ ...climb, levels }));
 }
 
 function describeUnverified(levels: Levels, { isCheck }: Wording): string {

@@ -1,9 +1,9 @@
 /** Computes the verdict for one tree node, including the effect of its parts. */
 import { isVerified } from '../../../contract/nightly.ts';
-import { toSentence } from '../../../contract/wording.ts';
 import { hasOnlySystemData } from '../contents/system-dumps.ts';
+import { type Caveats, joinCaveats } from '../core/caveats.ts';
 import { backupFailed } from '../core/fault.ts';
-import { firstFailed, levelFailed, type LevelResult, levelUnverified } from '../core/ladder.ts';
+import { findLoss, firstFailed, levelFailed, type LevelResult, levelUnverified } from '../core/ladder.ts';
 import { unknown, type CheckVerdict, withBlame } from '../core/outcome.ts';
 import { FORMATS } from '../formats/formats.ts';
 import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
@@ -11,7 +11,7 @@ import { type AgeDemands, withAge } from './judge-age.ts';
 import { factsOfAnswers, judgeAsserted, type JudgedCounts, withCounts } from './judge-content.ts';
 import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
 import { BY_MAIN_FILES, judgeMainFiles } from './judge-main-files.ts';
-import { type JudgedParts, judgeParts } from './judge-parts.ts';
+import { type JudgedParts, judgeParts, type PartsVerdict } from './judge-parts.ts';
 import { type NodeVerdict, withoutContent } from './node-verdict.ts';
 import { describeImageUse } from '../servers/production-image.ts';
 
@@ -63,8 +63,11 @@ function judgeRestored(
   const ofParts = parts.verdict;
   const { unproven, key } = content;
   const climb = { ...node, levels: { ...node.levels }, facts: { ...node.facts } };
+  // A known loss stands, whatever this laptop could not test.
   const inconclusive = (reason: string, message: string, facts = {}): CheckVerdict =>
-    withBlame(unknown(reason, message, { ...factsWithLevels(climb), ...facts }));
+    findLoss(climb.levels) === undefined
+      ? withBlame(unknown(reason, message, { ...factsWithLevels(climb), ...facts }))
+      : judgeLevels(climb, wording);
   const setRestored = (result: LevelResult): void => {
     climb.levels.restored = { ...result, ms: node.levels.restored?.ms ?? 0 };
   };
@@ -76,7 +79,7 @@ function judgeRestored(
     );
   }
   if (ofParts !== null && ofParts.notRestored > 0) climb.facts.databases_not_restored = ofParts.notRestored;
-  if (ofParts?.outcome === 'fail') {
+  if (ofParts !== null && isUnusablePart(ofParts)) {
     setRestored(levelFailed('parts', { fault: ofParts.fault, detail: ofParts.text }));
     return judgeLevels(climb, wording);
   }
@@ -87,12 +90,14 @@ function judgeRestored(
   }
   addNotes(climb.facts, ofFiles.note, parts.facts.server_image);
   if (ofParts?.outcome === 'unknown') {
-    setRestored(levelUnverified('parts', ofParts.text));
+    const { loss } = joinCaveats([node.levels.restored ?? {}, ofFiles, ...content.gaps]);
+    setRestored({ ...levelUnverified('parts', ofParts.text), loss });
     const message = `The files are readable, but the data in them was not restored. ${ofParts.text}`;
     return inconclusive('part-not-opened', message, { reason_of_part: ofParts.reason });
   }
   const { restored } = node.levels;
-  if (restored !== undefined) setRestored(withWarnings(restored, [ofFiles.warning, ...content.gaps, ofParts?.text]));
+  if (restored !== undefined)
+    setRestored({ ...restored, ...joinCaveats([restored, ofFiles, ...content.gaps, caveatsOfParts(ofParts)]) });
   // After a partial restore on this laptop, a failed query is not evidence of a bad backup.
   if (unproven?.isPartial !== true) {
     const asserted = judgeAsserted(content, counts, wording);
@@ -115,14 +120,14 @@ function judgeRestored(
   return inconclusive(unproven.reason, unproven.message, unproven.facts);
 }
 
+const isUnusablePart = ({ outcome, fault }: PartsVerdict): boolean => outcome === 'fail' && fault !== 'incomplete';
+
+const caveatsOfParts = (verdict: PartsVerdict | null): Caveats =>
+  verdict?.outcome === 'fail' ? { loss: verdict.text } : { warning: verdict?.text };
+
 /** Data without any encrypted value has nothing to test the key on. It has a warning instead. */
 const reachableLevel = (wanted: OpenedNode['wanted'], { key, needsNoKey }: NodeContent): OpenedNode['wanted'] =>
   wanted === 'key-proven' && key === null && needsNoKey === true ? 'restored' : wanted;
-
-function withWarnings(level: LevelResult, more: readonly (string | undefined)[]): LevelResult {
-  const warnings = [level.warning, ...more].filter((one) => one !== undefined);
-  return warnings.length === 0 ? level : { ...level, warning: warnings.map(toSentence).join(' ') };
-}
 
 /** The age is checked last, so that the result still shows how far an old backup was verified. */
 function withSeries(verdict: CheckVerdict, node: OpenedNode, age: AgeDemands | undefined): CheckVerdict {

@@ -6,6 +6,7 @@ import type { CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
 import { repositoryOf, FORMATS } from '../formats/formats.ts';
+import { isUnusable } from '../core/fault.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { excuseEmptyDump } from '../contents/system-dumps.ts';
 import { isTransientTable } from '../names/transient-data.ts';
@@ -87,7 +88,9 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
     ({ found, isDatabase, shown }) => found.role !== 'listed' && isDatabase && shown.outcome === 'unknown',
   ).length;
   for (const outcome of ['fail', 'unknown', 'warn'] as const) {
-    const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
+    const [worst, ...more] = listed
+      .filter((part) => meaningOf(part, part.shown, hasData) === outcome)
+      .toSorted((a, b) => Number(isUnusable(b.result)) - Number(isUnusable(a.result)));
     if (worst === undefined) continue;
     const { fault = 'damaged', reason = 'unsupported' } = worst.result.evidence;
     const others = more.length === 0 ? '' : ` Also check ${listSome(more.map(({ name }) => name))}.`;

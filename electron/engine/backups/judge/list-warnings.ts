@@ -1,5 +1,5 @@
 /** Lists every warning about a backup. A summary only quotes those of one part, and is truncated. */
-import { PROOF_LEVELS } from '../core/ladder.ts';
+import { findLoss, PROOF_LEVELS } from '../core/ladder.ts';
 import { isSuperseded } from '../parts/find-parts.ts';
 import { isNotLoadedWarning } from '../read/read-dump.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -36,13 +36,15 @@ function warningsOf(node: BackupNode): BackupWarning[] {
     // A weak checksum that matches says nothing against the data.
     return level === 'intact' && ok === true ? warnOfTest(warning) : warnOfData(warning);
   });
-  const own = [...ofLevels, ...seriesWarnings.map(warnOfTest)];
+  const own = [...[findLoss(levels) ?? []].flat().map(warnOfData), ...ofLevels, ...seriesWarnings.map(warnOfTest)];
   if (content === null) return own;
   const { listed, hasRows, verdict } = judgeParts(content.parts, judgeNode);
   const ofParts = listed.filter((part) => meaningOf(part, part.shown, hasRows) !== 'pass').flatMap(warningsOfPart);
-  const ofFiles = judgeMainFiles(content.mainFiles, hasRows).warning ?? [];
+  const ofFiles = [...content.gaps, judgeMainFiles(content.mainFiles, hasRows)].flatMap(({ loss, warning }) =>
+    [loss ?? [], warning ?? []].flat(),
+  );
   const ofLag = verdict?.fault === 'too-old' ? verdict.text : [];
-  return [...own, ...[content.gaps, ofFiles, ofLag].flat().map(warnOfData), ...ofParts];
+  return [...own, ...[ofFiles, ofLag].flat().map(warnOfData), ...ofParts];
 }
 
 function warningsOfPart({ found, node, result, shown }: JudgedParts['listed'][number]): BackupWarning[] {

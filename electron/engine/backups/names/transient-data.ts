@@ -13,3 +13,6 @@ export const isTransientTable = (name: string): boolean => TABLE.test(name.repla
 /** @param path a folder with a trailing slash, or a file in that folder */
 export const isInTransientFolder = (path: string): boolean => FOLDER.test(path);
 export const isTransientFile = (name: string): boolean => FILE.test(name);
+
+/** Matches rotated and compressed logs too. */
+export const isLog = (path: string): boolean => /(?:\.log(?:[.-][^/]*)?$|(?:^|\/)logs?\/)/iu.test(path);

@@ -181,7 +181,7 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   const isJudged: PathFilter = (path) => path === '.' || opening.isInScope(`${opening.above}${path}`);
   const parts = files === undefined ? [] : await openInner(opening, files, isJudged);
   const gaps = files === undefined ? [] : await findGapsInFiles(files, context, isJudged);
-  if (applied.warning !== undefined) gaps.push(applied.warning);
+  if (applied.warning !== undefined) gaps.push({ warning: applied.warning });
   const tested = parts.map(({ found }) => found.name);
   const mainFiles = files && (await checkMainFiles(files, tested, context, isJudged));
   const ms = Math.round(context.clock.uptime() - start);

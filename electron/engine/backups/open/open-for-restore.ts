@@ -1,5 +1,5 @@
 /** Opens a backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
-import { toSentence } from '../../../contract/wording.ts';
+import { asLoss, asWarning, type Caveats, joinCaveats } from '../core/caveats.ts';
 import { prefixFault, type FoundFault } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
 import { unknown, withBlame } from '../core/outcome.ts';
@@ -34,7 +34,7 @@ export async function openForRestore(
   { replacesData = false, paths = [], enclosure, accept, ...request }: RestoreOpening,
   extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
-  const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
+  const found: { gaps: Caveats[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
   const node = await readCopy({
     ...request,
     isRestore: true,
@@ -47,12 +47,12 @@ export async function openForRestore(
       if ((await accept?.().catch(fail)) === false) return;
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
-      const { fault, warnings = [] } =
+      const { fault, gaps = [] } =
         files === undefined
           ? {}
           : await examineFiles(files, replacesData, filterForFiles(paths, files), request.context);
       if (fault !== undefined) return reading.fail('restored', 'main files', fault);
-      found.gaps = warnings;
+      found.gaps = gaps;
       const { spec, context, isPart } = request;
       const madeMs = reading.timing?.at ?? context.clock.now();
       const origin = originOf(reading, enclosure, madeMs);
@@ -73,9 +73,8 @@ export async function openForRestore(
   const { gaps, unproven } = found;
   if (unproven !== undefined)
     return { ...node, interruption: withBlame(unknown(unproven.reason, unproven.message, unproven.facts)) };
-  if (gaps.length === 0) return node;
-  const warning = [node.levels.restored.warning ?? [], gaps].flat().map(toSentence).join(' ');
-  return { ...node, levels: { ...node.levels, restored: { ...node.levels.restored, warning } } };
+  const { restored } = node.levels;
+  return { ...node, levels: { ...node.levels, restored: { ...restored, ...joinCaveats([restored, ...gaps]) } } };
 }
 
 /**
@@ -87,12 +86,14 @@ async function examineFiles(
   replacesData: boolean,
   isJudged: PathFilter,
   context: BackupContext,
-): Promise<{ fault?: FoundFault | undefined; warnings?: string[] }> {
+): Promise<{ fault?: FoundFault | undefined; gaps?: Caveats[] }> {
   const parts = files.list.flatMap(({ name }) => (predictPart(name) === 'content' ? [name] : []));
-  const onlyWarns = !replacesData || parts.length > 0;
-  const { fault, warning } = judgeMainFiles(await checkMainFiles(files, parts, context, isJudged), onlyWarns);
+  const isStillUseful = !replacesData || parts.length > 0;
+  const ofFiles = judgeMainFiles(await checkMainFiles(files, parts, context, isJudged), isStillUseful);
   // The fingerprints are not stored, so their key does not matter.
   const signs = findSignsInFirstBackup(await measureFiles(files, parts, Buffer.alloc(32)));
-  const ransomware = signs.map(({ kind, text }) => (kind === 'ransomware' ? `${RANSOMWARE}: ${text}` : text));
-  return { fault, warnings: [ransomware, warning ?? [], await findGapsInFiles(files, context, isJudged)].flat() };
+  const ransomware = signs.map(({ kind, text }) =>
+    kind === 'ransomware' ? asLoss(`${RANSOMWARE}: ${text}`) : asWarning(text),
+  );
+  return { fault: ofFiles.fault, gaps: [...ransomware, ofFiles, ...(await findGapsInFiles(files, context, isJudged))] };
 }

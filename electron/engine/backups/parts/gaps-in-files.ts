@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { asLoss, asWarning, type Caveats } from '../core/caveats.ts';
+import { isLog } from '../names/transient-data.ts';
 import type { BackupContext } from '../core/context.ts';
 import { type RestoredFiles, commonFolder, isAvailable, listWholeBackup } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
@@ -20,16 +22,16 @@ const MAX_PCT_BYTES = 1024 * 1024;
 /** Limited because a streamed backup must write files to disk to verify them against a checksum list. */
 const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
-/** Returns warnings without a trailing full stop. */
 export async function findGapsInFiles(
   files: RestoredFiles,
   context: BackupContext,
   isJudged: PathFilter,
-): Promise<string[]> {
+): Promise<Caveats[]> {
   const common = commonFolder(listWholeBackup(files));
   const mismatches = await verifyChecksumLists(files, common, context, isJudged);
   const mounts = await findAbsentMounts(files, isJudged);
-  return [...mounts, ...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged), ...mismatches];
+  const warnings = [...mounts, ...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged)];
+  return [...warnings.map(asWarning), ...mismatches];
 }
 
 /** An fstab is no evidence here, because a backup that includes /etc need not be one of the whole server. */
@@ -82,14 +84,14 @@ async function verifyChecksumLists(
   common: string,
   { signal, keepsFiles }: BackupContext,
   isJudged: PathFilter,
-): Promise<string[]> {
+): Promise<Caveats[]> {
   const lists = files.list.filter(
     ({ name }) => !name.includes('/', common.length) && isChecksumList(name) && isAvailable(files, name),
   );
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));
   const byName = new Map(files.list.map((file) => [file.name, file]));
-  const warnings: string[] = [];
+  const caveats: Caveats[] = [];
   for (const { name } of lists) {
     const entries = (attempt(() => readChecksumFile(join(folder, name))) ?? []).filter(({ path }) => path !== null);
     const held = entries.flatMap((entry) => {
@@ -97,7 +99,8 @@ async function verifyChecksumLists(
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;
-    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name));
+    // A job may still write to its log after it has listed the checksums.
+    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name) && !isLog(file.name));
     const few = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
     const readsAgain = keepsFiles === true && files.streamed?.canFetch(few.map(({ file }) => file.name)) === true;
     const checked = few.filter(({ file }) => readsAgain || isAvailable(files, file.name));
@@ -107,9 +110,15 @@ async function verifyChecksumLists(
       if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
     const list = toDisplayName(name);
     const present = new Set(held.map(({ entry }) => entry));
-    const absent = entries.filter((entry) => !present.has(entry) && isJudged(posix.join(common, entry.name))).length;
-    if (absent > 0) warnings.push(`The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`);
-    if (differing > 0) warnings.push(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`);
+    const absent = entries.filter(
+      (entry) => !present.has(entry) && isJudged(posix.join(common, entry.name)) && !isLog(entry.name),
+    ).length;
+    // A list that came with a download names few of the backup's files, and others that were never downloaded.
+    const isForeign = held.length * 2 < files.list.length - lists.length && absent > held.length;
+    const missing = `The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`;
+    if (absent > 0) caveats.push(isForeign ? asWarning(missing) : asLoss(missing));
+    if (differing > 0)
+      caveats.push(asLoss(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`));
   }
-  return warnings;
+  return caveats;
 }

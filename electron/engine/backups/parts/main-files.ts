@@ -9,6 +9,7 @@ import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/res
 import { FLAWS } from '../file-types/describe-flaw.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { findLfsPointers, listLfsObjects } from '../file-types/lfs-pointer.ts';
+import { isLog } from '../names/transient-data.ts';
 import { withoutDates } from '../names/series.ts';
 import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
 import { anyEnding, withoutWrapping } from '../names/endings.ts';
@@ -17,8 +18,11 @@ import { EVERY_PATH } from '../core/restore-scope.ts';
 import { MAX_DECOMPRESSED } from '../streamed/pass-decompression.ts';
 
 export interface FileFinding extends FoundFault {
-  /** `purpose`: these files are the reason for the backup. `large`: they make up much of it, or may be its purpose. */
-  role: 'purpose' | 'large';
+  /**
+   * `purpose`: these files are the reason for the backup. `data`: they are some of that data. `large`: they make up much
+   * of the backup, but may be incidental, or the same at the source.
+   */
+  role: 'purpose' | 'data' | 'large';
 }
 
 export interface MainFiles {
@@ -29,6 +33,8 @@ export interface MainFiles {
 
 const MIN_IN_GROUP = 3;
 const MIN_IDENTICAL = 5;
+/** Fewer broken documents than this may be placeholders. */
+const MIN_LOST_DOCUMENTS = 20;
 /** In a backup with more files than this, a single small file is not the main content. */
 const MAX_IN_SMALL_BACKUP = 50;
 const LARGE_SHARE = 0.1;
@@ -115,7 +121,14 @@ function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: B
   if (isMainState(file, backup) || isMainDisk(file, scanned, backup) || isMainContent(file, backup))
     return { ...fault, role: isSuperseded(file, scanned) ? 'large' : 'purpose' };
   const isBrokenShard = file.compression != null && isMainFamily(file, backup);
-  return isBrokenShard || mayBeMain(file, backup) ? { ...fault, role: 'large' } : null;
+  if (!isBrokenShard && !mayBeMain(file, backup)) return null;
+  const isData = (isBrokenShard && !isLog(file.name)) || isBrokenExport(file, backup);
+  return { ...fault, role: isData && !isSuperseded(file, scanned) ? 'data' : 'large' };
+}
+
+/** An export may be empty because there was nothing to export. */
+function isBrokenExport({ name, flaw, type }: ScannedFile, { common }: Backup): boolean {
+  return type?.family !== 'document' && flaw !== 'empty' && !isLog(name) && EXPORT.test(name.slice(common.length));
 }
 
 /** Terraform leaves an empty local state file after migrating the state to a remote backend. */
@@ -190,10 +203,12 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   const all = countOf(group.length, ...first.type.called);
   const count = (usual?.length ?? 0).toLocaleString('en-US');
   const isCertain = flaw === 'error-message' && flawed.length * 10 >= group.length * 9;
+  const isData = first.type.family === 'document' ? isMain || flawed.length >= MIN_LOST_DOCUMENTS : flaw !== 'empty';
+  const lesserRole = isData ? 'data' : 'large';
   return {
     fault: FLAWS[flaw].fault,
     detail: `${count} of the ${all} checked ${FLAWS[flaw].many}`,
-    role: isMain && isCertain ? 'purpose' : 'large',
+    role: isMain && isCertain ? 'purpose' : lesserRole,
   };
 }
 

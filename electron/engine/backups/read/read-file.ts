@@ -4,7 +4,7 @@ import { unpackCompanions } from '../restore-points/companion-files.ts';
 import { detectOtherContent } from '../restore-points/detect-other-content.ts';
 import { timeFacts } from '../core/age.ts';
 import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
-import { levelFailed, levelVerified, type LevelResult, levelUnverified } from '../core/ladder.ts';
+import { isEvidence, levelFailed, levelVerified, type LevelResult, levelUnverified } from '../core/ladder.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { RestoreFailed } from '../core/restored.ts';
@@ -128,7 +128,7 @@ async function readFolder(task: FileTask, fetched: FetchedFolder): Promise<void>
   if (!reading.wants('listed')) return;
   reading.begin('listed');
   const proof = sums ?? fetched.proof;
-  const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
+  const outside = proof != null && isEvidence(proof) ? proof : null;
   await addWal({ ...task, input: fetched.path, sources: [], outside: () => outside });
 }
 
@@ -338,15 +338,15 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
   if (restored instanceof RestoreFailed)
     return reading.fail('restored', 'restore', prefixFault('the restore failed', restored));
   try {
-    const { unproven, detail, warning } = restored;
+    const { unproven, detail, warning, loss } = restored;
     await settle(task);
     reading.noteServer(restored);
     if (unproven === undefined) {
       delete reading.facts.judged;
       reading.noteRestoreRate(start + waitedMs(task), bytes);
       await recordDatabaseRoom(task, restored, bytes);
-      reading.set('restored', { ...levelVerified('restore', detail), warning });
-    } else reading.set('restored', levelUnverified('restore', detail));
+      reading.set('restored', { ...levelVerified('restore', detail), warning, loss });
+    } else reading.set('restored', { ...levelUnverified('restore', detail), loss });
     if (restored.inspection === undefined || noteInspection(task, restored.inspection))
       await task.use({ input, restored });
   } finally {

@@ -7,7 +7,7 @@ import { pathBelow } from '../../base/platform/paths.ts';
 import { createPrivateTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupStream } from '../core/backup-input.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { FailedLevel, LevelResult } from '../core/ladder.ts';
+import { type FailedLevel, isEvidence, type LevelResult } from '../core/ladder.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { ByteSource } from '../layers/byte-source.ts';
 import { ContentFault } from '../layers/content-fault.ts';
@@ -201,7 +201,7 @@ export class VerifiedStream implements BackupStream {
       throw this.failure.thrown;
     }
     const proof = results.find((result) => result !== null);
-    if (proof?.ok === true || proof?.warning !== undefined) this.proof = proof;
+    if (proof !== undefined && isEvidence(proof)) this.proof = proof;
   }
 
   async #write(context: BackupContext): Promise<string> {

@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { summarizeTables } from '../contents/content.ts';
+import { isUnusable } from '../core/fault.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { partOf, type RestoreTarget } from '../plan/opened-path.ts';
 import type { LevelFinding } from './stage-backup.ts';
@@ -71,13 +72,14 @@ export function concludeRestore(
   ];
   const recovered = staged.flatMap(({ way }) => describeRecovery(way.at(-1)?.evidence ?? {}));
   const done = `Restored ${amount} to ${target.at}.`;
+  const state = findings.some(isUnusable) ? 'corrupt' : 'incomplete';
   const sound = warnings.length > 0 ? 'warn' : 'pass';
   return {
     outcome: damaged.length > 0 ? 'fail' : delivery.fault === null ? sound : 'unknown',
     written: delivery.written,
     summary: [
       delivery.fault ?? done,
-      ...(damaged.length > 0 ? ['However, the backup is corrupt.', ...damaged] : []),
+      ...(damaged.length > 0 ? [`However, the backup is ${state}.`, ...damaged] : []),
     ].join(' '),
     parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
     files,

@@ -17,6 +17,7 @@ import { pathPattern } from '../names/selection.ts';
 import { type Level, partOf } from '../plan/opened-path.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { isNotTheBackupsFault, type CheckVerdict } from '../core/outcome.ts';
+import { isUnusable } from '../core/fault.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
@@ -112,7 +113,7 @@ export async function stageBackup(
     return work;
   };
   let work = await stage(false);
-  const hasFailed = work.nodes.some(({ node }) => node.state === 'opened' && judge(node).outcome === 'fail');
+  const hasFailed = work.nodes.some(({ node }) => node.state === 'opened' && isUnusable(judge(node)));
   // Some dumps are only recognised by the application's files around them.
   const hasDump =
     order.target.kind !== 'folder' &&
@@ -167,7 +168,7 @@ async function stageLevel(
     keep({ kind: 'plain', file: null }, dataFolderTo);
   work.nodes.push({ part: partOf(way), node });
   level.evidence = found.evidence;
-  if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
+  if (isUnusable(found) || context.signal.aborted) work.staged.length = before;
   return node;
 }
 

@@ -6,6 +6,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { Caveats } from '../core/caveats.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { LevelResult, Levels } from '../core/ladder.ts';
 import type { CheckVerdict } from '../core/outcome.ts';
@@ -56,8 +57,8 @@ export interface NodeContent {
   /** Set if the application's layout shows that the dump is truncated. */
   cut: FoundFault | null;
   key: KeyTrial | null;
-  /** Warnings about data that is missing from the restored files. */
-  gaps: string[];
+  /** What is or may be missing from the restored data. */
+  gaps: Caveats[];
   /** Absent if the backup has no files. */
   mainFiles?: MainFiles | undefined;
   parts: PartNode[];

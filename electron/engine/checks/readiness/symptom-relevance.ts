@@ -8,6 +8,7 @@ const FAULT_KEYWORDS: Readonly<Record<BackupFault, RegExp>> = {
   'cut-off': /trunc|cut|torn|incomplete|partial|interrupt|unfinished/iu,
   damaged: /damag|corrupt|broken|flip|bit|changed|tamper|checksum|sums?\b/iu,
   'wrong-key': /key|passw|passphrase|rotat|cipher|decrypt|gibberish|seal/iu,
+  incomplete: /incomplete|partial|missing|lost|fewer|checksum/iu,
   'wrong-content': /content|rows?\b|wrong (?:database|dump|system)|lost|fewer|other (?:database|system)/iu,
   archived: /archiv|glacier|cold|\btiers?\b|lifecycle/iu,
   ransomware: /ransom|encrypt|attack/iu,

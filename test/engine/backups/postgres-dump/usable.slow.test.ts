@@ -62,7 +62,7 @@ describe('a restored PostgreSQL dump', () => {
     expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, labels: 2, nights: 1 } });
   });
 
-  it('warns of rows, large objects, partitions, routines and sequence values that it lacks', async () => {
+  it('fails, and names the rows, large objects, partitions, routines and sequence values that it lacks', async () => {
     const text = source.dump(['-U', 'keeper', '--enable-row-security', '-n', 'public', '-e', '*']).toString();
     const found = await prove(text.replace(/^SELECT pg_catalog\.setval.*$/gmu, ''));
     expect(found.summary).toContain('only contains the rows of lamps that');
@@ -70,7 +70,7 @@ describe('a restored PostgreSQL dump', () => {
     expect(found.summary).toContain('no partitions and therefore no rows: nights.');
     expect(found.summary).toContain('can fail: note_change.');
     expect(found.summary).toContain('duplicate values: labels.id, lamps.id.');
-    expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 7 } });
+    expect(found).toMatchObject({ outcome: 'fail', rows: { lamps: 7 } });
   });
 
   it('gets a warning without an extension that only an index needs', async () => {

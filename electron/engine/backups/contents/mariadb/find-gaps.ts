@@ -1,4 +1,5 @@
 /** Finds missing dependencies that make a restored MariaDB database unusable. Reports object names only, never data. */
+import { asLoss, asWarning, type Caveats } from '../../core/caveats.ts';
 import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import { listSome } from '../list-some.ts';
 import { MYSQL } from '../sql-dialects.ts';
@@ -7,22 +8,21 @@ import { findRowsWithoutParent, findCorruptBinaryValues } from './find-spoiled-r
 import type { ScratchMariaDb } from './scratch-mariadb.ts';
 import { QueryFailed } from '../../core/restored.ts';
 
-/**
- * @param charset character set of the dumped rows, or null if the dump does not state it
- * @returns warnings without a trailing full stop
- */
-export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
+/** @param charset character set of the dumped rows, or null if the dump does not state it */
+export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<Caveats[]> {
   try {
     return [
-      ...(await findLostText(scratch, charset)),
+      ...(await findLostText(scratch, charset)).map(asWarning),
       ...(await findAbsentTables(scratch)),
-      ...(await findRowsWithoutParent(scratch)),
-      ...(await findCorruptBinaryValues(scratch)),
-      ...(await findAbsentRoutines(scratch)),
+      ...(await findRowsWithoutParent(scratch)).map(asWarning),
+      ...(await findCorruptBinaryValues(scratch)).map(asLoss),
+      ...(await findAbsentRoutines(scratch)).map(asWarning),
     ];
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
-    return [`Text columns, foreign keys and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`];
+    return [
+      asWarning(`Text columns, foreign keys and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`),
+    ];
   }
 }
 
@@ -50,19 +50,26 @@ async function findLostText(scratch: ScratchMariaDb, charset: string | null): Pr
   ];
 }
 
-/** Dumps disable foreign key checks, so the restore succeeds even if referenced tables are missing. */
-async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
+/**
+ * Dumps disable foreign key checks, so the restore succeeds even if referenced tables are missing. A key that no row
+ * uses may be left over from a dropped table.
+ */
+async function findAbsentTables(scratch: ScratchMariaDb): Promise<Caveats[]> {
   const absent = await askNames(
     scratch,
-    `SELECT json_array(constraint_schema, table_name, referenced_table_name) FROM information_schema.referential_constraints
-     WHERE constraint_schema = unique_constraint_schema AND constraint_schema NOT IN ${SYSTEM}
+    `SELECT json_array(constraint_schema, table_name, referenced_table_name, column_name) FROM information_schema.key_column_usage
+     WHERE constraint_schema = referenced_table_schema AND constraint_schema NOT IN ${SYSTEM}
      AND concat(constraint_schema, '.', lower(referenced_table_name)) NOT IN (SELECT concat(table_schema, '.', lower(table_name)) FROM information_schema.tables)`,
   );
   if (absent.length === 0) return [];
   const names = [...new Set(absent.map(([, , name]) => name))];
-  return [
-    `Foreign keys reference tables that were not restored: ${listSome(names)}. Check which tables the dump excludes`,
-  ];
+  const text = `Foreign keys reference tables that were not restored: ${listSome(names)}. Check which tables the dump excludes`;
+  const uses = absent.map(
+    ([database, table, , column = '']) =>
+      `EXISTS (SELECT 1 FROM ${MYSQL.quote(database)}.${MYSQL.quote(table)} WHERE ${MYSQL.quote(column)} IS NOT NULL)`,
+  );
+  const isUsed = (await scratch.query(`SELECT ${uses.join(' OR ')}`, 'mysql')) === '1';
+  return [isUsed ? asLoss(text) : asWarning(text)];
 }
 
 const TEXTS_AND_COMMENTS = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|(?:#|-- )[^\n]*|\/\*.*?\*\//gsu;

@@ -3,6 +3,8 @@ import { countOf } from '../../../../contract/wording.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine } from '../../core/run-program.ts';
+import type { Caveats } from '../../core/caveats.ts';
+import { listSome } from '../list-some.ts';
 import { toDisplayName } from '../count-tables.ts';
 import type { ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import type { PostgresCluster } from '../postgres/server.ts';
@@ -55,6 +57,8 @@ const DAMAGE = new Set(['XX001', 'XX002', '58P01']);
 interface Findings {
   checked: number;
   doubtful: string[];
+  /** Tables that have rows by the catalogue, but an empty file. */
+  emptied: string[];
 }
 
 /**
@@ -65,19 +69,23 @@ interface Findings {
 export async function checkRelations(
   context: BackupContext,
   server: ScratchPostgres,
-): Promise<{ checked: string; warning: string | null }> {
+): Promise<Caveats & { checked: string }> {
   context.progress('checking tables and indexes');
-  const findings: Findings = { checked: 0, doubtful: [] };
+  const findings: Findings = { checked: 0, doubtful: [], emptied: [] };
   for (const database of await listDatabases(server)) await checkDatabase(server, database, findings);
-  const { checked, doubtful } = findings;
+  const { checked, doubtful, emptied } = findings;
   const more = doubtful.length > 3 ? ` and ${doubtful.length - 3} more` : '';
   return {
     checked:
       checked === 0 ? 'amcheck is not installed' : `amcheck checked ${countOf(checked, 'relation', 'relations')}`,
     warning:
       doubtful.length === 0
-        ? null
+        ? undefined
         : `these tables or indexes have empty files or could not be checked, and may be corrupt: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the source server, then take a new backup`,
+    loss:
+      emptied.length === 0
+        ? undefined
+        : `these tables had rows, but have empty files: ${listSome(emptied)}. Run pg_amcheck on the source server, then take a new backup`,
   };
 }
 
@@ -110,7 +118,7 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   const checks = relations.flatMap(([kind, oid = '', json = '', file, isWhole]) => {
     const name = toDisplayName(`${String(JSON.parse(json))} in ${database}`);
     if (file === 'missing') throw new RestoreFailed(`the data file for ${name} is missing`);
-    if (file === 'empty') findings.doubtful.push(name);
+    if (file === 'empty') findings[kind === 'r' ? 'emptied' : 'doubtful'].push(name);
     const isIndex = kind === 'i';
     if (!amcheck || file === 'empty' || (!isIndex && server.programs.major < 14)) return [];
     const sql = isIndex

@@ -44,7 +44,7 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     return null;
   }
   try {
-    const { detail, warning, earlyEnd, lastCommitMs } = restored;
+    const { detail, warning, loss, earlyEnd, lastCommitMs } = restored;
     reading.noteServer(restored);
     if (earlyEnd !== null && recovery.isNewest)
       reading.fail('restored', recovery.by, faultCorrupt(`${earlyEnd}. Take a new backup now`));
@@ -53,7 +53,11 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
       reading.note(factsOfReplay(restored, target));
       reading.remarks.push(...describeRecovery(reading.facts));
       const warnings = [warning ?? [], earlyEnd ?? []].flat();
-      reading.set('restored', { ...levelVerified(recovery.by, detail), warning: warnings.join('. ') || undefined });
+      reading.set('restored', {
+        ...levelVerified(recovery.by, detail),
+        warning: warnings.join('. ') || undefined,
+        loss,
+      });
       await task.use({ input: null, restored });
     }
     return target === undefined ? { lastCommitMs, isComplete: earlyEnd === null } : null;

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
+import { joinCaveats } from '../../core/caveats.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine } from '../../core/run-program.ts';
 import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../postgres/scratch-postgres.ts';
@@ -178,7 +179,7 @@ async function recoverAndCheck(
     const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);
     if (archive?.target !== undefined) await requireStateAtTarget(connect('postgres'), archive.target, lastCommitMs);
     if (choice.mustMatch === true) requireMatch(choice, await hasAllExtensions(connect('postgres')));
-    const { checked, warning } = await checkRelations(context, connect('postgres'));
+    const { checked, ...caveats } = await checkRelations(context, connect('postgres'));
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);
     const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
@@ -189,7 +190,7 @@ async function recoverAndCheck(
       isIsolated: restored.isIsolated,
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
       detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
-      ...(warning === null ? {} : { warning }),
+      ...joinCaveats([caveats]),
       lastCommitMs,
       stoppedAtLsn,
       earlyEnd:

@@ -3,6 +3,7 @@
  * data.
  */
 import { z } from 'zod';
+import { asLoss, asWarning, type Caveats } from '../../core/caveats.ts';
 import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import type { RestoredQuery } from '../count-tables.ts';
 import { listSome } from '../list-some.ts';
@@ -25,18 +26,20 @@ interface Gap {
   /** Query that returns each candidate's name and an SQL condition that is true if the candidate is affected. */
   suspects: string;
   describe(names: string): string;
+  /** SQL condition that is true if data is missing, as opposed to a flaw that the source may have too. */
+  isLoss: string;
 }
 
-const HIDDEN_ROWS: Gap = {
-  suspects: `SELECT c.oid::regclass::text, 'true' FROM pg_class c WHERE c.relrowsecurity AND ${IS_OWN_TABLE}`,
-  describe: (names) =>
-    `The dump was taken with --enable-row-security, so it only contains the rows of ${names} that were visible to the dumping role. Dump without that option, as a role with BYPASSRLS`,
-};
+const WITHOUT_PARTITIONS = `pg_class c WHERE c.relkind = 'p' AND NOT c.relispartition AND ${IS_OWN_TABLE}
+  AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid)`;
 
 const GAPS: readonly Gap[] = [
   {
-    suspects: `SELECT c.oid::regclass::text, 'true' FROM pg_class c WHERE c.relkind = 'p' AND NOT c.relispartition AND ${IS_OWN_TABLE}
-      AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid)`,
+    suspects: `SELECT c.oid::regclass::text, 'true' FROM ${WITHOUT_PARTITIONS}`,
+    // A table whose sequence is unused has never had a row.
+    isLoss: `EXISTS (SELECT FROM ${WITHOUT_PARTITIONS} AND NOT EXISTS (
+      SELECT FROM pg_depend JOIN pg_sequence ON seqrelid = objid
+      WHERE classid = 'pg_class'::regclass AND refobjid = c.oid AND pg_sequence_last_value(seqrelid) IS NULL))`,
     describe: (names) =>
       `A partitioned table has no partitions and therefore no rows: ${names}. pg_dump --table omits partitions unless the pattern matches them`,
   },
@@ -46,6 +49,8 @@ const GAPS: readonly Gap[] = [
       WHERE 'oid'::regtype IN (t.oid, t.typbasetype) AND a.attname !~* '${CATALOGUE_NUMBER}' AND NOT c.relispartition AND ${IS_OWN_TABLE}`,
     describe: (names) =>
       `Rows reference large objects that are missing from the backup: ${names}. With --schema or --table, pg_dump needs -b to include them`,
+    // A dump has all large objects or none.
+    isLoss: 'NOT EXISTS (SELECT FROM pg_largeobject_metadata)',
   },
   {
     suspects: `SELECT ${COLUMN_NAME}, format('(SELECT max(%I) FROM %s) > (SELECT last_value::numeric - (NOT is_called)::int FROM %s)', a.attname, c.oid::regclass, s.seqrelid::regclass)
@@ -57,6 +62,7 @@ const GAPS: readonly Gap[] = [
       WHERE s.seqincrement > 0 AND NOT s.seqcycle AND a.atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) AND NOT c.relispartition AND ${IS_OWN_TABLE}`,
     describe: (names) =>
       `A sequence is behind its table, so new rows can get duplicate values: ${names}. Advance it with setval after restoring`,
+    isLoss: 'false',
   },
   {
     suspects: String.raw`SELECT DISTINCT called[1], 'true' FROM pg_proc p,
@@ -65,29 +71,32 @@ const GAPS: readonly Gap[] = [
       AND NOT EXISTS (SELECT FROM pg_proc WHERE proname = lower(called[1])) AND lower(called[1]) NOT IN (SELECT word FROM pg_get_keywords())`,
     describe: (names) =>
       `Triggers call routines that were not restored, so writes to their tables can fail: ${names}. Check that the dump includes every schema`,
+    isLoss: 'false',
   },
 ];
 
 const Suspect = z.object({ name: z.string(), test: z.string() });
 
-/** Returns warnings without a trailing full stop. */
-export async function findPostgresGaps(query: RestoredQuery, { hidesRows }: { hidesRows: boolean }): Promise<string[]> {
-  const gaps = hidesRows ? [HIDDEN_ROWS, ...GAPS] : GAPS;
+export async function findPostgresGaps(query: RestoredQuery): Promise<Caveats[]> {
   try {
-    const lists = gaps.map(
+    const lists = GAPS.map(
       ({ suspects }) => `(SELECT coalesce(json_agg(s ORDER BY name), '[]') FROM (${suspects}) s(name, test))`,
     );
     const answer = await query(`SELECT json_build_array(${lists.join(', ')})`);
     const suspects = z.array(z.array(Suspect)).parse(JSON.parse(answer));
-    const warnings: string[] = [];
-    for (const [index, gap] of gaps.entries()) {
+    const caveats: Caveats[] = [];
+    for (const [index, gap] of GAPS.entries()) {
       const names = await confirm(suspects[index] ?? [], query);
-      if (names.length > 0) warnings.push(gap.describe(listSome(names)));
+      if (names.length === 0) continue;
+      const text = gap.describe(listSome(names));
+      caveats.push((await query(`SELECT ${gap.isLoss}`)) === 't' ? asLoss(text) : asWarning(text));
     }
-    return warnings;
+    return caveats;
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
-    return [`Sequences, partitions and large objects could not be checked: ${queryFaultWithoutValues(thrown)}`];
+    return [
+      asWarning(`Sequences, partitions and large objects could not be checked: ${queryFaultWithoutValues(thrown)}`),
+    ];
   }
 }
 

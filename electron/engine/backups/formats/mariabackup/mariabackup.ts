@@ -102,7 +102,7 @@ async function restoreIn(
   try {
     // Ignore any added container image, because the server must match the installed mariabackup.
     const { dataDir: _, ...host } = context;
-    let lost: Pick<RestoredBackup, 'warning'> = {};
+    let lost: Pick<RestoredBackup, 'loss'> = {};
     const fill: FillDataFolder = {
       write: (account, { dataDir }) => writeCopy(path, { account, dataDir }, context),
       async prepare(server) {
@@ -206,12 +206,12 @@ async function prepareCopy(
 }
 
 /** The server discovers tables by their .frm files and silently ignores data files that have none. */
-function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
+function describeLostTables(dataDir: string): Pick<RestoredBackup, 'loss'> {
   const { undescribed } = findStoredTables(listFiles(dataDir).map(({ path }) => toSlashes(relative(dataDir, path))));
   if (undescribed.length === 0) return {};
   const names = listSome(undescribed.map((table) => table.replace('/', '.')));
   return {
-    warning: `${countOf(undescribed.length, 'table has', 'tables have')} a data file but no .frm file and could not be restored: ${names}. Check that all backup files were copied`,
+    loss: `${countOf(undescribed.length, 'table has', 'tables have')} a data file but no .frm file and could not be restored: ${names}. Check that all backup files were copied`,
   };
 }
 

@@ -96,10 +96,10 @@ function listedBy({
   if (isOfXorm) return listedXormText(content);
   if (parts.length > 0 || adminer.isSeen) {
     const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'dump';
-    const filtered = `The dump may contain only a subset of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
-    const warning = filteredTables === 0 ? adminer.warning : { warning: filtered };
+    const filtered = `The dump contains only the rows that match a condition, in ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
+    const caveats = filteredTables === 0 ? adminer.caveats : { loss: filtered };
     return {
-      listed: { ...levelVerified(by, `${content}, ${writer} completion marker found`), ...warning },
+      listed: { ...levelVerified(by, `${content}, ${writer} completion marker found`), ...caveats },
     };
   }
   return {

@@ -24,6 +24,7 @@ import type { MysqlText } from './read-mysqldump.ts';
 import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
 import { mySqlAdvice } from '../../servers/install-advice.ts';
+import { asWarning, joinCaveats } from '../../core/caveats.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, RestoreFailed, type RestoredDatabase } from '../../core/restored.ts';
 import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
@@ -74,11 +75,8 @@ async function restoreOn(
     const printed = await feed(file, text, scratch, context);
     const { database: inside, databases } = await listDatabases(scratch, database);
     const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
-    const warnings = [
-      ...(mysql === undefined ? [] : findRefusedByMysql(printed)),
-      ...text.encoding.warnings(),
-      ...(await findMariaDbGaps(scratch, text.charset)),
-    ];
+    const warnings = [...(mysql === undefined ? [] : findRefusedByMysql(printed)), ...text.encoding.warnings()];
+    const gaps = await findMariaDbGaps(scratch, text.charset);
     return {
       query: (sql) => scratch.query(sql, inside),
       databases,
@@ -86,7 +84,7 @@ async function restoreOn(
       isIsolated: scratch.isIsolated,
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a temporary ${server} server`,
-      ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
+      ...joinCaveats([...warnings.map(asWarning), ...gaps]),
       ...(mysql === undefined ? {} : { note: describeSubstituteServer(scratch.server, mysql, text) }),
     };
   } catch (thrown) {

@@ -4,6 +4,8 @@ import { type OpenedDump, isLocal, openDump, sizeOfDump } from './open-dump.ts';
 import { withDump } from './pg-restore-fallback.ts';
 import type { Archive } from './read-archive.ts';
 import type { SqlDumpNotes } from './sql-dump-notes.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
+import { listSome } from '../../contents/list-some.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import { type BackupInspection, notListed } from '../format.ts';
@@ -103,12 +105,20 @@ function judgeContent(opened: OpenedDump, of: DumpScope): BackupInspection | Fou
 
 const ONLY_GLOBALS = 'only roles and tablespaces, as written by `pg_dumpall --globals-only`';
 
-function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDumpNotes): LevelResult {
+function listedBy(notes: SqlDumpNotes): LevelResult {
+  const listed = listedByMarker(notes);
+  if (notes.filteredTables.length === 0) return listed;
+  const tables = listSome(notes.filteredTables.map((name) => toDisplayName(name)));
+  const loss = `The dump was taken with --enable-row-security, so it only contains the rows of ${tables} that were visible to the dumping role. Dump without that option, as a role with BYPASSRLS`;
+  return { ...listed, loss };
+}
+
+function listedByMarker({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDumpNotes): LevelResult {
   const by = 'reading to the end';
   if (adminer.isSeen)
     return {
       ...levelVerified(by, `${statements} statements, Adminer completion marker found`),
-      ...adminer.warning,
+      ...adminer.caveats,
     };
   const [first] = dumps;
   if (first !== undefined) {

@@ -3,6 +3,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
+import { asWarning, joinCaveats, prefixCaveats } from '../../core/caveats.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
 import type { PostgresImage } from '../../servers/added-images.ts';
 import type { OpenedDump } from './open-dump.ts';
@@ -13,15 +14,18 @@ import { TIMESCALE_NOTE } from './timescale-restore.ts';
 export async function collectRestoreWarnings(
   scratch: ScratchPostgres,
   opened: OpenedDump,
-  { filled, missingExtensions, missingLocale, hidesRows, hasTimescale, ...found }: RestoredDump,
+  { filled, missingExtensions, missingLocale, hasTimescale, ...found }: RestoredDump,
   major: number | undefined,
   image: PostgresImage | undefined,
-): Promise<Pick<RestoredBackup, 'warning' | 'note' | 'unproven'>> {
+): Promise<Pick<RestoredBackup, 'warning' | 'loss' | 'note' | 'unproven'>> {
   const { warnings, ...unproven } = missingExtensions.judge(major ?? scratch.programs.major, image?.image);
   warnings.unshift(...found.warnings, ...findFileWarnings(opened));
+  const caveats = warnings.map(asWarning);
   for (const database of filled) {
-    const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
-    warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${toDisplayName(database)}: ${gap}` : gap)));
+    const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE));
+    caveats.push(
+      ...gaps.map((gap) => (filled.length > 1 ? prefixCaveats(`Database ${toDisplayName(database)}`, gap) : gap)),
+    );
   }
   const notes = [...found.notes, ...(hasTimescale ? [TIMESCALE_NOTE] : [])];
   if (missingLocale !== null)
@@ -30,7 +34,7 @@ export async function collectRestoreWarnings(
     );
   return {
     ...unproven,
-    ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
+    ...joinCaveats(caveats),
     ...(notes.length === 0 ? {} : { note: notes.join(' ') }),
   };
 }

@@ -21,8 +21,6 @@ export interface RestoredDump {
   hasTimescale: boolean;
   /** A missing locale that was replaced by the C locale. */
   missingLocale: string | null;
-  /** True if the dump was created with row security enabled. */
-  hidesRows: boolean;
   hasGrants: boolean;
   /** Sentences without a trailing full stop. */
   warnings: readonly string[];
@@ -121,7 +119,7 @@ class DumpRestore {
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is truncated: a transaction is never committed', 'cut-off');
-    const { filled, leftOut, missingExtensions, hidesRows, hasGrants, timescale, outside, programs } = this.#runner;
+    const { filled, leftOut, missingExtensions, hasGrants, timescale, outside, programs } = this.#runner;
     await timescale.end({ hasAllTables: missingExtensions.isEmpty });
     const { warnings, notes } = await outside.end();
     return {
@@ -130,7 +128,6 @@ class DumpRestore {
       filled: [...filled],
       leftOut,
       missingExtensions,
-      hidesRows,
       hasGrants,
       hasTimescale: timescale.isUsed,
       missingLocale: this.#cluster.missingLocale,

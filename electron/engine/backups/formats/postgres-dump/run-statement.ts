@@ -29,8 +29,6 @@ import type { RestoreFailed } from '../../core/restored.ts';
 
 export class StatementRunner {
   writtenBy: number | null = null;
-  /** True if the dump was created with row security enabled. */
-  hidesRows = false;
   hasGrants = false;
   readonly leftOut: string[] = [];
   readonly missingExtensions = new MissingExtensions();
@@ -124,7 +122,6 @@ export class StatementRunner {
     if (/^create (?:or replace )?(?:function|procedure) /u.test(head)) return this.#createFunction(statement);
     if (/^create schema /u.test(head)) return this.#createSchema(statement);
     if (head.startsWith('set client_encoding ')) await this.#fitEncoding(words.at(-1)?.value.toUpperCase() ?? '');
-    if (head === 'set row_security = on') this.hidesRows = true;
     const fault = await this.#attempt(sql);
     if (fault !== null && !(await this.#handleRefusal(fault, statement))) return;
     if (/^create (?:(?:unlogged|foreign|materialized) )*(?:table|view|type|domain|sequence) /u.test(head))

@@ -29,6 +29,9 @@ const EMBEDDED_HEADER_BYTES = 64;
 const HARMLESS =
   /^\\(?:c|connect|encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)\b(?:[^`\\]*|(?:[^`\\"']|"[^`"]*")*)$/u;
 
+const SECURED_TABLE = /^ALTER TABLE (.+) ENABLE ROW LEVEL SECURITY/su;
+const MAX_SETTING_BYTES = 400;
+
 export class SqlDumpNotes {
   statements = 0;
   /** True if the dump was created with --clean but without --if-exists, so psql fails on a new database. */
@@ -59,6 +62,9 @@ export class SqlDumpNotes {
   isOfXorm = false;
   /** True if the last statement has no terminating semicolon. */
   endsInside = false;
+  /** The tables with row security, if the dump was subject to it. */
+  readonly filteredTables: string[] = [];
+  #hasRowSecurity = false;
   readonly #open: { writer: Writer; line: number }[] = [];
   /** pg_dump disables psql commands with a key at the start, and re-enables them with the same key on the last line. */
   #restrictedBy: string | null = null;
@@ -70,6 +76,7 @@ export class SqlDumpNotes {
     switch (piece.type) {
       case 'statement':
         this.dropsFirst ||= /^DROP TABLE (?!IF EXISTS)/u.test(piece.sql.toString('latin1', 0, 24));
+        this.#noteRowSecurity(piece.sql);
         this.statements += 1;
         return;
       case 'copy':
@@ -103,6 +110,14 @@ export class SqlDumpNotes {
     if (this.#restrictedBy === null) return;
     this.lacksLastKey = this.dumps.length > 0 && !this.#hasBrokenKey;
     if (!this.lacksLastKey) this.cutOff ??= 'the last line, \\unrestrict, is missing or incomplete';
+  }
+
+  #noteRowSecurity(statement: Buffer): void {
+    if (statement.length > MAX_SETTING_BYTES) return;
+    const sql = statement.toString('utf8');
+    if (sql.startsWith('SET row_security = ')) this.#hasRowSecurity = sql.startsWith('SET row_security = on');
+    const table = this.#hasRowSecurity ? SECURED_TABLE.exec(sql)?.[1] : undefined;
+    if (table !== undefined) this.filteredTables.push(table.replace(/^public\./u, ''));
   }
 
   #readCommand(text: string, line: number): void {

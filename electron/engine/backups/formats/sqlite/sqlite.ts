@@ -102,11 +102,10 @@ export const sqlite: FileFormat = {
   }),
 };
 
-async function describeLog(path: string, signal: AbortSignal): Promise<Pick<RestoredBackup, 'warning'>> {
+async function describeLog(path: string, signal: AbortSignal): Promise<Pick<RestoredBackup, 'loss'>> {
   if (!(await hasLostCommits(`${path}-wal`, signal))) return {};
   return {
-    warning:
-      'The -wal file is corrupt, so SQLite discarded the changes after the corrupt frame. Create the backup with: sqlite3 FILE ".backup COPY"',
+    loss: 'The -wal file is corrupt, so SQLite discarded the changes after the corrupt frame. Create the backup with: sqlite3 FILE ".backup COPY"',
   };
 }
 
@@ -114,10 +113,10 @@ async function describeLog(path: string, signal: AbortSignal): Promise<Pick<Rest
  * By itself, a `.backup` copy looks the same as a file copied without its WAL. Only a `-shm` file or the comparison with
  * production shows that the database was open.
  */
-function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note' | 'versionWithoutLog'> {
+function describeMissingLog(path: string): Pick<RestoredBackup, 'loss' | 'note' | 'versionWithoutLog'> {
   if (!usesWriteAheadLog(path)) return {};
   return existsSync(`${path}-shm`)
-    ? { warning: `The -shm file is present, but the -wal file with the latest changes is missing. ${COPY_SAFELY}` }
+    ? { loss: `The -shm file is present, but the -wal file with the latest changes is missing. ${COPY_SAFELY}` }
     : {
         versionWithoutLog: readFileVersion(path),
         note: 'If the database file was copied while the application was running, the latest changes in its -wal file are not included.',

@@ -8,7 +8,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { FILES, summarizeTables } from '../../contents/content.ts';
 import { backupTitle } from '../../restore-points/detect-content.ts';
 import { BY_FILE_TIME } from '../../names/made-at.ts';
-import { backupFailed } from '../../core/fault.ts';
+import { backupFailed, isUnusable } from '../../core/fault.ts';
 import { FORMATS } from '../../formats/formats.ts';
 import { describeFewRows, WantedPaths } from '../../judge/judge-demands.ts';
 import { buildSpec } from '../../recognise/build-spec.ts';
@@ -148,9 +148,8 @@ function chooseStaged(
   order: BackupRestoreRequest,
 ): Staged | CheckVerdict {
   const [first, ...more] = staged;
-  const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
-    findings.filter((one) => one.outcome === outcome),
-  );
+  const unverified = first === undefined ? findings.filter(({ outcome }) => outcome === 'unknown') : [];
+  const worst = [...findings.filter(isUnusable), ...unverified];
   if (worst[0] !== undefined) return { ...worst[0], summary: worst.map(describeFinding).join(' ') };
   if (first === undefined) return unknown('refused', explainNothingStaged(findings, order).summary);
   if (more.length > 0) throw severalDatabases(staged.map(({ way }) => partOf(way)));

@@ -9,7 +9,7 @@ import {
   type VeleroListing,
 } from '../../../../contract/velero.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { backupFailed } from '../../core/fault.ts';
+import { backupFailed, isUnusable } from '../../core/fault.ts';
 import { unknown, type CheckVerdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeMissingClaim, findVeleroClaim } from '../../formats/velero/list-claims.ts';
@@ -34,7 +34,7 @@ export async function stageVeleroClaim(
   );
   const verdict = judgeNode(node, { isCheck: true });
   const [listing] = listings;
-  if (listing === undefined || verdict.outcome === 'fail') return verdict;
+  if (listing === undefined || isUnusable(verdict)) return verdict;
   const { claims, ...backup } = listing;
   const claim = findVeleroClaim(claims, only);
   if (claim?.method == null) return backupFailed('wrong-content', describeMissingClaim(listing.backup, only), {});
