@@ -108,7 +108,11 @@ function keepsLatest(plan: IncidentPlan, { attack, backups = [] }: RunOptions): 
   if (attack === true || backups.length > 0) return false;
   const { timeline } = plan;
   const latest = listRestorePoints(timeline).at(-1)?.at;
-  if (latest === undefined || timeline.signs.length > 0) return true;
+  if (timeline.signs.length > 0) return true;
+  const tracks = timeline.systems.flatMap((system) => system.tracks);
+  // The latest backup of a location that gave no listing may be from after the incident start.
+  if (tracks.some(({ points, is_partial }) => points.length === 0 || is_partial === true)) return false;
+  if (latest === undefined) return true;
   return !needsResult(plan) && !needsLocation(timeline) && proposeRestorePoint(timeline, plan) === latest;
 }
 

@@ -65,6 +65,10 @@ export const TimelineTrack = z.object({
   /** The copies that failed their test, latest first. It includes those that another copy replaces in `points`. */
   failed: z.array(TimelinePoint).optional(),
   has_several_locations: z.boolean().optional(),
+  /** A location gave no listing, so it may have further backups. */
+  is_partial: z.boolean().optional(),
+  /** The runbook restores it with commands of its own, which need the name of a backup. */
+  has_own_commands: z.boolean().optional(),
   /** Set if the run can replay a WAL archive to a chosen time. `coverage` is null if it could not be read. */
   wal: z.object({ coverage: z.array(CoveredRange).nullable() }).nullable(),
   /** The time of this track's data selects the snapshot. */

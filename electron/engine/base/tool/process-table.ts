@@ -56,6 +56,11 @@ function statFields(pid: number): string[] {
   return stat === undefined ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
+/** Counts what a process has read from files, pipes and sockets. Returns 0 without /proc. */
+export function bytesReadBy(pid: number): number {
+  return Number(/^rchar: (\d+)$/mu.exec(readProc(`/proc/${pid}/io`)?.toString() ?? '')?.[1] ?? 0);
+}
+
 /** Returns `BLACKSTART_STEP` from a process's initial environment, or null if it is unset or unreadable. */
 export function readMarker(pid: number): string | null {
   const environment = readProc(`/proc/${pid}/environ`);

@@ -21,62 +21,82 @@ import { withCoverage } from '../../backups/recognise/select-for-time.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 import type { Laptop } from '../../backups/recognise/backup-locations.ts';
-import { answerTimeoutSignal } from '../../base/platform/answer-timeout.ts';
+import { watchProgress } from '../../base/tool/watch-progress.ts';
 import { readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { keyOfBackup } from '../../checks/restore-test/proof-context.ts';
 
-/** An unresponsive store must not block a recovery. */
-const LIST_TIMEOUT_MS = 20_000;
+/** A hung store must not block a recovery. A slow one takes as long as it needs. */
+const STALLED_SECONDS = 60;
+/** A listing that took longer than this is reused, for as long as it took times `REUSE_FACTOR`. */
+const SLOW_MS = 15_000;
+const REUSE_FACTOR = 3;
 
 type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupRestoreTests };
+
+interface ListingOptions {
+  /** The secrets that the user provided. */
+  held?: CopyAccess['secrets'];
+  signal?: CopyAccess['signal'];
+  readsArchive?: boolean;
+}
 
 export const laptopOf = ({ dataDir }: Pick<CheckSources, 'dataDir'>, runbook: Runbook): Laptop => ({
   dataDir,
   resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
 });
 
-/** `held` has the secrets that the user provided. */
 export function recogniseOwnBackup(
   folder: CopySources,
   backup: NamedBackup,
   runbook: Runbook,
-  { held, readsArchive = false }: { held?: CopyAccess['secrets']; readsArchive?: boolean } = {},
+  { held, signal, readsArchive = false }: ListingOptions = {},
 ): ReturnType<typeof recogniseNamed> {
   return withRunbookSecrets(
     folder,
     (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
     async (secrets) => {
       for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
-      const signal = answerTimeoutSignal(LIST_TIMEOUT_MS);
       const access = { ...keyOfBackup(runbook, backup), secrets, signal };
-      return folder.proofs.withContext({ at: backup.at }, access, async (given) => {
-        const context: BackupContext = {
-          ...given,
-          hosts: hostsOfSystem(folder.dataDir, runbook.system?.definition),
-          ...laptopOf(folder, runbook),
-        };
-        const listed = await recogniseNamed(backup, context);
-        if (signal.aborted) return unknown('unreachable', `Timed out waiting for ${backup.at}.`);
-        // If the archive cannot be read in time, the restore step checks what it covers.
-        return 'outcome' in listed || !readsArchive ? listed : withCoverage(listed, context).catch(() => listed);
-      });
+      return folder.proofs.withContext({ at: backup.at }, access, (given) =>
+        watchProgress(given.marker, STALLED_SECONDS * 1000, async (stalled) => {
+          const context: BackupContext = {
+            ...given,
+            signal: AbortSignal.any([given.signal, stalled]),
+            hosts: hostsOfSystem(folder.dataDir, runbook.system?.definition),
+            ...laptopOf(folder, runbook),
+          };
+          const listed = await recogniseNamed(backup, context).catch((thrown: unknown) => {
+            if (stalled.aborted) return null;
+            throw thrown;
+          });
+          if (listed === null || stalled.aborted)
+            return unknown(
+              'unreachable',
+              `The listing of ${backup.at} made no progress for ${STALLED_SECONDS} seconds.`,
+            );
+          // If the archive cannot be read, the restore step checks what it covers.
+          return 'outcome' in listed || !readsArchive ? listed : withCoverage(listed, context).catch(() => listed);
+        }),
+      );
     },
   );
 }
 
 const UNDER_WAY = new WeakMap<Journal, RestorePointListings>();
 
-/**
- * The start form asks again after each change. With one listing for each question, a slow store or laptop would answer
- * none of them in time.
- */
+/** The start form asks again after each change, and the run once more. A slow store must not delay each of them. */
 function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook): ReturnType<typeof recogniseNamed> {
   const listings: RestorePointListings = UNDER_WAY.get(folder.journal) ?? new Map();
   UNDER_WAY.set(folder.journal, listings);
   const key = JSON.stringify([runbook.path, backup]);
-  const listing =
-    listings.get(key) ??
-    recogniseOwnBackup(folder, backup, runbook, { readsArchive: true }).finally(() => listings.delete(key));
+  const known = listings.get(key);
+  if (known !== undefined) return known;
+  const begun = performance.now();
+  const listing = recogniseOwnBackup(folder, backup, runbook, { readsArchive: true }).finally(() => {
+    const tookMs = performance.now() - begun;
+    if (tookMs < SLOW_MS) listings.delete(key);
+    else setTimeout(() => listings.delete(key), tookMs * REUSE_FACTOR).unref();
+  });
   listings.set(key, listing);
   return listing;
 }
@@ -84,13 +104,13 @@ function joinListing(folder: CopySources, backup: NamedBackup, runbook: Runbook)
 export function listRestorePoints(
   folder: CopySources & { suspicions(): Suspicions },
   run: RunToRestore,
-  { secrets: held, listings = new Map() }: CopyAccess,
+  { secrets: held, signal, listings = new Map() }: CopyAccess,
 ): Promise<RestorePointOffer[]> {
   return offerRestorePoints(run, {
     recognise: (backup, runbook) =>
       held === undefined
         ? joinListing(folder, backup, runbook)
-        : recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
+        : recogniseOwnBackup(folder, backup, runbook, { held, signal, readsArchive: true }),
     laptopOf: (runbook) => laptopOf(folder, runbook),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),

@@ -25,6 +25,7 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf, listPredecessors } from './select-systems.ts';
+import { findRestoreLimit, limitUnlisted } from './limit-unlisted.ts';
 import { paramsOfTarget } from './target-params.ts';
 
 type Values = Record<string, string>;
@@ -74,10 +75,20 @@ export async function planIncident(
   const restore_point = resolveRestorePoint(timeline, request.restore_point, { joined, incident }, now);
   const points =
     restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at, is_attack).systems;
+  const limit =
+    incident && request.restore_point !== LATEST ? findRestoreLimit(timeline, restore_point, incident) : null;
   const selectedFor = (system: string): Values => {
     const { params = {} } = points.find((one) => one.system === system) ?? {};
-    return request.mode === 'live' ? withoutStaleSnapshot(folder, system, params, restore_point) : params;
+    if (request.mode !== 'live') return params;
+    const current = withoutStaleSnapshot(folder, system, params, restore_point);
+    const listed = timeline.systems.find((one) => one.system === system);
+    if (limit === null || listed === undefined) return current;
+    const limited = limitUnlisted(listed, { selected: current, given: given(system) }, limit, now);
+    if (!(limited instanceof EngineError)) return limited;
+    problems.set(system, limited);
+    return current;
   };
+  const derived = new Map(selected.map(({ system }) => [system, selectedFor(system)]));
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
   return {
     systems: selected.map((one) => ({
@@ -85,7 +96,7 @@ export async function planIncident(
       problem: one.problem ?? problems.get(one.system) ?? null,
       params: {
         ...one.params,
-        ...overridden(selectedFor(one.system), given(one.system)),
+        ...overridden(derived.get(one.system) ?? {}, given(one.system)),
       },
       after: listPredecessors(one).filter((name) => known.has(name)),
       assumed_up: one.depends_on.filter((name) => !known.has(name)),

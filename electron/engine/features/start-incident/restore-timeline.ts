@@ -76,6 +76,8 @@ async function read(
           .filter(({ status }) => status === 'failed')
           .toReversed(),
         has_several_locations: new Set(offered.map(({ location }) => location)).size > 1,
+        is_partial: slot.isPartial,
+        has_own_commands: !slot.isVerifiedInRun,
         wal: isReplayed ? { coverage: slot.coverages?.get(best[0]?.location) ?? null } : null,
         is_leading: leadingRestore(steps)?.copy === `{{${slot.name}}}`,
         problem: slot.problem,

@@ -21,7 +21,8 @@ import { indexMarks, isFaulty, matchesRestorePoint, isProof, type RestoreTestMar
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { describeCoverage, describeUncovered } from '../../backups/contents/postgres-files/covered-ranges.ts';
 import { latestTimeOf, selectForTime, type TimeLimit } from '../../backups/recognise/select-for-time.ts';
-import { earliestLimit, readTimeLimit } from '../../backups/restore/for-step/time-limit.ts';
+import { parseRestoreLimit } from '../../../contract/restore-limit.ts';
+import { earliestLimit, limitOfValue, readTimeLimit } from '../../backups/restore/for-step/time-limit.ts';
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
@@ -72,6 +73,8 @@ export interface RestorePointOffer extends CopySlot {
   takesTime: boolean;
   /** Only `restore` steps read it, which verify it before they replace any data. */
   isVerifiedInRun: boolean;
+  /** A location gave no listing, so it may have further restore points. */
+  isPartial?: boolean;
   /** What each WAL archive covers, keyed by the `location` of its restore points. */
   coverages?: ReadonlyMap<string | undefined, RecognisedBackup['coverage']>;
   /** The checks for this backup, prefixed with their call paths. */
@@ -107,6 +110,8 @@ interface Listing {
 interface Untried {
   /** The backup's remaining locations, with their full addresses. */
   untried?: [string, NamedBackup][];
+  /** A location that was tried gave no listing. */
+  isPartial?: boolean;
 }
 
 interface Unlisted extends Pick<CopySlot, 'found'> {
@@ -116,6 +121,7 @@ interface Unlisted extends Pick<CopySlot, 'found'> {
 const MAX_COPIES = 400;
 /** Parameter values that select the latest restore point. */
 const LATEST = ['', 'latest'];
+const namesBackup = (value: string): boolean => !LATEST.includes(value) && parseRestoreLimit(value) === null;
 const FOUND_IN_RUN = 'The restore point is determined by a step during the run.';
 const NO_BACKUP = { copies: [], chosen: null, mark: null, isChosen: () => false };
 
@@ -147,7 +153,7 @@ async function offer(
     ...(suspicions.length === 0 ? {} : { suspicions }),
     check: use.check?.id ?? null,
     checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
-    mayPin: limit === null && !chooser.isFixed,
+    mayPin: limit === null && !chooser.isFixed && parseRestoreLimit(chooser.value ?? '') === null,
     isFixed: chooser.isFixed,
     isVerifiedInRun: all.every(({ step }) => step !== null),
     takesTime: all.every(({ step }) => variablesIn(step?.time ?? '').includes(RECOVERY_TIME)),
@@ -158,7 +164,9 @@ async function offer(
   const judging = { ...known, use, value, limit, suspicions, now: sources.now };
   const usual = await list(use, sources);
   const usualCopies = 'problem' in usual ? [] : judge(usual, { ...judging, value: '' }).copies;
-  const further = await listFurther(usual, usualCopies, judging, sources);
+  const asked = await listFurther(usual, usualCopies, judging, sources);
+  const further = asked.filter((listing) => typeof listing !== 'string');
+  const isPartial = usual.isPartial === true || asked.includes('unknown');
   const coverages = new Map(
     [...('problem' in usual ? [] : [usual]), ...further].map((one) => [one.location, one.coverage]),
   );
@@ -178,7 +186,7 @@ async function offer(
         };
   const copies = [...selected.copies, ...elsewhere.flatMap(({ judged }) => judged.copies)];
   if (further.length > 0) copies.sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at));
-  return { ...about, ...selected, coverages, copies };
+  return { ...about, ...selected, coverages, copies, isPartial };
 }
 
 /** Offers what the restore step finds by itself, or at a path that the operator has entered. */
@@ -199,12 +207,19 @@ async function offerFirstLocation(
     return { ...describeListing(entered, all), ...judged, chosen, copies };
   }
   if ('problem' in usual) {
-    const obstacle = LATEST.includes(value) ? null : 'open';
+    const obstacle = namesBackup(value) ? 'open' : null;
     const fetching = fetchAccessOf(describeUnlisted(use, marks), all);
-    return { ...NO_BACKUP, ...fetching, ...(entered ?? usual), obstacle };
+    const unlisted = entered ?? usual;
+    return { ...NO_BACKUP, ...fetching, ...unlisted, problem: withPlannedLimit(unlisted.problem, value), obstacle };
   }
   const judged = judge(usual, judging);
   return { ...describeListing(usual, all), ...judged, ...(entered ?? findAbsentName(judging, judged)) };
+}
+
+function withPlannedLimit(problem: string, value: string): string {
+  const limit = parseRestoreLimit(value);
+  if (limit === null) return problem;
+  return `${problem} The run lists it again, and restores no backup from after ${formatUtcDateTime(iso(limit.at))}.`;
 }
 
 /** A second remote store may be slow or down, so it is only asked if the first location is in doubt. */
@@ -213,7 +228,7 @@ async function listFurther(
   usual: readonly OfferedRestorePoint[],
   { use, value }: Judging,
   sources: CopySources,
-): Promise<Listing[]> {
+): Promise<(Listing | 'missing' | 'unknown')[]> {
   const isInDoubt =
     ('engine' in first && first.engine === null) ||
     usual.length === 0 ||
@@ -221,13 +236,13 @@ async function listFurther(
   const wanted = (first.untried ?? []).filter(
     ([at]) => isInDoubt || !isRemoteLocation(at) || nameAtLocation(value, at) !== null,
   );
-  const listings = wanted.map(async ([location, source]): Promise<Listing[]> => {
+  const listings = wanted.map(async ([location, source]): Promise<Listing | 'missing' | 'unknown'> => {
     const found = await recogniseOnce(source, use.runbook, sources).catch(() => null);
-    return found === null || 'outcome' in found
-      ? []
-      : [{ ...toListing(found), found: 'elsewhere', location, isFurther: true }];
+    if (found === null) return 'unknown';
+    if ('outcome' in found) return isDefinite(found) ? 'missing' : 'unknown';
+    return { ...toListing(found), found: 'elsewhere', location, isFurther: true };
   });
-  return (await Promise.all(listings)).flat();
+  return Promise.all(listings);
 }
 
 /** A single file next to a listed series is offered as it is. */
@@ -239,7 +254,7 @@ function needsOwnListing({ step }: CopyUse, value: string, usual: Listing | Unli
 }
 
 function findAbsentName({ use, value }: Judging, { chosen, problem }: Pick<CopySlot, 'chosen' | 'problem'>) {
-  const isAbsent = use.step !== null && chosen === null && problem === null && !LATEST.includes(value);
+  const isAbsent = use.step !== null && chosen === null && problem === null && namesBackup(value);
   return isAbsent ? { found: 'missing' as const } : {};
 }
 
@@ -318,7 +333,7 @@ async function list(
       untried.delete(location);
       const found = await recogniseOnce(source, runbook, sources);
       if (!('outcome' in found)) {
-        const listing = { ...toListing(found), untried: [...untried] };
+        const listing = { ...toListing(found), untried: [...untried], isPartial: !problems.every(isDefinite) };
         return source === known[0] ? { ...listing, found: 'usual' } : { ...listing, found: 'elsewhere', location };
       }
       problems.push(found);
@@ -326,9 +341,10 @@ async function list(
       if (isSelectable ? !gaveNoCopy(found) : found.evidence['reason'] === 'ambiguous') break;
     }
     const problem = problems.map(({ summary }) => summary).join(' ') || 'The backup location is marked as down.';
-    return { problem, found: problems.every(isDefinite) ? 'missing' : 'unknown', untried: [...untried] };
+    const isPartial = !problems.every(isDefinite);
+    return { problem, found: isPartial ? 'unknown' : 'missing', untried: [...untried], isPartial };
   } catch (thrown) {
-    return { problem: describeError(thrown), found: 'unknown' };
+    return { problem: describeError(thrown), found: 'unknown', isPartial: true };
   }
 }
 
@@ -414,12 +430,15 @@ function judge(listing: Listing, { use, value, limit, marks, compared, suspicion
     return iso(Math.min(latest, limit?.at ?? Infinity));
   };
   const isMeant = ({ name, at }: DatedRestorePoint): boolean =>
-    [...LATEST, name, at].includes(value) || (/^[\da-f]{8,64}$/u.test(value) && value.startsWith(name));
+    !namesBackup(value) || [name, at].includes(value) || (/^[\da-f]{8,64}$/u.test(value) && value.startsWith(name));
   const inList = listing.copies.filter(isMeant);
   const { others: matching = [] } = listing;
   const byPath = matching.filter(({ at }) => at === value);
   const named = [inList, byPath].find((found) => found.length > 0) ?? describeFile(value);
-  const [meant] = earlyOf(named);
+  // Later restore points stay in the list, because the operator may still select one.
+  const ofValue = limitOfValue(value, hasWal);
+  const meant = earlyOf(named).find(({ made_at }) => ofValue === null || Date.parse(made_at) < ofValue.at);
+  const missed = meant === undefined && named.length > 0 ? (ofValue ?? limit) : null;
   const early = earlyOf(listing.copies);
   const newer = earlyOf(matching).filter(
     (copy) => early[0] !== undefined && Date.parse(copy.made_at) > Date.parse(early[0].made_at),
@@ -458,8 +477,8 @@ function judge(listing: Listing, { use, value, limit, marks, compared, suspicion
   return {
     copies,
     chosen: meant === undefined ? null : (copies[shown.indexOf(meant)] ?? null),
-    ...(meant === undefined && named.length > 0 && limit !== null
-      ? describeLate(listing, early.length === 0 ? null : value, limit)
+    ...(missed !== null
+      ? describeLate(listing, early.length === 0 || ofValue !== null ? null : value, missed)
       : { problem: copies.length === 0 ? 'No restore points found.' : null, obstacle: null }),
     mark: meant === undefined ? null : markOf(meant),
     isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),

@@ -21,7 +21,8 @@ import {
   type TimeLimit,
   withCoverage,
 } from '../../recognise/select-for-time.ts';
-import { readTimeLimit } from './time-limit.ts';
+import { parseRestoreLimit } from '../../../../contract/restore-limit.ts';
+import { earliestLimit, limitOfValue, readTimeLimit } from './time-limit.ts';
 import {
   atEnteredPath,
   isPath,
@@ -117,6 +118,7 @@ async function withNameForPath(request: StageRequest, context: BackupContext): P
 
 /** restic snapshots are named by their short ID. */
 function isMeant({ name }: DatedRestorePoint, { copy = '' }: StageRequest): boolean {
+  if (parseRestoreLimit(copy) !== null) return true;
   return (
     ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
   );
@@ -141,7 +143,7 @@ interface Selection {
 
 async function select(
   request: StageRequest,
-  limit: TimeLimit | null,
+  ofStep: TimeLimit | null,
   context: BackupContext,
 ): Promise<Selection | CheckVerdict> {
   const backup = await recogniseNamed(request.backup, context);
@@ -149,6 +151,7 @@ async function select(
   const named = backup.copies.filter((copy) => isMeant(copy, request));
   if (named[0] === undefined)
     return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
+  const limit = earliestLimit([ofStep, limitOfValue(request.copy, hasWalArchive(backup.engine, backup.source.wal))]);
   if (limit === null) return { backup, copies: [named[0]], time: undefined };
   const selection = selectForTime(await withCoverage(backup, context), named, limit);
   return 'problem' in selection ? refuseTime(request, backup, selection.problem) : { backup, ...selection };
@@ -156,6 +159,8 @@ async function select(
 
 /** The other location may have an older dump, so that case counts as a missing backup. */
 function refuseTime({ copy = '' }: StageRequest, { engine, source }: RecognisedBackup, problem: string): CheckVerdict {
+  if (parseRestoreLimit(copy) !== null)
+    return unknown('time-not-covered', `${problem} To restore a later backup, select it as the restore point.`);
   if (!['', 'latest'].includes(copy)) return unknown('refused', problem);
   return hasWalArchive(engine, source.wal)
     ? unknown('time-not-covered', problem)

@@ -1,5 +1,6 @@
-/** Reads the fields `time` and `before` of a `restore` step. */
+/** Reads the time limits of a `restore` step: the fields `time` and `before`, and a time in place of a restore point. */
 import { parseRecoveryTime, RECOVERY_TIME_EXAMPLES } from '../../../../contract/point-in-time.ts';
+import { parseRestoreLimit } from '../../../../contract/restore-limit.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
 import type { TimeLimit } from '../../recognise/select-for-time.ts';
@@ -18,6 +19,14 @@ export function readTimeLimit(
     exact && { at: exact.at, isCutoff: false },
     cutoff && { at: Date.parse(cutoff.text), isCutoff: true },
   ]);
+}
+
+/** Returns null if the value names a restore point, or does not limit this kind of backup. */
+export function limitOfValue(value: string | undefined, hasWal: boolean): TimeLimit | null {
+  const limit = parseRestoreLimit(value);
+  if (limit === null || (hasWal && limit.kind === 'before')) return null;
+  // A cutoff excludes its own time, but a restore point has the time of its backup.
+  return { at: limit.at + 1, isCutoff: true };
 }
 
 export const earliestLimit = (limits: readonly (TimeLimit | null)[]): TimeLimit | null =>

@@ -456,9 +456,15 @@ export class LiveRun implements StepExecutorContext {
   }
 
   /** @param others Overrides for the current parameter values, keyed by path. */
-  offerRestorePoints(others: Readonly<Record<string, string>> = {}): Promise<RestorePointOffer[]> {
+  offerRestorePoints(
+    others: Readonly<Record<string, string>> = {},
+    signal?: AbortSignal,
+  ): Promise<RestorePointOffer[]> {
     const valuesIn = (scope: string) => ({ ...this.templateVariables(scope).values, ...paramsOfScope(others, scope) });
-    return this.#deps.offerRestorePoints({ ...this.runState.plan.snapshot, valuesIn }, { secrets: this.secrets });
+    return this.#deps.offerRestorePoints(
+      { ...this.runState.plan.snapshot, valuesIn },
+      { secrets: this.secrets, signal },
+    );
   }
 
   checksOf(runbook: string): readonly CheckResult[] {

@@ -21,6 +21,8 @@ export interface CopyAccess {
   /** Secrets that the run already holds. Any others are fetched from the runbook's sources. */
   secrets?: SecretStore;
   listings?: RestorePointListings | undefined;
+  /** Stops a listing that uses `secrets`. */
+  signal?: AbortSignal | undefined;
 }
 
 export type OfferRestorePoints = (run: RunToRestore, access: CopyAccess) => Promise<RestorePointOffer[]>;

@@ -65,7 +65,9 @@ export function validateStart(
     lateCopy(offers),
     named === undefined ? noOperator(people.list()) : null,
     isGiven(request.acknowledge_unsigned) ? null : unsigned(signature, howToSign(deps, runbook.path)),
-    hasReason ? null : (suspectCopy(offers) ?? lacksSpace(shortage) ?? unready ?? understaffed(tooFew[0])),
+    hasReason
+      ? null
+      : (suspectCopy(offers) ?? noEarlyCopy(offers) ?? lacksSpace(shortage) ?? unready ?? understaffed(tooFew[0])),
     named === undefined || person?.revoked_at === null ? null : notEnrolled(named, person),
   ].filter((obstacle) => obstacle !== null);
   const [first] = obstacles;
@@ -108,6 +110,16 @@ function lateCopy(offers: readonly RestorePointOffer[]): EngineError | null {
   if (late === undefined) return null;
   return new EngineError('usage', late.problem ?? '', {
     hint: `Set ${late.name} to an earlier restore point, or omit the parameter.`,
+  });
+}
+
+/** The start has limited a backup to a time, because one of its locations gave no listing. */
+function noEarlyCopy(offers: readonly RestorePointOffer[]): EngineError | null {
+  const late = offers.find(({ obstacle, before }) => obstacle === 'none-early' && before === undefined);
+  if (late === undefined) return null;
+  const doubt = late.isPartial === true ? ' One of its locations could not be listed.' : '';
+  return new EngineError('waiting', `Backup ${late.title}: ${late.problem ?? ''}${doubt} Nothing was changed.`, {
+    hint: `Try again, or set ${late.name} to a later restore point or to latest.`,
   });
 }
 

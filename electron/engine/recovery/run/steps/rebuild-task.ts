@@ -142,9 +142,9 @@ async function createTaskContext(
     },
     run: commandOf(context, execution, { attempt, print }, mask),
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
-    listRestorePoints: () => context.offerRestorePoints(),
+    listRestorePoints: () => context.offerRestorePoints({}, signal),
     async measure() {
-      const slots = isLive ? await context.offerRestorePoints() : [];
+      const slots = isLive ? await context.offerRestorePoints({}, signal) : [];
       return readSizes(store, { runbook, slots, checks: context.checksOf(runbook.front.id) }, snapshot());
     },
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,

@@ -32,7 +32,7 @@ export interface RunContext {
   /** Access to escrowed keys, or null if there is no escrow register. */
   readonly escrow: EscrowAccess | null;
   /** Lists the restore points of a live run. */
-  offerRestorePoints(): Promise<CopySlot[]>;
+  offerRestorePoints(others: Readonly<Record<string, string>>, signal: AbortSignal): Promise<CopySlot[]>;
   /** Returns the latest results of the readiness checks. */
   checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */
