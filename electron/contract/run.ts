@@ -453,7 +453,7 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('attach'), step: StepPath.nullable(), path: z.string() }),
   z.object({ do: z.literal('attest-time'), time: Timestamp, source: z.string() }),
   z.object({ do: z.literal('input'), step: StepOrTerminal, text: z.string() }), // terminal input; never journaled
-  z.object({ do: z.literal('abort'), reason: z.string() }),
+  z.object({ do: z.literal('abort'), reason: z.string(), by: z.string().optional() }),
   ...AD_HOC_COMMANDS,
 ]);
 export type RunCommand = z.infer<typeof RunCommand>;

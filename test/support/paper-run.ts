@@ -19,6 +19,7 @@ import {
 import { decideCommand, type Actor } from '../../electron/engine/recovery/run/rules/decide-command.ts';
 import type { ResolvedCommand } from '../../electron/engine/recovery/run/rules/resolved-command.ts';
 import type { CommandDecision } from '../../electron/engine/recovery/run/state/command-decision.ts';
+import { PLAN_VERSION } from '../../electron/engine/recovery/run/state/plan-version.ts';
 
 export const KIM: Actor = { id: 'kim', name: 'Kim' };
 const BLOB = { sha256: 'e'.repeat(64), size: 0 };
@@ -78,6 +79,7 @@ export function simulatedRun(blocks: readonly unknown[], options: SimulatedRunOp
       title: 'Paper',
       system: 'paper',
       snapshot: BLOB,
+      plan_version: PLAN_VERSION,
       signature: 'signed',
       outage_at: options.outageAt ?? '2026-11-21T10:00:00.000Z',
       declared_at: null,

@@ -22,6 +22,7 @@ import { normaliseValue } from '../../engine/recovery/run/manager/change-in-run.
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { appendParam } from '../option-values.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import { requireResumable } from '../../engine/recovery/run/state/plan-version.ts';
 
 interface Options {
   answers?: string;
@@ -65,6 +66,7 @@ export function resumeCommand(): CliCommand {
         });
       if (finished === null && (created.rehearsed_with ?? []).length > 0)
         return rehearseAgain(session, folder, run, options);
+      requireResumable(folder.runs.stateOf(run));
       warnOfOtherSystems(session, folder, created.incident?.id);
       const named = options.operator ?? operator?.id;
       const who =
@@ -170,12 +172,13 @@ async function resumeIncident(
   { id, operator, members }: IncidentView,
   options: Options,
 ): Promise<ExitStatus> {
+  const open = members.flatMap(({ run }) => (run?.finished_at === null ? [run.id] : []));
+  for (const run of open) requireResumable(folder.runs.stateOf(run));
   const systems = members.map(({ system }) => system);
   const { answersOf } = readSystemAnswers(session, options.answers, systems);
   const named = options.operator ?? operator?.id;
   const who = isInteractiveSession(session) ? await askResumingOperator(session, folder, named) : { operator: named };
   const retry = options.retry === true ? (options.operator ?? operator?.name ?? 'unattended') : undefined;
-  const open = members.flatMap(({ run }) => (run?.finished_at === null ? [run.id] : []));
   const runbook = await chooseRunbookVersion(session, folder, open, options.runbook);
   return conductInTerminal(session, folder, { ...options, retry, namesSystems: true, answersOf }, (conductor) =>
     conductor.resume({ id, ...who, runbook }),

@@ -7,6 +7,7 @@ import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';
 import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { printRunComparison } from '../comparison-text.ts';
+import { abortArgs } from '../how-to-resume.ts';
 
 interface FoundRun {
   view: RunView;
@@ -34,7 +35,12 @@ export function statusCommand(): CliCommand {
       else if (view.pace !== undefined && options.steps !== true) printStages(terminal, view);
       else printRun(terminal, view);
       printRunComparison(session, view);
-      if (isOwn && document.finished_at === null)
+      if (isOwn && document.abort_only === true)
+        terminal.line(
+          'This run cannot be resumed, because another version of Blackstart started it. To abort it, run:',
+          `  ${typed(abortArgs(document.id))}`,
+        );
+      else if (isOwn && document.finished_at === null)
         terminal.line(
           'This run is not finished. Resume it in the window, or run:',
           `  ${typed(['resume', document.id])}`,

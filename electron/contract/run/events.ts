@@ -75,6 +75,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     title: z.string(),
     system: z.string(),
     snapshot: Blob, // RunSnapshot as JSON
+    /** The version of the compiled steps in `snapshot`. Releases up to 0.4.0 recorded none. */
+    plan_version: z.int().default(0),
     signature: z.string(),
     outage_at: z.string().nullable(),
     declared_at: z.string().nullable(),

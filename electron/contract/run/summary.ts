@@ -44,6 +44,8 @@ export const RunHead = z.object({
   outage_corrections: z.array(OutageCorrection).optional(), // oldest first
   declared_at: z.string().nullable(),
   finished_at: z.string().nullable(),
+  /** Another version of Blackstart started this unfinished run, so it cannot be resumed. */
+  abort_only: z.literal(true).optional(),
   /** Services that a live run started and left running, each with its stop command. */
   left_running: z
     .array(z.object({ step: z.string(), pids: z.array(z.int()), command: z.string(), stop: z.array(z.string()) }))

@@ -3,10 +3,10 @@
  * or interrupted. The window shows them as paused, and resumes them when the user acts on them.
  */
 import { EngineError } from '../../contract/errors.ts';
-import type { RunView } from '../../contract/run.ts';
+import type { RunCommand, RunView } from '../../contract/run.ts';
 import type { RunManager } from '../recovery/run/manager/run-manager.ts';
 
-type ResumableRuns = Pick<RunManager, 'view' | 'live' | 'resume' | 'isActiveElsewhere'>;
+type ResumableRuns = Pick<RunManager, 'view' | 'live' | 'resume' | 'isActiveElsewhere' | 'executeCommand'>;
 
 export function isResumable(
   runs: Pick<RunManager, 'live'>,
@@ -24,15 +24,20 @@ export function withOwner(runs: ResumableRuns, view: RunView): RunView {
 }
 
 /**
- * Resumes an unowned run before a command is executed.
+ * Resumes an unowned run, and executes the command.
  * @throws EngineError `waiting` for a live run, because the operator must be identified first.
  */
-export async function resumeBeforeCommand(runs: ResumableRuns, run: string): Promise<void> {
+export async function resumeAndExecute(runs: ResumableRuns, run: string, command: RunCommand): Promise<RunView> {
   const view = runs.view(run);
-  if (!isResumable(runs, view)) return;
-  if (view.mode === 'live')
+  if (!isResumable(runs, view)) return runs.executeCommand(run, command);
+  if (view.abort_only === true && command.do === 'abort') {
+    const live = await runs.resume(view.id, { pace: 'auto', abort: { reason: command.reason, by: command.by } });
+    return live.view();
+  }
+  if (view.mode === 'live' && view.abort_only !== true)
     throw new EngineError('waiting', 'This live recovery is paused.', {
       hint: 'Open the run, select "Resume run" and specify the operator.',
     });
   await runs.resume(view.id, { pace: 'step' });
+  return runs.executeCommand(run, command);
 }

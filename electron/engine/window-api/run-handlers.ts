@@ -1,6 +1,6 @@
 /** IPC handlers for runs and operators. */
 import { readStockInjects } from '../recovery/tabletop/stock-injects.ts';
-import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
+import { resumeAndExecute, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
@@ -46,11 +46,7 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       await runs.resume(run, { operator, passphrase, pace: 'step', runbook });
       return createPageRunView(runs, run);
     },
-    'run.command': async ({ run, command }) => {
-      const { runs } = folders.ofRun(run);
-      await resumeBeforeCommand(runs, run);
-      return runs.executeCommand(run, command);
-    },
+    'run.command': ({ run, command }) => resumeAndExecute(folders.ofRun(run).runs, run, command),
     'run.cut-over': async ({ runs }) => {
       await cutOver(folders.ofRun(runs[0] ?? '').runs, runs);
       return {};

@@ -38,6 +38,7 @@ import { recordStart, type StartOptions } from './record-start.ts';
 import { SharedInputs } from './shared-inputs.ts';
 import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
 import { JointRehearsals } from './joint-rehearsals.ts';
+import { canOnlyBeAborted, requireResumable } from '../../recovery/run/state/plan-version.ts';
 
 export interface ConductorOptions extends StartOptions {
   /** Attended runs go from stage to stage by themselves. */
@@ -112,6 +113,7 @@ export class IncidentConductor {
       });
     }
     const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
+    open.forEach(requireResumable);
     const former = open.at(-1)?.operator?.id ?? incident.operator?.id;
     const person = await authenticateOperator(people, incident.mode, named ?? former, passphrase);
     const operator = person && { id: person.id, name: person.name };
@@ -332,6 +334,7 @@ export class IncidentConductor {
     const view = { ...stored, members };
     const open = states.filter(({ finished }) => finished === null);
     if (open.some(({ id }) => runs.live(id) === null && runs.isActiveElsewhere(id))) return view;
+    if (open.some(canOnlyBeAborted)) return view;
     const hasUnstarted =
       listPendingPlans(incident, states).length > 0 ||
       view.members.some(({ needs_operator: need }) => need?.kind === 'ended-run');

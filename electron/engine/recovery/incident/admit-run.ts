@@ -9,6 +9,7 @@ import type { IncidentRecord } from './read-incidents.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { isFinalStepStatus } from '../../../contract/run/final-status.ts';
 import { lacksServer } from '../run/state/unrestored.ts';
+import { requireResumable } from '../run/state/plan-version.ts';
 
 export interface AdmissionRequest {
   incident: string;
@@ -122,8 +123,9 @@ export function refuseJoining(
     });
   const own = runs.filter(({ created }) => created.incident?.id === id);
   const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);
-  if (open !== undefined)
-    throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
-      hint: `To resume it, run: blackstart resume ${open.id}`,
-    });
+  if (open === undefined) return;
+  requireResumable(open);
+  throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
+    hint: `To resume it, run: blackstart resume ${open.id}`,
+  });
 }

@@ -118,7 +118,9 @@ function Body({ run, view, step, onDialog }: Pick<CurrentStepProps, 'run' | 'vie
           {step.simulated ? STEP.noUndoWhenLive : STEP.noUndo}
         </span>
       )}
-      <StepQuestion key={`ask ${step.id} ${step.attempts}`} run={run} view={view} step={step} onDialog={onDialog} />
+      {view.abort_only !== true && (
+        <StepQuestion key={`ask ${step.id} ${step.attempts}`} run={run} view={view} step={step} onDialog={onDialog} />
+      )}
       {!areCommandsLast && <StepCommands step={step} />}
       {says && (step.kind !== 'check' || step.output !== null) && (
         <LiveOutput key={`output ${step.id} ${step.attempts}`} view={view} step={step} onDialog={onDialog} />
@@ -213,7 +215,12 @@ export function CurrentStep(props: CurrentStepProps) {
     <main className="now-step" ref={place} tabIndex={-1} data-asked={asked}>
       {heading}
       <div className="scroll" tabIndex={0} role="region" aria-label={STEP.currentStep}>
-        {view.resumable === true && (
+        {view.abort_only === true && (
+          <Notice tone="amber">
+            <b className="med">{STEP.abortOnly}</b> {STEP.whyAbortOnly}
+          </Notice>
+        )}
+        {view.resumable === true && view.abort_only !== true && (
           <Notice tone="grey" shape="unknown">
             <b className="med">{STEP.unattended}</b> {STEP.howToContinue(view.state === 'interrupted')}
           </Notice>

@@ -37,7 +37,7 @@ export function RunScreen({ route: { run: id }, ...screen }: ScreenProps<'run'>)
   if (view !== null && !isLoading) {
     return (
       <>
-        {view.exercise !== undefined && view.state !== 'interrupted' ? (
+        {view.exercise !== undefined && view.state !== 'interrupted' && view.abort_only !== true ? (
           <TabletopScreen run={run} view={view} exercise={view.exercise} />
         ) : (
           <OpenRun run={run} view={view} />

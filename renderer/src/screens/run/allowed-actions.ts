@@ -29,7 +29,7 @@ export const NO_ACTIONS: AllowedActions = {
 };
 
 export const takesNoCommands = (view: RunView): boolean =>
-  view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
+  view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true || view.abort_only === true;
 
 type Judged = Pick<StepView, 'kind' | 'state' | 'waiting_for' | 'gotos' | 'undoable'>;
 

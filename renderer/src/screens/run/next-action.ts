@@ -12,7 +12,7 @@ import { HANDOVER } from './rebuild/texts.ts';
 /** The effect of the primary button: it sends a command, opens a dialog or navigates. */
 export type NextAction =
   | { kind: 'command'; id: string; label: string; command: RunCommand }
-  | { kind: 'dialog'; id: string; label: string; dialog: 'outcome' }
+  | { kind: 'dialog'; id: string; label: string; dialog: 'outcome' | 'abort' }
   | { kind: 'change'; id: string; label: string; name: string } // Opens the dialog for this parameter.
   | { kind: 'resume'; id: string; label: string }
   | { kind: 'answer'; id: string; label: string } // Submits the step's form.
@@ -31,6 +31,8 @@ function identity(step: StepView): string {
 export function nextAction(view: RunView, step: StepView | null): NextAction {
   if (isFinalRunStatus(view.state)) return actionAtEnd(view);
   if (view.in_terminal === true) return { kind: 'none', why: NEXT_ACTION.inTerminal };
+  if (view.abort_only === true)
+    return { kind: 'dialog', id: `abort ${view.id}`, label: NEXT_ACTION.abort, dialog: 'abort' };
   if (view.state === 'interrupted') return resumeAction(view);
   const action = step === null ? null : (stepAction(view, step) ?? actionOnOtherStep(view, step));
   if (action !== null && action.kind !== 'none') return action;

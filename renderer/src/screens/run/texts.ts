@@ -98,6 +98,8 @@ export const STEP = {
   currentStep: 'Current step',
   passedChecks: 'Passed checks',
   unattended: 'This run is not active.',
+  abortOnly: 'This run cannot be resumed.',
+  whyAbortOnly: 'Another version of Blackstart started it. Abort it, and start a new run.',
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
       ? 'Blackstart stopped during the run. Resume it to continue.'
@@ -211,6 +213,7 @@ export const LEFT_RUNNING = {
 export const NEXT_ACTION = {
   openReport: 'Open report',
   inTerminal: 'This run is active in a terminal. Respond to its prompts there; this window shows its progress.',
+  abort: 'Abort run…',
   aboutToEnd: 'No steps remain. The run is finishing.',
   resume: (isLive: boolean) => (isLive ? 'Resume run…' : 'Resume run'),
   approve: (step: number) => `Approve step ${step}…`,

@@ -73,8 +73,8 @@ export function useKeystrokes(run: string, step: string): (text: string) => void
 }
 
 /** Returns true if resuming needs input: the operator of a live run, or the version of an edited runbook. */
-function asksToResume({ resumable, mode, edited }: RunView): boolean {
-  return resumable === true && (mode === 'live' || edited !== undefined);
+function asksToResume({ resumable, abort_only, mode, edited }: RunView): boolean {
+  return resumable === true && abort_only !== true && (mode === 'live' || edited !== undefined);
 }
 
 /**

@@ -35,6 +35,7 @@ import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import type { Transfer } from '../../../../contract/transfer-forecast.ts';
 import { asEventData } from './live-run.ts';
 import { UNTESTED_REASON } from '../../../../contract/vocabulary.ts';
+import { PLAN_VERSION } from '../state/plan-version.ts';
 
 interface Surroundings {
   sources: StartContext;
@@ -157,6 +158,7 @@ export async function createRun(
       title: front.title,
       system: front.system,
       snapshot: { ...journal.blobs.put(Buffer.from(JSON.stringify(snapshot))) },
+      plan_version: PLAN_VERSION,
       signature: found.signature.state,
       vouched: { signers: [...found.signature.signers], version: found.signature.version ?? null },
       blackstart: { version: VERSION, bundle: packageDigest() },

@@ -30,7 +30,7 @@ export interface ResumeRequest {
   /** A continuous run continues without another start. */
   isContinuous?: boolean | undefined;
   /** Resumes the run only to abort it. Only teardown steps are started. */
-  abort?: { reason: string; by: string } | undefined;
+  abort?: { reason: string; by?: string | undefined } | undefined;
 }
 
 export function createResumeEvents(

@@ -66,6 +66,7 @@ import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import { recordSandboxRestore } from './record-sandbox-restore.ts';
 import { previewStart } from './preview-start.ts';
 import { RunEstimates } from './run-estimates.ts';
+import { requireResumable } from '../state/plan-version.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -241,6 +242,7 @@ export class RunManager {
     }
     const runState = this.#index.runState(run);
     if (runState.finished !== null) throw endedError(run, runState.finished);
+    if (request.abort === undefined) requireResumable(runState);
     if (request.answers !== undefined) checkAnswers(request.answers, runState.plan);
     const operator = await authenticateOperator(this.#deps.people, runState.mode, request.operator, request.passphrase);
     const edited = this.#edits.find(runState);

@@ -24,6 +24,7 @@ import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
 import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
 import { fetchChoiceOf } from './create-run.ts';
+import { hasOtherPlanVersion, PLAN_VERSION } from '../state/plan-version.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {
@@ -97,6 +98,14 @@ export function prepareTakeOver(
       'refused',
       `Run ${source.run} cannot be taken over: it already ended on ${source.device} (${there.finished.state}).`,
       { hint: 'Start a new run instead.' },
+    );
+  if (hasOtherPlanVersion(there))
+    throw new EngineError(
+      'refused',
+      `Run ${source.run} cannot be taken over: another version of Blackstart started it.`,
+      {
+        hint: 'Start a new run instead.',
+      },
     );
   if (there.mode === 'tabletop')
     throw new EngineError('refused', `Run ${source.run} cannot be taken over: it is a tabletop exercise.`, {
@@ -288,6 +297,7 @@ function createdEvent(
       title: runbook.front.title,
       system: runbook.front.system,
       snapshot: { sha256: stored.sha256, size: stored.size },
+      plan_version: PLAN_VERSION,
       signature: signature.state,
       vouched: { signers: [...signature.signers], version: signature.version ?? null },
       blackstart: { version: VERSION, bundle },

@@ -38,7 +38,7 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
   switch (command.do) {
     case 'abort':
       return runState.aborted === null
-        ? accept({ type: 'run.aborted', data: { reason: command.reason } })
+        ? accept({ type: 'run.aborted', data: { reason: command.reason, by: command.by } })
         : reject('The run is already being aborted.');
     case 'note':
       return ifStepExists(runState, command.step, () =>

@@ -4,6 +4,7 @@ import { planRun } from '../state/plan.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { forecastLongestPath } from './longest-path.ts';
+import { PLAN_VERSION } from '../state/plan-version.ts';
 
 /** Milliseconds from the start of the run. */
 export interface RecoveryEstimate {
@@ -29,6 +30,7 @@ export function estimateRecovery(snapshot: RunSnapshot, mode: Mode): RecoveryEst
       title: front.title,
       system: front.system,
       snapshot: { sha256, size: 0 },
+      plan_version: PLAN_VERSION,
       signature: 'unsigned',
       outage_at: at,
       declared_at: at,

@@ -14,6 +14,7 @@ export function toRunDocument(view: RunView): RunDocument {
     ...(view.outage_corrections === undefined ? {} : { outage_corrections: view.outage_corrections }),
     declared_at: view.declared_at,
     finished_at: view.finished_at,
+    ...(view.abort_only && { abort_only: true }),
     rto: view.rto,
     rpo: view.rpo,
     ...(coverage === undefined ? {} : { coverage }),

@@ -31,6 +31,7 @@ import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores } from './unrestored.ts';
+import { canOnlyBeAborted } from './plan-version.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -188,6 +189,7 @@ function head(
     ...(run.outageCorrections.length === 0 ? {} : { outage_corrections: [...run.outageCorrections] }),
     declared_at: run.created.declared_at,
     finished_at: run.finished === null ? null : iso(run.finished.at.wall),
+    ...(canOnlyBeAborted(run) ? { abort_only: true } : {}),
     rto: measureRto(run),
     rpo: measureRpo(run),
     ...(run.mode === 'tabletop' ? {} : { coverage: measureCoverage(run) }),

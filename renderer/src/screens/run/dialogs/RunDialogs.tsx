@@ -20,6 +20,7 @@ import { ChangeDialog } from '../unplanned/ChangeDialog.tsx';
 import { CommandDialog } from '../unplanned/CommandDialog.tsx';
 import { RunbookDialog } from '../unplanned/RunbookDialog.tsx';
 import { StatusDialog } from '../unplanned/StatusDialog.tsx';
+import { NameField, useYourName } from '../../../components/NameField.tsx';
 
 export type RunDialog =
   | { kind: 'reason'; verb: ReasonedCommand }
@@ -167,7 +168,15 @@ function AbortDialog({ run, view, onClose }: { run: RunSession; view: RunView; o
   const [reason, setReason, forget] = useDraft(`abort ${view.id}`);
   const [typed, setTyped] = useState('');
   const busy = view.steps.filter((step) => step.state === 'running');
-  const missing = firstMissing([typed === 'abort', ABORT.needWord], [reason, FORM.needReason]);
+  // A run that cannot be resumed has no operator who has logged in.
+  const asksName = view.abort_only === true;
+  const [name, setName] = useYourName();
+  const by = asksName ? name : undefined;
+  const missing = firstMissing(
+    [typed === 'abort', ABORT.needWord],
+    [reason, FORM.needReason],
+    [!asksName || name, FORM.needName],
+  );
   return (
     <FormDialog
       {...ABORT.dialog}
@@ -175,7 +184,7 @@ function AbortDialog({ run, view, onClose }: { run: RunSession; view: RunView; o
       onClose={onClose}
       id="abort"
       missing={missing}
-      submit={submission(run, { do: 'abort', reason }, forget, onClose)}
+      submit={submission(run, { do: 'abort', reason, by }, forget, onClose)}
     >
       <p>
         {busy.length > 0 && <b className="med">{ABORT.stops(busy)} </b>}
@@ -184,6 +193,7 @@ function AbortDialog({ run, view, onClose }: { run: RunSession; view: RunView; o
       <div className="stack loose">
         <TextField label={ABORT.confirm} value={typed} onChange={setTyped} autoFocus mono />
         <TextArea label={ABORT.why} value={reason} onChange={setReason} />
+        {asksName && <NameField run={view.id} value={name} onChange={setName} />}
       </div>
     </FormDialog>
   );
