@@ -174,11 +174,12 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
     await expectRebuilt(empty);
   });
 
-  it('a rebuild that it left waiting for the fence is resumed, with an override that is not needed', async () => {
+  it('a rebuild that it left waiting for the fence is aborted, and started again on the same host', async () => {
     const empty = await startHost('spare', DOCKER);
     rmSync(inSystems('data'), { recursive: true });
     renameSync(inSystems('data-interrupted'), inSystems('data'));
-    await good('resume', 'last', '--operator', 'kim-lee', '--answers', 'answers/overridden.yaml');
+    await good('abort', 'last', '--reason', 'Blackstart was upgraded', '--by', 'Kim Lee');
+    await rebuildOn(empty, 'answers/overridden.yaml');
     await expectRebuilt(empty);
   });
 });

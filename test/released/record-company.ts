@@ -30,7 +30,7 @@ async function good(...argv: string[]): Promise<string> {
 async function saveSystems(): Promise<Shipped[]> {
   backUpFiles();
   backUpDatabases();
-  await good('prove', 'nas/recipes', '--no-save', '--page', 'proof.html', ...BY);
+  await good('prove', 'nas/recipes', '--no-save', '--report', 'proof.html', ...BY);
   const saved: Shipped[] = [];
   for (const [name, backups] of Object.entries(SAVED_FROM)) {
     const into = join('systems', name);
@@ -47,7 +47,7 @@ async function makeEscrow(): Promise<void> {
   mkdirSync(inCompany('encrypted'));
   put('identity.txt', `${await ageBackup(inCompany('encrypted'))}\n`);
   await good(
-    'escrow',
+    'keys',
     'create',
     '--key',
     'bakery',
@@ -67,12 +67,21 @@ async function makeEscrow(): Promise<void> {
     put(`sheets/typed-${x}.txt`, typedPage(x, readFileSync(inCompany(`sheets/sheet-${x}.html`), 'utf8')));
     return `sheets/typed-${x}.txt`;
   });
-  await good('escrow', 'read-back', '--key', 'bakery', '--sheets', ...typed, ...BY);
+  await good('keys', 'read-back', '--key', 'bakery', '--sheets', ...typed, ...BY);
 }
 
 async function recoverInIncident(): Promise<void> {
   const outage = new Date().toISOString();
-  await good('incident', 'open', 'The recipes are gone', '--outage-at', outage, '--runbook', 'recipes-restore', ...BY);
+  await good(
+    'incident',
+    'open',
+    'The recipes are gone',
+    '--incident-start',
+    outage,
+    '--runbook',
+    'recipes-restore',
+    ...BY,
+  );
   const { steps } = readShown(await good('runbook', 'show', 'recipes-restore', '--json'));
   const ofKind = (...kinds: string[]): string[] => Object.keys(steps).filter((id) => kinds.includes(steps[id] ?? ''));
   put(
@@ -82,19 +91,8 @@ async function recoverInIncident(): Promise<void> {
       point_of_no_return: { restore: 'restore' },
     }),
   );
-  await good(
-    'run',
-    'recipes-restore',
-    '--mode',
-    'live',
-    '--operator',
-    'kim-lee',
-    '--incident',
-    'last',
-    '--answers',
-    'live.yaml',
-  );
-  await good('incident', 'close', '--works', 'yes', '--open', 'Buy a second disk', ...BY);
+  await good('recover', 'recipes-restore', '--operator', 'kim-lee', '--incident', 'last', '--answers', 'live.yaml');
+  await good('incident', 'close', '--recovered', 'yes', '--open', 'Buy a second disk', ...BY);
   await good('report', 'sign', 'last', '--as', 'kim-lee', '--passphrase-env', 'KIM');
   await good('incident', 'report', '-o', 'outage.html');
   await good('report', 'last', '--format', 'csv', '-o', 'outage.csv');
@@ -146,7 +144,7 @@ Ask who has the phone numbers at home.
   end: 'H+0:45'
 `,
   );
-  await good('scenario', 'hold', './flood.scenario.md', '--answers', 'table.yaml', '--facilitator', 'Kim Lee');
+  await good('tabletop', 'run', './flood.scenario.md', '--answers', 'table.yaml', '--facilitator', 'Kim Lee');
   await good('report', 'sign', 'last', '--as', 'kim-lee', '--passphrase-env', 'KIM');
   for (const format of ['html', 'md']) await good('report', 'last', '--format', format, '-o', `tabletop.${format}`);
 }

@@ -29,13 +29,13 @@ writeFileSync(
 );
 for (const hours of [25, 1]) backUpTill(new Date(Date.now() - hours * 3_600_000));
 
-await good('prove', 'backups', '--no-save', '--page', 'proof.html', '--by', 'Mara Lind');
+await good('prove', 'backups', '--no-save', '--report', 'proof.html', '--by', 'Mara Lind');
 await good('prove', 'backups', '--pick', 'blue heron 42', '--by', 'Mara Lind');
 await good('prove', 'backups', '--save', '--name', 'till', '--by', 'Mara Lind');
 await good('runbook', 'add', 'till.runbook.md', '--sign', '--by', 'Mara Lind');
 // The index is only written once the journal is large enough.
 while (!existsSync(inHome('data/index'))) {
-  await good('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind');
+  await good('rehearse', 'till-restore', '--by', 'Mara Lind');
   await good('runs');
 }
 await good('timer', 'set', '--system', 'cron', '--prometheus', 'night.prom');

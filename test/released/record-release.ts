@@ -1,5 +1,5 @@
 /**
- * Records a release's interface and stored data, which `released.gate.test.ts` checks later versions against. Run it with
+ * Records a release's stored data, which `released.gate.test.ts` checks later versions against. Run it with
  * the release's own code: copy this folder into a checkout of that commit and run `node test/released/record-release.ts
  * FOLDER`. Never re-record a release.
  */
@@ -7,13 +7,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
-import { z } from 'zod';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
 import { packHome } from './archives.ts';
-import { describeCommands } from './describe-commands.ts';
-import { recordQuestions } from './questions.ts';
-import { readGaps, readShown, type Shipped } from './shipped.ts';
-import { HARBOUR, LINES, VIEWS } from './views.ts';
+import { HARBOUR, VIEWS } from './views.ts';
 
 const HERE = import.meta.dirname;
 const home = mkdtempSync(join(tmpdir(), 'released-'));
@@ -50,7 +46,7 @@ async function makeEscrow(): Promise<void> {
   const shares = await split(new TextEncoder().encode('a lantern in the third window !!'), 3, 2);
   shares.forEach((share, index) => put(`shares/${index + 1}.share`, `${Buffer.from(share).toString('base64')}\n`));
   await good(
-    'escrow',
+    'keys',
     'enroll',
     '--key',
     'safe-key',
@@ -69,7 +65,7 @@ async function makeEscrow(): Promise<void> {
     'Mara Lind',
   );
   await good(
-    'escrow',
+    'keys',
     'custodian',
     'set',
     '--key',
@@ -80,14 +76,14 @@ async function makeEscrow(): Promise<void> {
     'Ines Vogel',
     '--role',
     'cashier',
-    '--place',
+    '--location',
     'Pier 2',
     '--by',
     'Mara Lind',
   );
-  await good('escrow', 'verify-share', '--key', 'safe-key', '--share', 'shares/1.share');
+  await good('keys', 'verify-share', '--key', 'safe-key', '--share', 'shares/1.share');
   await good(
-    'escrow',
+    'keys',
     'verify',
     '--key',
     'safe-key',
@@ -99,7 +95,7 @@ async function makeEscrow(): Promise<void> {
     '--operator-env',
     'HARBOUR',
   );
-  await good('escrow', 'export', '--key', 'safe-key', '-o', 'commitments.txt');
+  await good('keys', 'export', '--key', 'safe-key', '-o', 'commitments.txt');
 }
 
 async function makeKit(): Promise<void> {
@@ -115,13 +111,13 @@ async function makeKit(): Promise<void> {
 /** Records a completed and signed rehearsal with its debrief. */
 async function makeRehearsal(): Promise<void> {
   await call(0, 'ready', 'ferry.runbook.md', '--answers', 'answers.yaml');
-  await good('run', 'ferry.runbook.md', '--mode', 'rehearsal', '--operator', 'mara-lind', '--answers', 'answers.yaml');
+  await good('rehearse', 'ferry.runbook.md', '--operator', 'mara-lind', '--answers', 'answers.yaml');
   put('wash.yaml', 'went_well: The crew was quick.\nwent_badly: The till code was on a napkin.\n');
-  await good('report', 'hot-wash', 'last', '--answers', 'wash.yaml', '--by', 'Tom Reed');
+  await good('report', 'debrief', 'last', '--answers', 'wash.yaml', '--by', 'Tom Reed');
   put('facts.yaml', 'trigger: scheduled\nretention: 7 years\n');
   await good('report', 'complete', 'last', '--answers', 'facts.yaml', '--by', 'Tom Reed');
   await good(
-    'finding',
+    'action-items',
     'add',
     '--run',
     'last',
@@ -137,7 +133,7 @@ async function makeRehearsal(): Promise<void> {
     'Tom Reed',
   );
   await good(
-    'finding',
+    'action-items',
     'add',
     '--run',
     'last',
@@ -149,7 +145,7 @@ async function makeRehearsal(): Promise<void> {
     'Tom Reed',
   );
   await good(
-    'finding',
+    'action-items',
     'change',
     'the-bell-is-rusty',
     '--status',
@@ -177,17 +173,17 @@ async function makeTabletop(): Promise<void> {
   ratings: { tickets: { rating: P } }
 `,
   );
-  await good('run', 'ferry.runbook.md', '--mode', 'tabletop', '--answers', 'table.yaml');
+  await good('tabletop', 'ferry.runbook.md', '--answers', 'table.yaml');
 }
 
 /** Records a live recovery that is part of an incident and is waiting for the crew. */
 async function makeUnfinished(): Promise<void> {
-  await good('outage', 'mark', 'dns', '--by', 'Mara Lind');
+  await good('service-status', 'mark', 'dns', '--by', 'Mara Lind');
   await good(
     'incident',
     'open',
     'The pier is under water',
-    '--outage-at',
+    '--incident-start',
     new Date().toISOString(),
     '--runbook',
     'ferry-bookings',
@@ -197,10 +193,8 @@ async function makeUnfinished(): Promise<void> {
   put('half.yaml', 'decisions: { choose: south }\n');
   await call(
     5,
-    'run',
+    'recover',
     'ferry.runbook.md',
-    '--mode',
-    'live',
     '--operator',
     'mara-lind',
     '--incident',
@@ -212,7 +206,7 @@ async function makeUnfinished(): Promise<void> {
     '--proceed-not-ready',
     'The water rises',
   );
-  await good('record', 'export', 'last', '-o', 'unfinished.zip');
+  await good('audit-log', 'export', 'last', '-o', 'unfinished.zip');
 }
 
 const readViews = async (): Promise<Record<string, unknown>> => {
@@ -230,36 +224,10 @@ const readViews = async (): Promise<Record<string, unknown>> => {
   return views;
 };
 
-async function readStatuses(): Promise<Record<string, number>> {
-  const statuses: Record<string, number> = {};
-  for (const line of LINES)
-    statuses[line] = (
-      await callCommand(
-        { env: { PATH: process.env['PATH'] ?? '', ...HARBOUR }, cwd: home },
-        ...line.split(' '),
-        '--data-dir',
-        data,
-      )
-    ).status;
-  return statuses;
-}
-
-/** Returns the identifiers in the built-in runbooks that answers files, parameters and scripts can refer to. */
-async function readShipped(): Promise<Shipped[]> {
-  const folder = join(HERE, '../../runbooks');
-  const { runbooks } = z
-    .object({ runbooks: z.array(z.object({ id: z.string() })) })
-    .parse(JSON.parse((await good('runbook', 'list', '--json', '--runbooks', folder)).stdout));
-  const shipped: Shipped[] = [];
-  for (const { id } of runbooks)
-    shipped.push(readShown((await good('runbook', 'show', id, '--json', '--runbooks', folder)).stdout));
-  return shipped;
-}
-
 for (const name of ['ferry.runbook.md', 'bookings.csv', 'answers.yaml']) cpSync(join(HERE, name), join(home, name));
 await makePeople();
 await good(
-  'vault',
+  'credentials',
   'set',
   'ferry/till',
   '--value-env',
@@ -276,30 +244,16 @@ await makeRehearsal();
 await makeTabletop();
 await makeKit();
 await makeUnfinished();
-await good('record', 'protect-key', '--new-passphrase-env', 'HARBOUR', '--by', 'Mara Lind');
+await good('audit-log', 'protect-key', '--new-passphrase-env', 'HARBOUR', '--by', 'Mara Lind');
 
 mkdirSync(kept, { recursive: true });
-const json = (name: string, value: unknown): void =>
-  writeFileSync(join(kept, name), `${JSON.stringify(value, null, 1)}\n`);
-json('views.json', { at: new Date().toISOString(), views: await readViews(), statuses: await readStatuses() });
-json('commands.json', describeCommands());
-json('questions.json', recordQuestions(join(HERE, '../../runbooks')));
-json(
-  'gaps.json',
-  readGaps((await good('finding', 'list', '--json', '--runbooks', join(HERE, '../../runbooks'))).stdout),
+writeFileSync(
+  join(kept, 'views.json'),
+  `${JSON.stringify({ at: new Date().toISOString(), views: await readViews() })}\n`,
 );
-json('shipped.json', await readShipped());
 writeFileSync(
   join(kept, 'every-block.runbook.md'),
   readFileSync(join(HERE, '../fixtures/runbooks/every-block.runbook.md')),
-);
-json(
-  'scripts.json',
-  Object.keys(
-    z
-      .object({ scripts: z.record(z.string(), z.string()) })
-      .parse(JSON.parse(readFileSync(join(HERE, '../../package.json'), 'utf8'))).scripts,
-  ),
 );
 packHome(home, join(kept, 'home'));
 rmSync(home, { recursive: true });

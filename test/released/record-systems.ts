@@ -186,7 +186,7 @@ async function printSnapshotKey(): Promise<void> {
     'ssss',
     '--shares',
     ...typed.slice(1),
-    '--out',
+    '--output',
     'key.txt',
     '--i-understand',
   );

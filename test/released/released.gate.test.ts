@@ -2,13 +2,12 @@
  * Backward compatibility tests for commands and options, exit codes, JSON output, runbooks, answers files and data
  * folders. Each folder next to this file was written by `record-release.ts` in the release that it is named after.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
-import { commandFolder } from '../support/command-folder.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { readShown } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
@@ -20,25 +19,10 @@ const Views = z.object({
   views: z.record(z.string(), z.object({ status: z.int(), said: z.unknown() })),
 });
 
-/** A laptop that only the current code has used. All releases share it, and take over their runs on a copy. */
-const newLaptop = commandFolder(HARBOUR);
-
-beforeAll(async () => {
-  const enrolled = await newLaptop.run(
-    'people',
-    'enroll',
-    'Mara Lind',
-    '--role',
-    'operator',
-    '--passphrase-env',
-    'HARBOUR',
-  );
-  expect(enrolled.status, enrolled.stderr).toBe(0);
-});
-afterAll(() => newLaptop.remove());
-
 it('has every release', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23', '567724a']));
+  expect(RELEASES).toEqual(
+    expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55', 'af35d23', '567724a', '5895efd']),
+  );
 });
 
 describe.each(RELEASES)('release %s', (release) => {
@@ -84,57 +68,6 @@ describe.each(RELEASES)('release %s', (release) => {
 
   it('its answers file completes its own runbook', async () => {
     await good('rehearse', 'ferry.runbook.md', '--operator', 'mara-lind', '--answers', 'answers.yaml');
-  });
-
-  it('its unfinished recovery resumes, here and on another laptop', async () => {
-    const run = z.object({ run: z.object({ id: z.string() }) }).parse(views['run']?.said).run.id;
-    writeFileSync(
-      join(home, 'rest.yaml'),
-      'confirmations: { bell: { note: All six are on board, checklist: true } }\n',
-    );
-    const goOn = async (id: string, ...where: string[]): Promise<unknown> => {
-      const { status, stdout, stderr } = await call(
-        'resume',
-        id,
-        '--operator',
-        'mara-lind',
-        '--answers',
-        'rest.yaml',
-        '--json',
-        ...where,
-      );
-      expect(status, stderr).toBe(5); // The harbour master must approve interactively.
-      return JSON.parse(stdout);
-    };
-    const further = {
-      run: {
-        steps: expect.arrayContaining([
-          expect.objectContaining({ id: 'bell', state: 'succeeded' }),
-          expect.objectContaining({ id: 'leave', state: 'waiting' }),
-        ]),
-      },
-    };
-    expect(await goOn(run)).toMatchObject(further);
-    const other = ['--data-dir', join(home, 'other')];
-    cpSync(newLaptop.data, join(home, 'other'), { recursive: true });
-    const taken = await call(
-      'takeover',
-      'unfinished.zip',
-      '--operator',
-      'mara-lind',
-      '--reason',
-      'The first laptop is wet',
-      '--use-bundle-runbook',
-      'It is our own',
-      '--accept-unknown-laptop',
-      'It is our own',
-      '--param',
-      `bookings=${join(home, 'bookings.csv')}`,
-      ...other,
-    );
-    expect(taken.status, taken.stderr).toBe(5);
-    expect(await goOn('last', ...other)).toMatchObject(further);
-    await good('audit-log', 'verify');
   });
 
   // These are the commands on the custodian cards of the first three releases.

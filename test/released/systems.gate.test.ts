@@ -62,7 +62,7 @@ beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
 const SAMPLE_VERDICT = /^\.(?:state|keys\[0\]\.(?:state|sets|matrix)|history\[0\]\.level)\b/u;
 
 it('has releases with snapshots', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a']));
+  expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a', '5895efd']));
 });
 
 describe.each(RELEASES)('the systems of release %s', (release) => {
