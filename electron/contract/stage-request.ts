@@ -13,7 +13,7 @@ export const StageRequest = z.strictObject({
   backup: BackupToProve,
   /** If any of these services is down, the backup is fetched from `or_at`. */
   needs_alive: z.array(Id),
-  /** For JSON output only. A run derives them from `backup`, because earlier releases left out a key's passphrase. */
+  /** For JSON output only. A run derives them from `backup`. */
   secrets: z.array(Name),
   time: z.string().optional(),
   before: z.string(),
@@ -36,7 +36,7 @@ export const StageRequest = z.strictObject({
   was_occupied: z.string().optional(),
   /** In a rebuild, the ids that the accounts and groups of the old host have on the new one. */
   new_ids: z.strictObject({ users: z.string(), groups: z.string() }).optional(),
-  /** Runs the script `{{row.script}}` on the target's host. It is missing in runs that an earlier version started. */
+  /** Runs the script `{{row.script}}` on the target's host. A server whose client runs on this laptop has none. */
   shell: z.array(z.string()).optional(),
   /** Where the dump is kept between its two loads. */
   saves_dump: z.enum(['laptop', 'target']).optional(),

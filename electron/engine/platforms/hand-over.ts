@@ -84,7 +84,7 @@ export const moveSite: Runner<'move-site'> = async (context) => {
   if (records === null) return {};
   const name = readValue(context.values, 'target_name');
   context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
-  // The hand-over may have been skipped, or have run on another laptop or with an earlier release.
+  // The hand-over may have been skipped, or have run on another laptop.
   const handover = SiteHandover.safeParse(JSON.parse(findValue(values, SITE_HANDOVER) ?? 'null')).data;
   const platform = platformOf(context.snapshot());
   records.openReturnToNormal(platform.listRemainingWork?.(context) ?? handover ?? { dns: [], paused: [] });

@@ -59,9 +59,7 @@ export function keepTask<Args>(listNewFiles: (context: TaskContext<Args>) => Pro
 }
 
 /** @throws EngineError `bad` */
-export async function listKeptFiles({ args, run }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
-  // A run that an earlier version started has no command for this.
-  if (args.lists !== 'kept-files') return [];
+export async function listKeptFiles({ run }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
   const { ok, stdout, error } = await run();
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   const copies = stdout.split('\0').slice(0, -1);

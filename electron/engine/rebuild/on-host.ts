@@ -135,15 +135,11 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
 }
 
 /** The host is asked if the SSH config selects the user, or if the login may have its own Docker daemon. */
-async function usesSudo(
-  { system, settings, args, run }: ContextOf<'move-site'>,
-  destination: string,
-): Promise<boolean> {
+async function usesSudo({ system, settings, run }: ContextOf<'move-site'>, destination: string): Promise<boolean> {
   const host = system.places?.[settings.on];
   if (typeof host !== 'object' || !('ssh' in host) || host.sudo !== true) return false;
   const isEvident = destination.includes('@') && !usesRootlessDocker(settings);
-  // A run that an earlier version started has no command for this.
-  if (isEvident || args.prints !== 'sudo-user') return !destination.startsWith('root@');
+  if (isEvident) return !destination.startsWith('root@');
   const { ok, stdout, error } = await run();
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   return stdout.trim() !== '';

@@ -208,11 +208,3 @@ it('keeps the modes in a zip archive, and calls a corrupt one corrupt', async ()
   sh('echo X | dd of=app.zip bs=1 seek=2000 conv=notrunc status=none');
   expect(await restore(receiverWith(), { name: 'app.zip' })).toMatch(/^fail.* corrupt/u);
 });
-
-it('completes a run of an earlier release, which cannot run further commands', async () => {
-  sh('echo 1 > srv/app/a; ln srv/app/a srv/app/b; ln -s a srv/app/c; tar -cf app.tar srv');
-  const real = receiverWith();
-  const receiver = { open: real.open.bind(real), send: real.send.bind(real) };
-  expect(await restore(real, { context: { receiver } })).toBe(RESTORED);
-  expectSameAs('srv/app');
-});

@@ -197,7 +197,7 @@ it.each([
     contextOf(shop, {
       system: { system: 'shop', places: { server: { ssh: '{{server_login}}', sudo: true } } },
       hosts: { old: { destination: 'old', host: 'old', port: '' }, now: { destination, host: 'new', port: '' } },
-      args: parseTaskArgs('move-site', { prints: 'sudo-user' }),
+      args: parseTaskArgs('move-site', {}),
       run: async () => answer(sudoUser),
     }),
   );

@@ -1,10 +1,6 @@
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { actionsOf, StepBlock } from '../../../../electron/contract/step.ts';
-import { script } from '../../../../electron/engine/databases/core/load-target.ts';
 import { type MergeRequest, settingsArchive } from '../../../../electron/engine/platforms/server/merge/request.ts';
-import { CALL_MERGE, withMergeProgram } from '../../../../electron/engine/platforms/server/steps/merge-command.ts';
-import { asRoot, asShellLine } from '../../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
 import { archiveOf } from '../../../../electron/engine/snapshots/store/files-archive.ts';
 import { requestOf, TargetFolder, type Texts, toFiles } from '../../../support/merge-program.ts';
 
@@ -63,19 +59,6 @@ it("holds a package's cron file until its release, which fails if the file is go
   target.merge('release package-cron-jobs /etc/cron.d/mailer');
   expect(readdirSync(target.at('/etc/cron.d'))).toEqual(['mailer']);
   expect(() => target.merge('release package-cron-jobs /etc/cron.d/gone')).toThrow('no longer exists');
-});
-
-it('replaces the scripts that a stored run has for the merge, and keeps its login', () => {
-  const stored = script(["set -e\numask 022\nexport LC_ALL=C\nmover='use strict'", 'stage "$settings"'], 'web-1');
-  const overSsh = (argv: string[]): string[] => ['ssh', '{{login}}', asShellLine(asRoot({ argv, env: {} }).argv)];
-  const actions = [
-    { title: 'Remote', run: overSsh(stored), task: { name: 'server-copy-settings', args: {} } },
-    { title: 'Local', run: stored, task: { name: 'server-accounts', args: {} } },
-    { title: 'Other', run: stored, task: { name: 'server-support', args: {} } },
-  ];
-  const block = withMergeProgram(StepBlock.parse({ id: 'install', kind: 'run', actions }));
-  const call = script([CALL_MERGE], 'web-1');
-  expect(actionsOf(block).map(({ run }) => run)).toEqual([overSsh(call), call, stored]);
 });
 
 it('only reports an interface whose name is an ordinary word', async () => {

@@ -1,7 +1,6 @@
 /** Sends the files of a `restore` step to the staging folder on its target. */
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import type { BackupContext } from '../../core/context.ts';
-import type { DataReceiver } from '../../core/data-receiver.ts';
 import type { FilePass } from '../../core/file-pass.ts';
 import { savedPathsOf } from '../../open/origin-of.ts';
 import { FileTransfer } from '../../transfer/file-transfer.ts';
@@ -9,19 +8,10 @@ import { passOverExtracted } from '../../transfer/pass-over-tree.ts';
 import { type CreateDestination, type DeliveredFiles, type StartedTransfer, deliverAll } from '../file-delivery.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import type { Staged } from '../staged.ts';
-import {
-  type FileOutput,
-  type PlannedPath,
-  StagedTree,
-  type StagingFolder,
-  type StructureEntry,
-} from '../../transfer/staging-folder.ts';
 import { ContentGuess } from './guess-content.ts';
-import { type ContentRules, planContent, type PlannedContent, relativeTo } from './plan-content.ts';
+import { type ContentRules, planContent } from './plan-content.ts';
 import { TargetFolder } from './target-folder.ts';
 import { DiscardingFolder, NO_TARGET } from './discarding-target.ts';
-import { TarOutput } from './tar-output.ts';
-import { Upload } from './upload.ts';
 
 /** @param source Identifies the restore point. */
 export function destinationOfStep(request: StageRequest, source: string): CreateDestination {
@@ -77,7 +67,6 @@ function startTransfer<Result>(
 ): StartedTransfer<Result> {
   if (context.receiver === undefined) throw new Error('a step restores files without a receiver');
   const isSent = context.receiver !== NO_TARGET;
-  if (isSent && context.receiver.run === undefined) return startWithoutShell(pass, rules, context.receiver, context);
   const folder = isSent ? new TargetFolder(context.receiver, source, context.clock.now()) : new DiscardingFolder();
   const guess = new ContentGuess(rules, pass);
   const transfer = new FileTransfer(pass, folder, (path, file, soFar) => guess.ownerOf(path, file, soFar));
@@ -91,69 +80,6 @@ function startTransfer<Result>(
         return input;
       };
       return { paths, finish };
-    },
-  };
-}
-
-/**
- * The staging folder of a run that an earlier release has started. Its actions only extract one archive, and nothing can
- * be corrected afterwards. So the files are sent in a second pass, once the plan is known.
- */
-class FrozenFolder implements StagingFolder {
-  readonly tree = new StagedTree();
-  #top = '';
-  #tar: TarOutput | null = null;
-
-  async begin(receiver: DataReceiver, { top, input }: PlannedContent, nowMs: number): Promise<void> {
-    await receiver.open(input.facts);
-    this.#top = top;
-    this.#tar = new TarOutput(new Upload((stream) => receiver.send({ stream })), nowMs);
-  }
-
-  open(): void {}
-  flush(): void {}
-  remove(): void {}
-  setOwners(): void {}
-
-  create(path: string, file: PlannedPath): Promise<FileOutput> {
-    this.tree.add(path, file);
-    return this.#archive().addFile(this.#nameOf(path), file);
-  }
-
-  async addStructure(entries: readonly StructureEntry[]): Promise<void> {
-    await this.#archive().addStructure(entries, (path) => this.#nameOf(path));
-    await this.#archive().end();
-  }
-
-  async close(): Promise<void> {
-    await this.#tar?.upload.abort();
-  }
-
-  #archive(): TarOutput {
-    if (this.#tar === null) throw new Error('the staging folder is not open');
-    return this.#tar;
-  }
-
-  #nameOf(path: string): string {
-    return `./${relativeTo(this.#top, path)}`;
-  }
-}
-
-function startWithoutShell<Result>(
-  pass: FilePass<Result>,
-  rules: ContentRules,
-  receiver: DataReceiver,
-  context: BackupContext,
-): StartedTransfer<Result> {
-  const folder = new FrozenFolder();
-  const transfer = new FileTransfer(pass, folder, () => null);
-  return {
-    transfer,
-    async settle(paths) {
-      const planned = planContent(transfer.listing, rules);
-      await folder.begin(receiver, planned, context.clock.now());
-      await transfer.settle(planned.plan, context);
-      return { paths, finish: async () => planned.input };
     },
   };
 }

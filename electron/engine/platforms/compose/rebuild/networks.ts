@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 import type { ComposeProject } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { nulSeparated, type RebuildTask, resultOf, type Runner } from '../../../rebuild/task.ts';
+import { nulSeparated, type RebuildTask, resultOf } from '../../../rebuild/task.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { DEFAULT_BRIDGE } from '../read/derive/networking.ts';
 import { isNetworkOption } from '../read/external-networks.ts';
@@ -37,12 +37,11 @@ function planNetwork(network: ComposeProject['networks'][number], files: readonl
   return [network.name, options.join(' '), withoutIpv4.join(' '), subnets.join(', '), user?.path ?? ''];
 }
 
-export const createNetworks: Runner<'compose-networks'> = async ({ args, snapshot, open, run, print }) => {
+export const createNetworks: RebuildTask = async ({ snapshot, open, run, print }) => {
   const external = projectOf(snapshot()).networks.filter(({ is_external }) => is_external);
   if (external.length === 0) return {};
   const { files } = await open();
-  const count = Number(args.arguments);
-  const result = await run(nulSeparated(external.flatMap((network) => planNetwork(network, files).slice(0, count))));
+  const result = await run(nulSeparated(external.flatMap((network) => planNetwork(network, files))));
   for (const line of result.stdout.split('\n').filter(Boolean)) print(line);
   return resultOf(result);
 };

@@ -20,7 +20,6 @@ import { anonymousVolumes } from './resources.ts';
 import { detectApplications } from '../../../applications/detect.ts';
 import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
 import { withPinnedPaths } from './pin-paths.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 export function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder } = projectOf(snapshot);
@@ -139,9 +138,6 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
     const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
     return [[id, command === null ? { pull_policy: 'never' } : { command }] as const];
   });
-  // A run that an earlier version started merges this file for every PostgreSQL server.
-  const isPaused =
-    commands.length > 0 || findValue(context.values, 'compose_options')?.includes(NO_ARCHIVING_FILE) === true;
   // The engine does not create the folder that a volume is bound to.
   const devices = snapshot.data
     .filter((item) => deviceOf(item) !== '')
@@ -164,7 +160,7 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
       images,
       named,
     ),
-    ...(isPaused
+    ...(commands.length > 0
       ? [
           generate(
             NO_ARCHIVING_FILE,

@@ -108,7 +108,7 @@ const createResources = ({ there }: RebuildSite, engine: Engine): StepAction[] =
     run: there(forEachInput(5, withEngine(engine, CREATE_NETWORK)), true),
     by_hand:
       'For each one in snapshot.json, the input is its name, its options with and without the subnet, the subnet, and a file that uses its addresses.',
-    ...task('compose-networks', { arguments: '5' }),
+    ...task('compose-networks'),
   },
   {
     title: 'Create missing volumes',

@@ -3,6 +3,7 @@
  * renderer.
  */
 import { ANNOUNCE_HOST_KEY, OLD_HOST_KEYS } from '../../../../contract/rebuild-offers.ts';
+import { canOnlyBeAborted } from './plan-version.ts';
 import { shellPipeline } from '../../../../contract/quoting.ts';
 import type { RunDocument, RunView } from '../../../../contract/run.ts';
 import { viewMovedHosts } from './moved-hosts.ts';
@@ -31,7 +32,6 @@ import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { findJobsOnlyCheck, lacksServer, listOmittedRestores } from './unrestored.ts';
-import { canOnlyBeAborted } from './plan-version.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;

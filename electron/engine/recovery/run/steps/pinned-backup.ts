@@ -10,7 +10,7 @@ import type { RunContext } from './run-context.ts';
 
 export const BACKUP_REPLACED = 'replaced';
 
-/** A run that an earlier release has started only knows the size. */
+/** Without a revision from the selection, only the size can be compared. */
 const isListedAs = (chosen: ChosenRestorePoint, { revision, size }: DatedRestorePoint): boolean =>
   chosen.revision === undefined ? chosen.size === size : chosen.revision === revision;
 

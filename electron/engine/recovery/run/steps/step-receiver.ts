@@ -138,7 +138,7 @@ export class StepReceiver {
     return this.#execute(row, { input: { ...input, stream } });
   }
 
-  /** True for MySQL and MongoDB if the client runs on this laptop, or if an earlier version compiled the plan. */
+  /** True for MySQL and MongoDB if the client runs on this laptop. */
   #isLoadedAgain(): boolean {
     if (this.#request.into === 'folder') return false;
     return this.remainingRows.some((row) => readsData(row.action, this.#request) && !this.#runner.isLeftOut(row));

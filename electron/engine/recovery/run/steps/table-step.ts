@@ -17,7 +17,6 @@ import { ConnectionLost } from './ssh-problems.ts';
 import { isTransferring } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
 import { isJointSecretMissing, RestoreHeld } from './swap-gate.ts';
-import { withMergeProgram } from '../../../platforms/server/steps/merge-command.ts';
 import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
@@ -28,8 +27,7 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   const copy = findRunningAttempt(context, plan.path);
   if (copy !== null) return context.record(() => [copy]);
   if (retrying === null && (await isJointSecretMissing(context, execution.step))) return;
-  const step = { ...execution.step, plan: { ...plan, block: withMergeProgram(plan.block) } };
-  return withStagingFolder(context, step, (folder) => executeRows(context, { ...execution, step }, folder));
+  return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
 }
 
 /** The pod is created before the backup is verified, and would keep the application from mounting its unchanged claim. */

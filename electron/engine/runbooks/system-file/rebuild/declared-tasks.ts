@@ -1,7 +1,4 @@
-/**
- * Declares each task of a rebuild once, for the code that compiles, runs and prints it. A run stores the names and the
- * arguments, and a later release may resume it. So neither is ever renamed, and a new argument is optional or has a default.
- */
+/** Declares each task of a rebuild once, for the code that compiles, runs and prints it. */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SnapshotTask } from '../../../../contract/rebuild.ts';
@@ -76,8 +73,8 @@ const COMMON = {
   'database-settings': { args: Place, printed: 'substitute' },
   'database-restart': { args: Place, printed: 'substitute' },
   compare: { args: Site, printed: 'steps' },
-  'hand-over': { args: Site.extend({ lists: z.literal('kept-files').optional() }), printed: 'steps' },
-  'move-site': { args: Site.extend({ prints: z.literal('sudo-user').optional() }), printed: 'never' },
+  'hand-over': { args: Site, printed: 'steps' },
+  'move-site': { args: Site, printed: 'never' },
   // A restore in place needs the rest too, and has no snapshot that would select a platform.
   'claim-pod': { args: Claim, printed: 'substitute' },
   'claim-pod-dry-run': { args: Claim.extend({ stopped: Text, occupied: Unread, previous: Unread }), printed: 'steps' },
@@ -115,8 +112,7 @@ const COMPOSE = {
   'compose-bridge': { args: None, printed: 'recorded' },
   'compose-remove': { args: None, printed: 'recorded' },
   'compose-archiving': { args: None, printed: 'recorded' },
-  // In a run that an earlier version started, the command takes two arguments.
-  'compose-networks': { args: z.object({ arguments: Text.default('2') }), printed: 'recorded', queue: 'networks' },
+  'compose-networks': { args: None, printed: 'recorded', queue: 'networks' },
   'compose-volumes': { args: None, printed: 'recorded' },
   'compose-services': { args: None, printed: 'recorded' },
   'compose-preparers': { args: None, printed: 'recorded' },
@@ -179,8 +175,7 @@ const CLUSTER = {
   // The arguments are the new hosts, keyed by the old ones.
   'cluster-managed-hosts': { args: z.record(Text, Text), printed: 'never' },
   'cluster-database': { args: z.object({ capture: Text }), printed: 'never' },
-  // In a run that an earlier version started, this task has no cluster.
-  'cluster-push': { args: Site.extend({ which: Which, servers: Text, registry: Unread }), printed: 'steps' },
+  'cluster-push': { args: ClusterArgs.extend({ which: Which, servers: Text, registry: Unread }), printed: 'steps' },
   'cluster-confine': { args: Objects, printed: 'never' },
   'cluster-isolate': { args: Objects, printed: 'never' },
   'cluster-config': { args: Objects, printed: 'steps' },

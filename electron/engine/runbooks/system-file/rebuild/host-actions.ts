@@ -50,7 +50,7 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
         ...task('compare'),
       },
     ],
-    handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', { lists: 'kept-files' }) }),
+    handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', {}) }),
     startTunnels: (at) => [
       {
         title: at === 'cutover' ? 'Start the paused tunnels and VPNs' : 'Start the tunnels that another system needs',
@@ -59,7 +59,7 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
         ...task('start-tunnels', { at }),
       },
     ],
-    move: () => ({ run: there(['sh', '-c', 'echo "$SUDO_USER"']), ...task('move-site', { prints: 'sudo-user' }) }),
+    move: () => ({ run: there(['sh', '-c', 'echo "$SUDO_USER"']), ...task('move-site', {}) }),
     requestUrl: (works) => [
       {
         title: 'Find the port on the new host',
