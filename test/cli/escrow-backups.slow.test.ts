@@ -186,6 +186,30 @@ describe('a key is tested', { timeout: 600_000 }, () => {
     }
   });
 
+  it('on every SOPS file of a repository, with a protected OpenPGP key', { timeout: DOWNLOAD_MS }, async () => {
+    const PATH = await installPrograms('go-sops=3.13.1');
+    here.remove();
+    here = commandFolder({ PATH, UNLOCK: RIGHT });
+    here.write('unlock', RIGHT);
+    const path = 'repo/clusters/main/apps/default/shop/app/secret.yaml';
+    writeFileSync(at(path), 'name_unencrypted: shop\npassword: b\n');
+    sh(
+      `gpg="gpg -q --batch --pinentry-mode loopback --passphrase-file unlock"
+      $gpg --quick-generate-key ops@example.com future-default default never 2>&1
+      $gpg --armor --export-secret-keys >mine
+      sops -e -i --pgp "$(gpg -k --with-colons 2>/dev/null | awk -F: '/^fpr/ { print $10; exit }')" ${path}
+      gpgconf --kill all`,
+      { PATH },
+    );
+    const input = ['--secret-file', 'mine', '--passphrase-env', 'UNLOCK'];
+    await escrow('enroll', 'mine', '--scheme', 'openpgp', ...input, '--backups', 'repo');
+    expect(await verify('mine', input)).toMatchObject({ status: 0, verdicts: { repo: 'opens' } });
+    sh(`sed -i 's/: shop$/: edited/' ${path}`);
+    const { status, result } = await verify('mine', input);
+    expect(status).toBe(1);
+    expect(result).toMatch(/shop\/app\/secret\.yaml.*corrupt or was modified/u);
+  });
+
   it('and says what to install when the program is missing', async () => {
     here.remove();
     here = commandFolder({ PATH: '/nowhere' });

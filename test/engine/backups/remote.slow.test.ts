@@ -121,6 +121,19 @@ describe('on a remote', () => {
     });
   });
 
+  it('names a folder that is too deep for a restore test, and tries a key on the files in it', async () => {
+    const passphrase = 'seven deep folders';
+    mkdirSync(at('nas/deep/a/b/c/d/e/f'), { recursive: true });
+    copyFileSync(at('nas/shop/shop-2026-01-02.db'), at('nas/deep/shop.db'));
+    const files = ['-in', 'nas/deep/shop.db', '-out', 'nas/deep/a/b/c/d/e/f/old.db.enc'];
+    runIn(bench.folder, ['openssl', 'enc', '-aes-256-cbc', '-pbkdf2', '-pass', `pass:${passphrase}`, ...files]);
+    const { proof } = await proveOnce(env, `${sftp}/deep`);
+    expect(proof.backup.passed_over).toEqual([{ reason: 'too-deep', names: ['a/b/c/d/e'], count: 1 }]);
+    expect(await tryEscrowedKey(passphrase, [`${sftp}/deep`], env)).toContainEqual(
+      expect.objectContaining({ name: 'a/b/c/d/e/f/old.db.enc', verdict: 'opens' }),
+    );
+  });
+
   it.each(['restic', 'borg'])('a %s repository is verified down to its rows', async (kind) => {
     mkdirSync(at(kind));
     copyFileSync(at('nas/shop/shop-2026-01-02.db'), at(kind, 'shop.db'));

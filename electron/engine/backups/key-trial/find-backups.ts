@@ -3,8 +3,9 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupInSet } from '../../../contract/escrow-register.ts';
 import type { BackupPlace } from '../../keys/register/backup-access.ts';
+import { listSome } from '../contents/list-some.ts';
 import type { BackupContext } from '../core/context.ts';
-import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
+import { findAtAnyDepth, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type RestorePointSeries, groupSeries } from '../restore-points/group-series.ts';
 import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
 import { isUnfinishedOf } from '../restore-points/passed-over.ts';
@@ -14,9 +15,6 @@ import { withoutGrowingCopies } from '../recognise/recognise.ts';
 import type { BackupLocation } from '../sources/location.ts';
 import { nameEncryption } from './try-file.ts';
 import { hasBackupName } from '../names/endings.ts';
-
-const MAX_BACKUPS = 20;
-const MAX_LOOKED_AT = 500;
 
 export interface FoundBackup extends RestorePointSeries {
   oldest: FoundRestorePoint;
@@ -41,21 +39,18 @@ export async function findBackups(
   place: BackupLocation,
   context: BackupContext,
 ): Promise<FoundBackups> {
-  const found = await withoutGrowingCopies(await findRestorePoints(at, place), place);
+  const found = await withoutGrowingCopies(await findAtAnyDepth(at, place), place);
   const [newest] = found.copies;
   const all =
     isOneBackup === true && newest !== undefined && !found.isNamedAlone
       ? [{ pattern: at, newest, copies: found.copies }]
       : await groupSeries(found, place);
   const closed = found.others.filter((file) => file.closed !== undefined).map(({ name }) => name);
-  const obstacles = closed.length === 0 ? [] : [`Blackstart could not read ${closed.slice(0, 3).join(', ')}`];
+  const obstacles = closed.length === 0 ? [] : [`Blackstart could not read ${listSome(closed)}`];
   const backups = new Array<FoundBackup>();
   const warnings = new Array<string>();
-  for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
-    if (backups.length === MAX_BACKUPS || index === MAX_LOOKED_AT) {
-      obstacles.push(`Too many backup series at ${at}. Select one with a pattern, such as 'shop-*'`);
-      break;
-    }
+  for (const series of found.isNamedAlone ? all.slice(0, 1) : all) {
+    context.signal.throwIfAborted();
     const backup = await lookAtSeries(series, place, context);
     if (!found.isNamedAlone && isOneBackup !== true && !isBackup(backup)) continue;
     backups.push(backup);

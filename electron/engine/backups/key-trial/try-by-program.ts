@@ -3,11 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
+import { passphraseSecretOf } from '../../base/secrets/key-passphrase.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from '../../keys/verify/judge-plain.ts';
 import { COMMAND_MS, UTF8_LOCALE } from '../../keys/verify/prove-command.ts';
+import { gpgDecryptArguments } from '../../keys/verify/prove-openpgp.ts';
 import { type BackupContext, requireSecret } from '../core/context.ts';
-import { findErrorLine, runProgram } from '../core/run-program.ts';
+import { GpgSession } from '../core/prove-by-gpg.ts';
+import { findErrorLine, requireProgram, runProgram } from '../core/run-program.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
 import type { SealedFile, SealedKind } from './sealed-kind.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -93,11 +96,33 @@ async function trySops(file: SealedFile, secret: string, context: BackupContext)
     writeFileSync(from, `${armor.replace(/(?:\\r)?\\n|\r?\n[ \t]*/gu, '\n')}\n`, { mode: 0o600 });
     const cipher = { secret, answer: KnownAnswer.parse({ kind }) };
     if ((await decryptSealedBackup(cipher, from, join(file.folder, 'plain'), context)).ok !== true) continue;
-    return kind === 'age'
-      ? askSops(file, typeOfSops(text), secret, context)
-      : sampleOpened('authenticated', 'gpg decrypted the data key of the SOPS file');
+    const ask = (env: Record<string, string>) => askSops(file, typeOfSops(text), env, context);
+    if (kind === 'openpgp') return withUnlockedKey(secret, from, context, ask);
+    return ask({ SOPS_AGE_KEY_FILE: writeKeyFile(file.folder, secret, context), SOPS_DECRYPTION_ORDER: 'age' });
   }
   return sampleRefused('the SOPS file was encrypted for different keys');
+}
+
+/** sops cannot pass a passphrase to gpg. Decrypting the data key once leaves it in the session's agent. */
+async function withUnlockedKey(
+  secret: string,
+  dataKey: string,
+  context: BackupContext,
+  ask: (env: Record<string, string>) => Promise<SampleVerdict>,
+): Promise<SampleVerdict> {
+  const gpg = requireProgram('gpg', context);
+  const session = new GpgSession(gpg, context);
+  try {
+    const ofKey = context.secrets.get(passphraseSecretOf(secret))?.bytes();
+    const passphrase = await session.load(bytesOf(secret, context), ofKey);
+    if ('opens' in passphrase) return passphrase;
+    const args = ['--passphrase-fd', '0', ...gpgDecryptArguments(dataKey, session.cwd)];
+    const { ok, stderr } = await session.run(args, passphrase);
+    if (!ok) return programFailed('gpg', stderr.text);
+    return await ask({ ...session.env, SOPS_GPG_EXEC: gpg, SOPS_DECRYPTION_ORDER: 'pgp' });
+  } finally {
+    await session.close();
+  }
 }
 
 function typeOfSops(text: string): string {
@@ -109,14 +134,14 @@ function typeOfSops(text: string): string {
 async function askSops(
   { path, folder }: SealedFile,
   type: string,
-  secret: string,
+  keyEnv: Record<string, string>,
   context: BackupContext,
 ): Promise<SampleVerdict> {
   const program = requireVendorTool('sops', 'sops from getsops.io or conda-forge', context);
   const { ok, stderr } = await runProgram(context, {
     argv: [program, '--decrypt', '--input-type', type, '--output-type', type, '--output', devNull, path],
     cwd: folder,
-    env: { HOME: folder, SOPS_AGE_KEY_FILE: writeKeyFile(folder, secret, context), SOPS_DECRYPTION_ORDER: 'age' },
+    env: { HOME: folder, ...keyEnv },
     timeoutMs: COMMAND_MS,
   });
   if (ok) return sampleOpened('authenticated', 'sops decrypted the whole file');

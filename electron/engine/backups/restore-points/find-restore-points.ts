@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { DEEPEST, type BackupLocation, type ListedFile } from '../sources/location.ts';
+import { ANY_DEPTH, DEEPEST, type BackupLocation, type ListedFile } from '../sources/location.ts';
 import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
 import { isPattern, seriesPattern, isDated } from '../names/series.ts';
 import type { BackupSpec } from '../core/spec.ts';
@@ -47,16 +47,31 @@ type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
  * @param spec set if the format is known. Everything at the address then belongs to one backup series: files that match
  * the pattern or are directly in the folder, or all keys with that prefix in an object store.
  */
-export async function findRestorePoints(
+export function findRestorePoints(address: string, place: BackupLocation, spec?: Known): Promise<FoundRestorePoints> {
+  const marks = spec?.engine === undefined ? undefined : FORMATS[spec.engine].marks;
+  const scope = marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) };
+  return findInListing(address, place, () => place.list(address, scope), spec);
+}
+
+/** A mirror can be huge, so the deeper levels are only listed if some are outside the backups that were found. */
+export async function findAtAnyDepth(address: string, place: BackupLocation): Promise<FoundRestorePoints> {
+  const found = await findRestorePoints(address, place);
+  if (found.others.every(({ closed }) => closed !== 'too-deep')) return found;
+  const files = await place.listAllLevels?.(address);
+  return files === undefined ? found : findInListing(address, place, async () => files);
+}
+
+async function findInListing(
   address: string,
   place: BackupLocation,
+  list: () => Promise<ListedFile[]>,
   spec?: Known,
 ): Promise<FoundRestorePoints> {
   const engine = spec?.engine;
   const at = place.program === undefined ? address.replace(/\/+$/u, '') : address;
   const items: JoinedItem[] =
     place.program === undefined
-      ? await listItems(address, at, place, spec)
+      ? await listItems(list, at, place, spec)
       : [{ at: address, size: 0, mtimeMs: 0, folder: { engine: place.program, marks: [] } }];
   const named = items.find((item) => item.at === at && item.closed === undefined);
   const base = baseOf(at, named === undefined ? items : null);
@@ -80,8 +95,6 @@ export async function findRestorePoints(
   const distinct = copies.filter((copy) => !aliases.has(copy));
   return { at, base, isNamedAlone: named !== undefined, copies: distinct, aliases: [...aliases], unfinished, others };
 }
-
-const ANY_DEPTH = 1000;
 
 /**
  * Finds the backups of a check with the `folder` engine in a bucket or on a remote.
@@ -109,7 +122,12 @@ function foldersAt(depth: number, files: readonly ListedFile[]): ListedFile[] {
   }));
 }
 
-async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {
+async function listItems(
+  list: () => Promise<ListedFile[]>,
+  at: string,
+  place: BackupLocation,
+  spec?: Known,
+): Promise<JoinedItem[]> {
   const engine = spec?.engine;
   if (engine === 'folder') {
     const isOneCopy = spec?.listedAs !== undefined;
@@ -117,7 +135,7 @@ async function listItems(address: string, at: string, place: BackupLocation, spe
     if (plain.length > 0) return plain.map(asFolderOfFiles);
   }
   const marks = engine === undefined ? undefined : FORMATS[engine].marks;
-  const files = await place.list(address, marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) });
+  const files = await list();
   const beside = place.isLocal ? undefined : await listBesidePieces(files, place);
   const isNamed = (path: string): boolean => path === at || (isPattern(at) && posix.matchesGlob(path, at));
   const items = joinFolders(files, at, engine === undefined ? { beside } : { beside, engine, isNamed });

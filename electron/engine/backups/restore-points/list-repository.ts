@@ -113,7 +113,8 @@ async function listRemoteRestorePoints(
   context: BackupContext,
 ): Promise<RepositoryListing | CheckVerdict> {
   if (repository.readsRemotes === true) return repository.copies(spec, context);
-  const files = await openRemote(spec.at, spec.credentials, context).list(spec.at);
+  const entries = await openRemote(spec.at, spec.credentials, context).list(spec.at);
+  const files = entries.filter(({ closed }) => closed === undefined);
   const all = files.map(({ at }) => at);
   const nameOf = (at: string): string => at.slice(spec.at.length + 1);
   const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | CheckVerdict> =>

@@ -21,6 +21,8 @@ export interface BackupLocation {
   /** Set if the address is a repository that only this program can read. It has no files to list. */
   program?: 'restic' | 'borg';
   list(at: string, scope?: CheckScope): Promise<ListedFile[]>;
+  /** Like `list` without a scope, but at any depth. Only implemented where that listing can be `too-deep`. */
+  listAllLevels?(at: string): Promise<ListedFile[]>;
   /** Returns the paths of a file's siblings. */
   neighbours(at: string): Promise<string[]>;
   /** Returns the dangling symlinks in a directory. Only implemented for file systems. */
@@ -31,5 +33,7 @@ export interface BackupLocation {
 
 /** Deep enough for YEAR/MONTH/DAY/DATABASE/FILE. */
 export const DEEPEST = 5;
+/** No path can have this many levels of real names. */
+export const ANY_DEPTH = 1000;
 export const NO_BACKUPS =
   /^(?:\..*|@eaDir|#recycle|#snapshot|lost\+found|\$RECYCLE\.BIN|System Volume Information|node_modules)$/u;

@@ -49,12 +49,10 @@ export interface TestedBackup extends BackupContents {
   credential?: string | undefined;
 }
 
-const MAX_DATABASES = 20;
-
 export const partOf = ({ name, isPart }: OpenedContent): string => (isPart ? name : '');
 
 export function databasesIn({ restored }: OpenedContent) {
-  const named = restored?.databases?.filter(({ role }) => role === 'application').slice(0, MAX_DATABASES) ?? [];
+  const named = restored?.databases?.filter(({ role }) => role === 'application') ?? [];
   return named.length > 0 || restored === null ? named : [{ name: null, query: restored.query }];
 }
 

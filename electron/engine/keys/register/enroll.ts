@@ -13,7 +13,8 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';
 import type { ShareSet, WholeKey } from '../quorum/quorum.ts';
-import { DEFAULT_VERIFICATION_PERIODS, type KeyEnrolledEvent, type VerificationPeriods, inChunks } from './events.ts';
+import { DEFAULT_VERIFICATION_PERIODS, type KeyEnrolledEvent, type VerificationPeriods } from './events.ts';
+import { inChunks } from '../../base/platform/in-chunks.ts';
 import {
   type KeyVersion,
   type RegisteredKey,

@@ -346,8 +346,3 @@ export type EscrowEventType = keyof typeof ESCROW_EVENTS;
 /** The register also consumes this event, because a finished run that used a key is an end-to-end test of it. */
 export const RUN_FINISHED = 'run.finished';
 export const ESCROW_EVENT_TYPES: readonly string[] = [...Object.keys(ESCROW_EVENTS), RUN_FINISHED];
-
-/** Splits a list that is too long for a single event. */
-export function inChunks<T>(items: readonly T[], size = 25): T[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
-}

@@ -9,7 +9,7 @@ import { canonicalJson } from '../../audit-log/journal/canonical.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { hashToWords } from '../../audit-log/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
-import { inChunks } from './events.ts';
+import { inChunks } from '../../base/platform/in-chunks.ts';
 import { isAboutDecryption, listKeyProblems } from './key-problems.ts';
 import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked } from './register-state.ts';
@@ -75,7 +75,7 @@ function eventsOf(
   // Each event's schema strips the fields that it does not define.
   return [
     toEscrowEvent('escrow.verified', { ...findings, ...doubt, result: result.slice(0, 500), quorum: proven, record }),
-    ...inChunks(numbered).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
+    ...inChunks(numbered, 25).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
     ...inChunks(tried, 20).map((samples) => toEscrowEvent('escrow.samples', { id, key, version, samples })),
   ].map((event) => ({ ...event, run }));
 }

@@ -1,7 +1,24 @@
+import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
-import { POSTGRES } from '../../../../electron/engine/backups/contents/sql-dialects.ts';
+import { POSTGRES, SQLITE } from '../../../../electron/engine/backups/contents/sql-dialects.ts';
 import { QueryFailed } from '../../../../electron/engine/backups/core/restored.ts';
 import { findEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
+import { findUndecryptable } from '../../../../electron/engine/snapshots/checks/master-key/try-secrets.ts';
+import { HIDDEN_COLUMNS, HIDDEN_KEY, hideCiphertext } from '../../../support/hidden-ciphertext.ts';
+
+it('searches every column and row, and tries every secret on what it finds', async () => {
+  const database = new Database(':memory:').exec(hideCiphertext('blob'));
+  const query = async (sql: string): Promise<string> => {
+    const rows = database.prepare<[], unknown[]>(sql).raw().all();
+    return rows.map((cells) => cells.join('\t')).join('\n');
+  };
+  const { columns } = await findEncryptedValues(SQLITE, query, undefined);
+  expect(columns.map(({ column }) => column)).toEqual(HIDDEN_COLUMNS);
+  const others = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`API_KEY_${index}`, `other-${index}`]));
+  const sealed = columns.slice(0, 1);
+  expect(findUndecryptable(others, sealed)).toEqual(sealed);
+  expect(findUndecryptable({ ...others, SEED: HIDDEN_KEY }, sealed)).toEqual([]);
+});
 
 it('searches no arrays or enums, and reports a failed search without the data', async () => {
   const types = [

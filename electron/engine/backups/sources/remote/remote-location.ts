@@ -7,7 +7,7 @@ import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { findErrorLine, runProgram } from '../../core/run-program.ts';
 import { isPattern } from '../../names/series.ts';
-import { type ListedFile, NO_BACKUPS, DEEPEST } from '../location.ts';
+import { ANY_DEPTH, type CheckScope, type ListedFile, NO_BACKUPS, DEEPEST } from '../location.ts';
 import { readRemoteAddress } from './remote-address.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { readResuming } from '../read-resuming.ts';
@@ -37,7 +37,17 @@ export class RemoteLocation implements RemoteFiles {
     this.#program = program;
   }
 
-  async list(address: string, { depth } = { depth: DEEPEST }): Promise<ListedFile[]> {
+  /** A check only reads the levels that its format has, so deeper folders are no omission. */
+  async list(address: string, scope?: CheckScope): Promise<ListedFile[]> {
+    const listed = await this.#listLevels(address, scope?.depth ?? DEEPEST);
+    return scope === undefined ? listed : listed.filter(({ closed }) => closed === undefined);
+  }
+
+  listAllLevels(address: string): Promise<ListedFile[]> {
+    return this.#listLevels(address, ANY_DEPTH);
+  }
+
+  async #listLevels(address: string, depth: number): Promise<ListedFile[]> {
     const at = address.replace(/\/+$/u, '');
     if (isPattern(at)) {
       const base = posix.dirname(at.replace(/[*?[{].*$/su, '*'));
@@ -122,12 +132,16 @@ export class RemoteLocation implements RemoteFiles {
   }
 
   async #below(folder: string, depth: number): Promise<ListedFile[]> {
-    const answer = await this.#run('lsjson', folder, ['-R', `--max-depth=${depth}`, '--files-only', '--no-mimetype']);
+    const answer = await this.#run('lsjson', folder, ['-R', `--max-depth=${depth}`, '--no-mimetype']);
     return z
       .array(Entry)
       .parse(JSON.parse(answer ?? '[]'))
       .filter(({ Path }) => !Path.split('/').some((name) => NO_BACKUPS.test(name)))
-      .map((entry) => toPlaced(`${folder}/${entry.Path}`, entry));
+      .filter(({ Path, IsDir }) => !IsDir || Path.split('/').length === depth)
+      .map((entry) => {
+        const listed = toPlaced(`${folder}/${entry.Path}`, entry);
+        return entry.IsDir ? { ...listed, size: 0, closed: 'too-deep' } : listed;
+      });
   }
 
   /** Returns stdout, or null if the path does not exist. */

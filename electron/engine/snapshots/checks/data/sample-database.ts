@@ -8,8 +8,6 @@ import { FORMATS } from '../../../backups/formats/formats.ts';
 import { engineOfFormat } from '../../../databases/registry.ts';
 import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
 
-const MAX_DATABASES = 20;
-
 export interface DatabaseSample {
   engine: DatabaseId;
   /** The file in the backup. */
@@ -45,7 +43,7 @@ export async function sampleBackup(
     const encrypted = { columns: [], error: 'the backup was not restored into a database server' };
     return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted }];
   }
-  const named = (restored.databases ?? []).slice(0, MAX_DATABASES);
+  const named = restored.databases ?? [];
   const samples: DatabaseSample[] = [];
   for (const { name, query } of named.length > 1 ? named : [{ name: null, query: restored.query }]) {
     const ofDump = needs?.extensions.filter(({ database }) => name === null || (database ?? name) === name);

@@ -8,6 +8,7 @@ const KEY_LIST = /^[\w+/-]{43}=(?:\s*,\s*[\w+/-]{43}=)*$/u;
 
 export const FERNET: Scheme = {
   name: 'Fernet',
+  start: 'gAAAAA',
   shape: /^gAAAAA[\w-]{90,}={0,2}$/u,
   // An application may derive the Fernet key from any other secret, in a way that is not known here.
   isCertain: ({ value }) => KEY_LIST.test(value),

@@ -7,8 +7,9 @@ import { POSTGRES, type SqlDialect } from '../../../backups/contents/sql-dialect
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { queryFaultWithoutValues } from '../../../backups/core/without-values.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
+import { inChunks } from '../../../base/platform/in-chunks.ts';
 import type { Scheme } from './scheme.ts';
-import { schemeOf, SCHEMES } from './schemes.ts';
+import { CIPHERTEXT_STARTS, isCiphertext, schemeOf, SCHEMES } from './schemes.ts';
 import type { CipherName } from '../../../applications/application.ts';
 import { APPLICATIONS } from '../../../applications/catalogue.ts';
 
@@ -31,10 +32,11 @@ export interface EncryptedValues {
 const QUERY_COLUMN = 'master_key.query';
 const SHORTEST = 24;
 const MAX_LENGTH = 4_000;
+const LONGEST_CIPHERTEXT = 100_000;
 const VALUES_PER_END = 5;
 const MAX_QUERIED = 100;
-const MAX_COLUMNS = 200;
-/** Other columns are only searched near both ends of their table, so that a large database stays fast. */
+const COLUMNS_PER_QUERY = 100;
+/** In other columns, values that merely look random are only sought near both ends of the table. */
 const SOUNDS_SECRET = /secret|passw|token|crypt|cipher|key|credential|card|iban/iu;
 const ROWS_PER_END = 1_000;
 /** Only whole names match. PostgreSQL has no `length` for an array such as `_text`, or an enum such as `charge_state`. */
@@ -108,7 +110,11 @@ async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnVa
 
 async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<EncryptedValues> {
   const chosen = chooseColumns(await listColumns(dialect, query));
-  const columns = await sampleColumns(dialect, query, chosen);
+  const sampled = await readColumns(query, chosen, (column, index) => selectEnds(dialect, column, index));
+  const settled = new Set(sampled.filter(isCiphertext).map(({ column }) => column));
+  const unsettled = chosen.filter(({ label }) => !settled.has(label));
+  const scanned = await scanForCiphertext(dialect, query, unsettled);
+  const columns = [...scanned, ...sampled];
   const described = chosen.filter(({ cipher }) => cipher !== undefined && SCHEMES[cipher].sharesColumn !== true);
   if (described.length === 0) return { columns };
   // The samples leave out values of an unexpected length or form, so they cannot show that a column is empty.
@@ -119,15 +125,39 @@ async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise
   return { columns, described: total.trim() === '0' ? 'empty' : 'filled' };
 }
 
-async function sampleColumns(
+/** Examines every row. Most tables have no ciphertext, and are then read once instead of once for each column. */
+async function scanForCiphertext(
   dialect: SqlDialect,
   query: RestoredQuery,
   columns: readonly Column[],
 ): Promise<ColumnValues[]> {
-  if (columns.length === 0) return [];
-  const answer = await query(
-    columns.flatMap((column, index) => selectEnds(dialect, column, index)).join(' UNION ALL '),
-  );
+  const suspects: Column[] = [];
+  for (const chunk of inChunks(columns, COLUMNS_PER_QUERY)) {
+    const tables = [...Map.groupBy(chunk, ({ table }) => table)];
+    const selects = tables.map(([table, own], index) => {
+      const filter = own.map((column) => `(${startsAsCiphertext(dialect, column)})`).join(' OR ');
+      return `SELECT ${index} FROM (SELECT 1 AS v FROM ${dialect.quote(table)} WHERE ${filter} LIMIT 1) a`;
+    });
+    const hits = (await query(selects.join(' UNION ALL '))).split('\n');
+    suspects.push(...tables.flatMap(([, own], index) => (hits.includes(String(index)) ? own : [])));
+  }
+  const found = await readColumns(query, suspects, (column, index) => selectCiphertext(dialect, column, index));
+  return found.filter(isCiphertext);
+}
+
+/** @param select Returns queries for rows of the index and a value. */
+async function readColumns(
+  query: RestoredQuery,
+  columns: readonly Column[],
+  select: (column: Column, index: number) => string | string[],
+): Promise<ColumnValues[]> {
+  const found: ColumnValues[] = [];
+  for (const chunk of inChunks(columns, COLUMNS_PER_QUERY))
+    found.push(...parseValues(chunk, await query(chunk.flatMap(select).join(' UNION ALL '))));
+  return found;
+}
+
+function parseValues(columns: readonly Column[], answer: string): ColumnValues[] {
   const rows = Map.groupBy(
     answer.split('\n').map((line) => line.split('\t')),
     ([index]) => index,
@@ -146,6 +176,8 @@ function fromHex(hex: string): string {
   const text = Buffer.from(hex, 'hex').toString('latin1');
   return /^[ -~]+$/u.test(text) ? text : `\\x${hex}`;
 }
+
+const toHex = (text: string): string => (text.startsWith('\\x') ? text.slice(2) : Buffer.from(text).toString('hex'));
 
 /** If the application has a cipher of its own, only the columns that its file names are read. */
 function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>): Column[] {
@@ -169,9 +201,29 @@ function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>): Column[
   if ([...ciphers.values()].some((cipher) => SCHEMES[cipher].needsColumn)) return described;
   const others = all
     .filter(({ cipher }) => cipher === undefined)
-    .toSorted((a, b) => Number(SOUNDS_SECRET.test(b.label)) - Number(SOUNDS_SECRET.test(a.label)))
-    .slice(0, MAX_COLUMNS);
+    .toSorted((a, b) => Number(SOUNDS_SECRET.test(b.label)) - Number(SOUNDS_SECRET.test(a.label)));
   return [...described, ...others];
+}
+
+const hexOf = (dialect: SqlDialect, value: string): string =>
+  dialect === POSTGRES ? `encode(${value}, 'hex')` : `lower(hex(${value}))`;
+
+const hasShape = (value: string, isBinary: boolean, longest: number): string =>
+  `length(${value}) BETWEEN ${SHORTEST} AND ${longest}${isBinary ? '' : ` AND ${value} NOT LIKE '% %'`}`;
+
+/** The cheap test comes first, because it runs on every row. */
+function startsAsCiphertext(dialect: SqlDialect, { name, isBinary }: Column): string {
+  const column = dialect.quote(name);
+  const start = isBinary ? hexOf(dialect, `substr(${column}, 1, 3)`) : `substr(${column}, 1, 4)`;
+  const known = CIPHERTEXT_STARTS.map((text) => dialect.text(isBinary ? toHex(text).slice(0, 6) : text.slice(0, 4)));
+  return `${start} IN (${[...new Set(known)].join(', ')}) AND ${hasShape(column, isBinary, LONGEST_CIPHERTEXT)}`;
+}
+
+function selectCiphertext(dialect: SqlDialect, column: Column, index: number): string {
+  const from = `SELECT ${dialect.quote(column.name)} AS v FROM ${dialect.quote(column.table)}`;
+  const rows = `${from} WHERE ${startsAsCiphertext(dialect, column)} LIMIT ${2 * VALUES_PER_END}`;
+  const value = dialect.json(column.isBinary ? hexOf(dialect, 'v') : 'v', 2 * LONGEST_CIPHERTEXT);
+  return `SELECT ${index}, ${value} FROM (${rows}) b`;
 }
 
 /** After a rotation, the oldest rows may still have the old key while the latest have the new one. */
@@ -181,10 +233,9 @@ function selectEnds(
   index: number,
 ): string[] {
   const column = dialect.quote(name);
-  const hex = dialect === POSTGRES ? "encode(v, 'hex')" : 'hex(v)';
+  const value = dialect.json(isBinary ? hexOf(dialect, 'v') : 'v', 2 * MAX_LENGTH);
   const isLikely = cipher !== undefined || SOUNDS_SECRET.test(label);
-  const filter = (value: string): string =>
-    `length(${value}) BETWEEN ${SHORTEST} AND ${MAX_LENGTH}${isBinary ? '' : ` AND ${value} NOT LIKE '% %'`}`;
+  const filter = (expression: string): string => hasShape(expression, isBinary, MAX_LENGTH);
   const orders =
     order === undefined ? [''] : [` ORDER BY ${dialect.quote(order)}`, ` ORDER BY ${dialect.quote(order)} DESC`];
   return orders.map((sorted) => {
@@ -192,6 +243,6 @@ function selectEnds(
     const rows = isLikely
       ? `${from} WHERE ${filter(column)}${sorted} LIMIT ${VALUES_PER_END}`
       : `SELECT v FROM (${from}${sorted} LIMIT ${ROWS_PER_END}) a WHERE ${filter('v')} LIMIT ${VALUES_PER_END}`;
-    return `SELECT ${index}, ${dialect.json(isBinary ? hex : 'v', 2 * MAX_LENGTH)} FROM (${rows}) b`;
+    return `SELECT ${index}, ${value} FROM (${rows}) b`;
   });
 }

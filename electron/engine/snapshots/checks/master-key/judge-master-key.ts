@@ -14,7 +14,8 @@ import { APPLICATIONS } from '../../../applications/catalogue.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
 import { type DoubtfulSecret, isLogin } from './secret-age.ts';
-import { findDecryptingSecret, findUndecryptable, isCiphertext, isLabelledEncrypted } from './try-secrets.ts';
+import { isCiphertext } from './schemes.ts';
+import { findDecryptingSecret, findUndecryptable, isLabelledEncrypted } from './try-secrets.ts';
 
 interface Trial {
   system: string;

@@ -15,6 +15,7 @@ const toKey = (secret: string): Buffer =>
 export const LARAVEL: Scheme = {
   name: 'Laravel',
   // This is how base64 writes {"iv":
+  start: 'eyJpdiI6',
   shape: /^eyJpdiI6[A-Za-z\d+/]+={0,2}$/u,
   isCertain: () => true,
   prepare({ name, value: secret, secrets }) {

@@ -3,7 +3,8 @@ import type { MasterKey } from '../../../../contract/system.ts';
 import { applicationsOf } from '../../store/applications-of.ts';
 import type { Reading } from '../../store/source.ts';
 import type { ColumnValues } from './find-values.ts';
-import { findDecryptingSecret, isCiphertext, secretValues } from './try-secrets.ts';
+import { isCiphertext } from './schemes.ts';
+import { findDecryptingSecret, secretValues } from './try-secrets.ts';
 
 /** A pod's variable often has a more telling name than the entry of the Secret that fills it. */
 function listAliases({ values }: Reading): { secret: string; alias: string }[] {

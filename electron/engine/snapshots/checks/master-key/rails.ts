@@ -15,6 +15,7 @@ const saltOf = (key: MasterKeyValue): string | undefined => secretLike(key, /KEY
 
 export const RAILS: Scheme = {
   name: 'Rails',
+  start: '{"p":',
   shape: /^\{"p":"[^"]*","h":\{/u,
   // RAILS_MASTER_KEY only decrypts the credentials file that has these keys.
   isCertain: (key) => PRIMARY_KEY.test(key.name) && saltOf(key) !== undefined,

@@ -7,6 +7,8 @@ export interface Scheme {
   /** True if its column also has values that are not encrypted. */
   sharesColumn?: boolean;
   shape: RegExp;
+  /** The first four or more characters of every value, by which all rows of a database are searched. */
+  start?: string;
   /**
    * Returns true if the key is used as this scheme describes, so that a value that it does not decrypt proves it wrong.
    */

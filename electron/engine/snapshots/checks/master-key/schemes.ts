@@ -28,3 +28,18 @@ export function schemeOf(value: string, cipher?: CipherName): Scheme | null {
   const candidates = cipher === undefined ? general : [SCHEMES[cipher]];
   return candidates.find(({ shape }) => shape.test(value)) ?? null;
 }
+
+/** The headers of `openssl enc` and of pgcrypto, and a prefix that states the encryption. */
+const HEADERS = [
+  'U2FsdGVkX1',
+  '\\xc30d04',
+  'enc:',
+  ...Array.from({ length: 10 }, (_, version) => [`enc${version}:`, `vault:v${version}:`]).flat(),
+];
+
+/** How a value starts that shows by itself that it is encrypted. */
+export const CIPHERTEXT_STARTS = [...HEADERS, ...Object.values(SCHEMES).flatMap(({ start }) => start ?? [])];
+
+/** A value that only looks random may be a hash or a token. */
+export const isCiphertext = ({ scheme, values }: { scheme: Scheme | null; values: readonly string[] }): boolean =>
+  scheme !== GUESSED || values.some((value) => HEADERS.some((header) => value.startsWith(header)));

@@ -1,18 +1,11 @@
 /** Tries all secrets of a system on sampled values. Nothing that is decrypted is kept. */
 import type { ColumnValues } from './find-values.ts';
-import { GUESSED } from './guessed.ts';
-import type { MasterKeyValue } from './scheme.ts';
+import type { MasterKeyValue, Scheme } from './scheme.ts';
+import { isCiphertext } from './schemes.ts';
 
-/** Deriving a key can take a tenth of a second, so only the likeliest secrets are tried. */
+/** Deriving a key can take a tenth of a second. These only limit a guess, which never concludes that no secret fits. */
 const MAX_SECRETS = 40;
-const MAX_VALUES = 100;
-
-/** The headers of `openssl enc` and of pgcrypto, and a prefix that states the encryption. */
-const CIPHERTEXT_HEADER = /^(?:U2FsdGVkX1|\\xc30d04|enc\d?:|vault:v\d:)/u;
-
-/** A value that only looks random may be a hash or a token. */
-export const isCiphertext = ({ scheme, values }: ColumnValues): boolean =>
-  scheme !== GUESSED || values.some((value) => CIPHERTEXT_HEADER.test(value));
+const MAX_OPAQUE_COLUMNS = 50;
 
 /** Many applications call a password hash "encrypted", so such a column does not count. */
 export const isLabelledEncrypted = ({ column }: ColumnValues): boolean =>
@@ -20,8 +13,25 @@ export const isLabelledEncrypted = ({ column }: ColumnValues): boolean =>
 
 const soundsLikeKey = (name: string): number => Number(/KEY|SECRET/iu.test(name)) + Number(/CRYPT|FERNET/iu.test(name));
 
+function rankSecrets(secrets: MasterKeyValue['secrets'], preferred: readonly string[]): string[] {
+  const others = Object.keys(secrets).toSorted((a, b) => soundsLikeKey(b) - soundsLikeKey(a));
+  return [...new Set([...preferred, ...others])];
+}
+
+/** Returns a function that tries one secret on both ends of a column. It derives the key once for each scheme. */
+function prepareSecret(name: string, secrets: MasterKeyValue['secrets']): (column: ColumnValues) => boolean {
+  const value = secrets[name];
+  const prepared = new Map<Scheme, ReturnType<Scheme['prepare']>>();
+  return ({ scheme, values }) => {
+    if (scheme === null || !value) return false;
+    const opens = prepared.get(scheme) ?? scheme.prepare({ name, value, secrets });
+    prepared.set(scheme, opens);
+    return [...values.slice(0, 1), ...values.slice(-1)].some((sample) => opens(sample) === true);
+  };
+}
+
 /**
- * Returns the name of the first secret that decrypts one of the values.
+ * Guesses the master key: returns the name of the first of the likeliest secrets that decrypts one of the values.
  * @param preferred The names to try first.
  */
 export function findDecryptingSecret(
@@ -29,29 +39,24 @@ export function findDecryptingSecret(
   columns: readonly ColumnValues[],
   preferred: readonly string[] = [],
 ): string | undefined {
-  const others = Object.keys(secrets).toSorted((a, b) => soundsLikeKey(b) - soundsLikeKey(a));
-  const names = [...new Set([...preferred, ...others])].slice(0, MAX_SECRETS);
-  const groups = [...Map.groupBy(columns, ({ scheme }) => scheme)];
-  return names.find((name) =>
-    groups.some(([scheme, group]) => {
-      const value = secrets[name];
-      if (scheme === null || !value) return false;
-      const opens = scheme.prepare({ name, value, secrets });
-      const ends = group.flatMap(({ values }) => [...values.slice(0, 1), ...values.slice(-1)]);
-      return ends.slice(0, MAX_VALUES).some((sample) => opens(sample) === true);
-    }),
-  );
+  const opaque = columns.filter((column) => !isCiphertext(column)).slice(0, MAX_OPAQUE_COLUMNS);
+  const likeliest = [...columns.filter(isCiphertext), ...opaque];
+  return rankSecrets(secrets, preferred)
+    .slice(0, MAX_SECRETS)
+    .find((name) => likeliest.some(prepareSecret(name, secrets)));
 }
 
-/** Returns the columns that no secret decrypts. */
+/** Returns the columns that no secret decrypts. Every secret is tried. */
 export function findUndecryptable(
   secrets: MasterKeyValue['secrets'],
   encrypted: readonly ColumnValues[],
 ): ColumnValues[] {
-  const likeliest = findDecryptingSecret(secrets, encrypted);
-  const isLocked = (column: ColumnValues): boolean =>
-    likeliest === undefined || findDecryptingSecret(secrets, [column], [likeliest]) === undefined;
-  return encrypted.filter(isLocked);
+  let locked = [...encrypted];
+  for (const name of rankSecrets(secrets, [])) {
+    const decrypts = prepareSecret(name, secrets);
+    locked = locked.filter((column) => !decrypts(column));
+  }
+  return locked;
 }
 
 export function secretValues(secrets: Readonly<Record<string, { value: string }>>): MasterKeyValue['secrets'] {
