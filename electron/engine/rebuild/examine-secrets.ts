@@ -14,7 +14,6 @@ export const PRIVATE_KEY =
 /** A password can start with a dollar sign too, so a name without braces must have an underscore. */
 const REFERENCE = /^["']?\$(?:\{\w+\}|[A-Z][A-Z\d]*_[A-Z\d_]+|\(.+\))["']?(?: |$)/u;
 const MAX_FILE_BYTES = 256 * 1024;
-const MAX_LOGINS = 50;
 
 interface ExamineRequest {
   snapshot: Snapshot;
@@ -62,7 +61,7 @@ export async function examineSecrets(request: ExamineRequest): Promise<Examinati
 }
 
 async function findPasswords(snapshot: Snapshot, opened: OpenedSnapshot): Promise<Map<string, string>> {
-  const configured = findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS);
+  const configured = findLogins(snapshot.workloads, opened);
   const passwords = new Map<string, string>();
   for (const server of snapshot.database_servers) {
     const { logins } = engineOfServer(server).server;

@@ -8,11 +8,11 @@ import { resolveHost } from './inspect-host.ts';
 import type { ProbeRequest } from './platform.ts';
 import { answerTimeoutSignal } from '../base/platform/answer-timeout.ts';
 import { BEHIND_JUMP_HOST, findSshRoute } from '../base/tool/ssh/ssh-route.ts';
+import { inChunks } from '../base/platform/in-chunks.ts';
 
 const PATIENCE_MS = 2_000;
 const SILENCE_VALID_MS = 5_000;
-const MAX_PORTS = 20;
-const MAX_ADDRESSES = 4;
+const PORTS_AT_ONCE = 100;
 
 /** These errors say nothing about the host: its name has no address, or this laptop has no route to it. */
 const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
@@ -90,9 +90,11 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
     .filter(({ protocol, address, port }) => protocol === 'tcp' && port > 0 && !/^(?:127\.|\[?::1)/u.test(address))
     .map(({ port }) => port);
   // Without a published port, only a host that is off or fenced shows that nothing runs there.
-  const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MAX_PORTS);
+  const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)];
   const probe = async (host: string) => {
-    const results = await Promise.all(ports.map((port) => probeOldPort(host, port, signal)));
+    const results: Awaited<ReturnType<typeof probeOldPort>>[] = [];
+    for (const some of inChunks(ports, PORTS_AT_ONCE))
+      results.push(...(await Promise.all(some.map((port) => probeOldPort(host, port, signal)))));
     return { host, isTold: !results.includes('unknown'), open: ports.filter((_, index) => results[index] === 'open') };
   };
   // A lookup that gets no answer must not pass for a silent host.
@@ -101,7 +103,7 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
   const targetAddress = await request.findTargetAddress();
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
-  const probed = byName?.isTold === true ? [byName] : await Promise.all(known.slice(0, MAX_ADDRESSES).map(probe));
+  const probed = byName?.isTold === true ? [byName] : await Promise.all(known.map(probe));
   // Stopping the containers has always been enough for a config that publishes a port, so SSH does not block that.
   const isHiddenByEngine =
     published.length === 0 &&

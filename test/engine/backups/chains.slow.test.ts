@@ -182,6 +182,13 @@ describe('a repository with Git LFS', () => {
     ['as a mirror without them', MIRROR, 'fail', '1 Git LFS object'],
     ['as a mirror without an old one', `${OBJECTS}; rm ${objectOf(50_000)}`, 'warn', 'older commits'],
     ['as a mirror with a truncated one', `${OBJECTS}; cut ${objectOf(60_000)}`, 'fail', 'truncated or corrupt'],
+    [
+      'as a mirror without them, behind 60 newer branches that have none',
+      `git -C work checkout -q --orphan pages; git -C work rm -qrf .; export GIT_COMMITTER_DATE='2099-01-01T00:00:00Z'
+      commit page; for n in $(seq 60); do git -C work branch page$n; done; ${MIRROR}`,
+      'fail',
+      '1 Git LFS object',
+    ],
     ['as a bundle', BUNDLE, 'fail', '1 Git LFS object'],
     ['as a working copy', 'tar -cf nas/art.tar work', 'pass', ''],
     ['as a working copy without its objects', 'tar --exclude=lfs -cf nas/art.tar work', 'warn', '1 Git LFS object'],

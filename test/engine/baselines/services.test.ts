@@ -9,7 +9,12 @@ import { missingService, pairServices } from '../../../electron/engine/baselines
 import type { MeasuredService, PublishedPort } from '../../../electron/engine/baselines/services/measured.ts';
 import { Settling } from '../../../electron/engine/baselines/settling.ts';
 import { compareSites } from '../../../electron/engine/baselines/sites/compare.ts';
-import type { MeasuredSite } from '../../../electron/engine/baselines/sites/measured.ts';
+import {
+  type MeasuredSite,
+  MeasuredSites,
+  SITE_LIMITS,
+  withinSiteLimit,
+} from '../../../electron/engine/baselines/sites/measured.ts';
 import { maskedLines } from '../../../electron/engine/snapshots/sources/measure/services/read-log.ts';
 import { commonPart, parsePage } from '../../../electron/engine/snapshots/sources/measure/sites/parse-page.ts';
 import { sampleImage, sampleReading } from '../../support/snapshots.ts';
@@ -56,6 +61,16 @@ function site(...responses: string[]): MeasuredSite {
 const html = (title: string, body = '<h1>Desk</h1>'): string => `200 OK\r\n\r\n<title>${title}</title>${body}`;
 const redirect = (to: string): string => `302 Found\r\nLocation: ${to}\r\n\r\n`;
 const GATEWAY = '502 Bad Gateway\r\n\r\n';
+
+it('names the sites that do not fit in a baseline as not compared', () => {
+  const first = site(html('Desk'));
+  const all = Array.from({ length: SITE_LIMITS.sites + 5 }, (_, index) => ({ ...first, url: `http://desk${index}/` }));
+  const expected = MeasuredSites.parse(withinSiteLimit(all));
+  expect(compareSites({ expected, found: all, history: [] }, REHEARSAL).slice(-2)).toMatchObject([
+    { result: 'matches' },
+    { result: 'not-compared', reason: expect.stringContaining('this one and 5 more') },
+  ]);
+});
 
 describe('the addresses of a port', () => {
   const on = (scope: PublishedPort['scope']): Change => ({ published: [{ inner: '53/udp', port: 5353, scope }] });

@@ -114,6 +114,23 @@ describe('a job', () => {
   });
 });
 
+it('probes every port that the old site publishes', async () => {
+  const servers = Array.from({ length: 25 }, () => createServer((socket) => socket.destroy()).listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => {
+    const address = server.address();
+    const port = typeof address === 'object' ? (address?.port ?? 0) : 0;
+    return { address: '', port, protocol: 'tcp', inner_port: port } as const;
+  });
+  const old = { destination: '127.0.0.1', host: '127.0.0.1', port: '' };
+  const system = { system: 'shop', places: { server: { ssh: old.destination } } };
+  const workloads = shop.workloads.map((workload) => ({ ...workload, ports }));
+  const hosts = { old, now: { ...old, host: 'new' } };
+  const { problem } = await runTask('old-site', contextOf({ ...shop, host: null, workloads }, { system, hosts }));
+  for (const server of servers) server.close();
+  expect(problem).toContain(`on port ${ports.map(({ port }) => port).join(', ')}.`);
+});
+
 it('only stops for an old site that answers, and does not call one down that it cannot probe', async () => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -31,8 +31,6 @@ export interface FoundLayout {
   isLocked: boolean;
 }
 
-/** Maximum number of roots per layout. */
-const MAX_ROOTS = 20;
 const BEGINNING_BYTES = 1024 * 1024;
 
 export const atAnyLevel = ({ source }: RegExp): RegExp => new RegExp(`(?<=^|/)(?:${source})`, 'u');
@@ -99,7 +97,6 @@ function findRoots({ file }: Layout, telling: readonly string[], common: string)
     if (index < 0 || roots.has(name.slice(0, index))) continue;
     const below = name.slice(0, index).slice(common.length);
     if (!FOREIGN_FOLDERS.test(below) && !below.includes('/files/')) roots.set(name.slice(0, index), name);
-    if (roots.size === MAX_ROOTS) break;
   }
   return roots;
 }

@@ -2,6 +2,9 @@
 import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { parse as parseYaml } from 'yaml';
 import { attempt } from '../../base/platform/attempt.ts';
+import { basename } from 'node:path';
+import { formatBytes } from '../../../contract/wording.ts';
+import { InconclusiveError } from '../core/outcome.ts';
 
 const MAX_YAML_BYTES = 1024 * 1024;
 const MAX_ENTRY_CHARACTERS = 64 * 1024 * 1024;
@@ -23,7 +26,7 @@ export async function readManifest(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!path.endsWith('.yml')) return readJsonEntries(path, onEntry, signal);
-  if (statSync(path).size > MAX_YAML_BYTES) return false;
+  if (statSync(path).size > MAX_YAML_BYTES) throw tooLarge(path, MAX_YAML_BYTES);
   const entry = attempt((): unknown => parseYaml(readFileSync(path, 'utf8'), { logLevel: 'error' }));
   onEntry(entry);
   return typeof entry === 'object' && entry !== null;
@@ -56,9 +59,16 @@ async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, 
       }
     }
     if (objects > 0) entry += text.slice(start);
-    if (entry.length > MAX_ENTRY_CHARACTERS) return false;
+    if (entry.length > MAX_ENTRY_CHARACTERS) throw tooLarge(path, MAX_ENTRY_CHARACTERS);
   }
   return place === 'end' && objects === 0;
+}
+
+function tooLarge(path: string, limit: number): InconclusiveError {
+  return new InconclusiveError(
+    'too-large',
+    `${basename(path)} has an entry of more than ${formatBytes(limit)}, so the backup was not compared with it. Test the backup with the application's own restore.`,
+  );
 }
 
 /** @param field dotted path that also traverses arrays */

@@ -13,9 +13,6 @@ import type { FoundFault } from '../core/fault.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
 import type { PathFilter } from '../core/restore-scope.ts';
 
-/** Only this many databases per server are inventoried, largest first. */
-const MAX_DATABASES = 10;
-
 interface TakenPart {
   found: FoundPart;
   shown: RestoreTestNode;
@@ -51,7 +48,7 @@ export class InventoryTaker {
       return null;
     }
     const queries = databases.length > 1 ? databases.map((one) => one.query) : [query];
-    for (const one of queries.slice(0, MAX_DATABASES)) await readDatabase(this.inventory, dialect, one, this.#copy);
+    for (const one of queries) await readDatabase(this.inventory, dialect, one, this.#copy);
     return null;
   }
 

@@ -25,6 +25,7 @@ export interface NamedFiles {
 /** Limits apply across all parts of a backup and all backups at a location. */
 const MAX_FILES = 1_000_000;
 const MAX_PATHS = 400_000;
+const MIN_PATHS = 1_000;
 
 /** Every `at` and `root` path in this class is relative to the backup's root directory. */
 export class Inventory {
@@ -48,13 +49,28 @@ export class Inventory {
     };
   }
 
+  /** Of several databases with the same column, the first counts. */
+  addNamedFiles(named: NamedFiles): void {
+    if (!this.namedFiles.has(named.label)) this.namedFiles.set(named.label, named);
+    this.limitBeside([]);
+  }
+
   /** Discards data that would exceed the memory limits when combined with `others`. */
   limitBeside(others: readonly Inventory[]): void {
     const sizes = [this, ...others].map(({ size }) => size);
-    if (sizes.reduce((sum, { paths }) => sum + paths, 0) > MAX_PATHS) this.namedFiles.clear();
+    const excess = sizes.reduce((sum, { paths }) => sum + paths, 0) - MAX_PATHS;
+    if (excess > 0) this.#shortenPaths(this.size.paths - excess);
     if (this.fileLists.length === 0 || sizes.reduce((sum, { files }) => sum + files, 0) <= MAX_FILES) return;
     this.fileLists.length = 0;
     this.hasUnlistedFiles = true;
+  }
+
+  /** Every column keeps a sample, and the result then says that only its first rows were compared. */
+  #shortenPaths(room: number): void {
+    const share = Math.max(MIN_PATHS, Math.floor(room / this.namedFiles.size));
+    for (const [label, named] of this.namedFiles)
+      if (named.paths.length > share)
+        this.namedFiles.set(label, { ...named, paths: named.paths.slice(0, share), isPartial: true });
   }
 
   /** Only the latest dump of a database is used, because older dumps refer to files that have since been deleted. */

@@ -7,15 +7,13 @@ import { toDisplayName, listColumns, type RestoredQuery } from '../contents/coun
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { Inventory, NamedFiles } from './inventory.ts';
 import { QueryFailed } from '../core/restored.ts';
+import { inChunks } from '../../base/platform/in-chunks.ts';
 
 /** Maximum values per column. Together with the length limit, this keeps results below the query size limit. */
 const MAX_VALUES = 50_000;
 const MAX_PATH_LENGTH = 300;
 const MAX_TOKEN_LENGTH = 4_000;
 const MAX_TOKENS = 20;
-/** Maximum number of columns that are sampled, and that are read in full. */
-const MAX_SAMPLED = 300;
-const MAX_READ = 10;
 const COLUMNS_PER_QUERY = 100;
 
 const TEXT = /char|text|string|uuid|^$/u;
@@ -50,14 +48,13 @@ export async function readDatabase(
       named.push(...(await readKnownRows(rows, known, dialect, ask)));
   if (named.length === 0) {
     const samples = await sampleColumns(chooseColumns(tables, dialect), dialect, ask);
-    for (const column of samples.filter(mayNameFiles).slice(0, MAX_READ))
-      named.push(await readColumn(column, dialect, ask));
-    for (const { from, quoted } of samples.filter(hasTokens).slice(0, MAX_READ)) {
+    for (const column of samples.filter(mayNameFiles)) into.addNamedFiles(await readColumn(column, dialect, ask));
+    for (const { from, quoted } of samples.filter(hasTokens)) {
       const sql = `SELECT ${dialect.json(quoted, MAX_TOKEN_LENGTH)} FROM ${from} WHERE ${quoted} LIKE 'gAAAAA%' AND length(${quoted}) < ${MAX_TOKEN_LENGTH} LIMIT ${MAX_TOKENS}`;
       into.tokens.push(...((await ask(sql)) ?? []).flat().filter((value) => FERNET_TOKEN.test(value)));
     }
   }
-  for (const one of named) if (!into.namedFiles.has(one.label)) into.namedFiles.set(one.label, one);
+  for (const one of named) into.addNamedFiles(one);
 }
 
 export function unlessQueryFailed(thrown: unknown): null {
@@ -136,8 +133,7 @@ function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>, dialect:
             Number(SOUNDS_LIKE_FILES.test(table) || SOUNDS_SECRET.test(name)),
         }));
     })
-    .toSorted((a, b) => b.rank - a.rank)
-    .slice(0, MAX_SAMPLED);
+    .toSorted((a, b) => b.rank - a.rank);
 }
 
 type Sampled = Column & { values: string[] };
@@ -148,10 +144,8 @@ async function sampleColumns(columns: readonly Column[], dialect: SqlDialect, as
     ({ from, quoted }, index) =>
       `SELECT '"${index}"', v FROM (SELECT v FROM (SELECT ${dialect.json(quoted, MAX_PATH_LENGTH)} AS v FROM ${from} LIMIT 500) a WHERE length(v) > 4 LIMIT 10) b`,
   );
-  for (let first = 0; first < selects.length; first += COLUMNS_PER_QUERY)
-    for (const [index, value = ''] of (await ask(
-      selects.slice(first, first + COLUMNS_PER_QUERY).join(' UNION ALL '),
-    )) ?? [])
+  for (const some of inChunks(selects, COLUMNS_PER_QUERY))
+    for (const [index, value = ''] of (await ask(some.join(' UNION ALL '))) ?? [])
       sampled[Number(index)]?.values.push(value);
   return sampled;
 }

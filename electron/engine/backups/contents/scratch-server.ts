@@ -5,6 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { ProgramHost } from '../core/run-program.ts';
+import { InconclusiveError } from '../core/outcome.ts';
 
 const POLL_MS = 20;
 const STOP_MS = 10_000;
@@ -23,6 +24,8 @@ export interface ScratchServerOptions {
   isReady(): boolean;
   /** Startup timeout. A server normally starts in a second, but recovering a large archive takes much longer. */
   withinMs: number;
+  /** Returns a number that grows while the server works towards its start. The timeout then begins again. */
+  progress?: (() => number) | undefined;
   /** Signal for an immediate shutdown. */
   stopWith: NodeJS.Signals;
   /** Requests a clean shutdown instead of SIGTERM, which a container engine's client does not pass on. */
@@ -34,13 +37,13 @@ export interface ScratchServer {
   pid: number;
   /** Stops the server immediately, since its data is discarded anyway. */
   stop(): Promise<void>;
-  /** Shuts down cleanly so that the server can be restarted. Throws EngineError `bad` on timeout. */
+  /** Shuts down cleanly so that the server can be restarted. Throws InconclusiveError on timeout. */
   close(withinMs: number): Promise<void>;
 }
 
 /**
  * Resolves once the server accepts connections. Throws EngineError `bad` with the last logged error if it fails to
- * start.
+ * start, and InconclusiveError on timeout.
  */
 export async function startScratchServer(start: ScratchServerOptions): Promise<ScratchServer> {
   const log = openSync(start.log, 'a', 0o600);
@@ -67,10 +70,7 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
       await start.requestClose?.();
       const isRequested = start.holdsInput === true || start.requestClose !== undefined;
       if (await endServer(ending, isRequested ? null : 'SIGTERM', withinMs)) return;
-      throw new EngineError(
-        'bad',
-        `Timed out waiting for the temporary ${start.name} server to stop: ${lastServerError(start.log)}.`,
-      );
+      throw timedOut(start, 'stop');
     },
   };
   try {
@@ -82,8 +82,17 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
   return server;
 }
 
+/** A slow laptop says nothing about the backup. */
+function timedOut({ name, log }: ScratchServerOptions, action: 'start' | 'stop'): InconclusiveError {
+  return new InconclusiveError(
+    'timeout',
+    `Timed out waiting for the temporary ${name} server to ${action}: ${lastServerError(log)}. Try again when the laptop is less busy.`,
+  );
+}
+
 async function waitUntilReady(start: ScratchServerOptions, hasEnded: () => boolean): Promise<void> {
-  const deadline = start.clock.uptime() + start.withinMs;
+  let deadline = start.clock.uptime() + start.withinMs;
+  let done = 0;
   while (!start.isReady()) {
     start.signal?.throwIfAborted();
     if (hasEnded())
@@ -91,11 +100,12 @@ async function waitUntilReady(start: ScratchServerOptions, hasEnded: () => boole
         'bad',
         `The temporary ${start.name} server failed to start: ${lastServerError(start.log)}.`,
       );
-    if (start.clock.uptime() > deadline)
-      throw new EngineError(
-        'bad',
-        `Timed out waiting for the temporary ${start.name} server to start: ${lastServerError(start.log)}.`,
-      );
+    if (start.clock.uptime() > deadline) {
+      const before = done;
+      done = start.progress?.() ?? 0;
+      if (done <= before) throw timedOut(start, 'start');
+      deadline = start.clock.uptime() + start.withinMs;
+    }
     await start.clock.sleep(POLL_MS, start.signal);
   }
 }

@@ -1,5 +1,7 @@
 /** Runs a program for a probe. Output is never stored, and only what the verdict needs is kept in memory. */
 import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
+import { formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
@@ -50,6 +52,19 @@ export async function runProgram(host: ProgramHost, run: ProgramRequest): Promis
   });
   host.signal?.throwIfAborted();
   return outcome;
+}
+
+/**
+ * Call this before an outcome is judged. A program that was stopped, or whose output was cut off, has not answered.
+ * @throws InconclusiveError `timeout` or `too-large`
+ */
+export function requireAnswer(outcome: ToolOutcome): ToolOutcome {
+  if (outcome.how === 'timed-out')
+    throw new InconclusiveError('timeout', `${outcome.reason ?? ''} Try again when the laptop is less busy.`);
+  if (!outcome.stdout.truncated) return outcome;
+  const name = basename(outcome.stages.at(-1)?.program ?? 'a program');
+  const limit = formatBytes(Buffer.byteLength(outcome.stdout.text));
+  throw new InconclusiveError('too-large', `The output of ${name} exceeds ${limit}. Check this item manually.`);
 }
 
 /**

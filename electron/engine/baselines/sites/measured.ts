@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { Difference } from '../../../contract/production-comparison.ts';
 
-export const SITE_LIMITS = { sites: 40, names: 16, redirects: 6, fields: 40, digests: 200, text: 300 } as const;
+export const SITE_LIMITS = { sites: 200, aliases: 16, redirects: 6, fields: 40, digests: 200, text: 300 } as const;
 
 const Text = z.string().max(SITE_LIMITS.text);
 const Status = z.int().min(0).max(999);
@@ -50,7 +50,7 @@ const MeasuredSite = z.object({
   /** A sandbox without an ingress has requested the pod behind this URL. */
   is_bypassed: z.literal(true).optional(),
   /** The system's host names. A redirect to one of them stays within the site. */
-  aliases: z.array(Text).max(SITE_LIMITS.names),
+  aliases: z.array(Text).max(SITE_LIMITS.aliases),
   /** Where the measured host reaches it, such as 127.0.0.1:443. Null without a response. */
   endpoint: Text.nullable(),
   /** Null without an HTTP response. */
@@ -70,6 +70,15 @@ export type MeasuredSite = z.infer<typeof MeasuredSite>;
 /** The site that users most likely open comes first. */
 export const MeasuredSites = z.array(MeasuredSite).max(SITE_LIMITS.sites);
 export type MeasuredSites = z.infer<typeof MeasuredSites>;
+
+/** The last entry stands for those that do not fit, so that the comparison names them as not compared. */
+export function withinSiteLimit(sites: MeasuredSites): MeasuredSites {
+  const kept = sites.slice(0, SITE_LIMITS.sites - 1);
+  const [next, ...rest] = sites.slice(kept.length);
+  if (next === undefined || rest.length === 0) return sites;
+  const unmeasured = `A baseline holds ${SITE_LIMITS.sites} sites, so this one and ${rest.length} more are not compared. Test them with a health check.`;
+  return [...kept, { ...next, endpoint: null, page: null, certificate: null, unmeasured }];
+}
 
 export const isServed = ({ page }: MeasuredSite): boolean => page !== null && page.status < 500;
 

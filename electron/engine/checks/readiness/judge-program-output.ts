@@ -6,6 +6,7 @@ import type { CapturedText } from '../../base/tool/tool.ts';
 import { runWithSecrets } from './run-with-secrets.ts';
 import { fail } from '../../backups/core/outcome.ts';
 import type { ProbeContext } from './probe.ts';
+import { requireAnswer } from '../../backups/core/run-program.ts';
 
 const RUN_MS = 120_000;
 
@@ -21,7 +22,8 @@ export async function judgeProgramOutput(
 ): Promise<ProbeResult | null> {
   const { clock, redactor } = context;
   const folder = context.resolve('.');
-  const run = (argv: readonly string[]) => runWithSecrets(context, { argv, cwd: folder, timeoutMs: RUN_MS });
+  const run = (argv: readonly string[]) =>
+    runWithSecrets(context, { argv, cwd: folder, timeoutMs: RUN_MS }).then(requireAnswer);
   const results = await judgeAssertions(assertions, { stdout, stderr, folder, clock, redactor, run });
   evidence['assertions'] = results.map(({ ok, expected, actual }) => ({
     ok,

@@ -1,7 +1,7 @@
 /** Asks SQL of a database on a target, through its own client. */
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
-import { lastErrorLine } from '../../backups/core/run-program.ts';
+import { lastErrorLine, requireAnswer } from '../../backups/core/run-program.ts';
 import type { ProbeContext } from './probe.ts';
 import { runWithSecrets } from './run-with-secrets.ts';
 
@@ -19,7 +19,7 @@ export function queryTarget(client: readonly string[], context: ProbeContext): R
       keepBytes: ANSWER_BYTES,
     });
     if (outcome.stdout.truncated) throw new QueryFailed('the answer is too large');
-    if (outcome.ok) return outcome.stdout.text.replace(/\n$/u, '');
+    if (requireAnswer(outcome).ok) return outcome.stdout.text.replace(/\n$/u, '');
     throw new QueryFailed(lastErrorLine({ ...outcome, stdout: { ...outcome.stdout, text: '' } }));
   };
 }

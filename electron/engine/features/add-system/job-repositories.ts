@@ -11,7 +11,6 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { ProposedRepository } from './propose-repositories.ts';
 
 const KEYS_FOLDER = 'backup-keys';
-const MAX_REPOSITORIES = 10;
 
 const plain = (at: string): string => at.replace(/\/$/u, '');
 const isAt = ({ at, written = at }: ProposedRepository, named: string): boolean =>
@@ -35,7 +34,7 @@ export class JobRepositories {
   }
 
   use(repositories: readonly ProposedRepository[]): void {
-    const groups = [...Map.groupBy(repositories, ({ at }) => plain(at)).values()].slice(0, MAX_REPOSITORIES);
+    const groups = [...Map.groupBy(repositories, ({ at }) => plain(at)).values()];
     this.#all = groups.flatMap((group) => group.find(({ password }) => password !== undefined) ?? group.slice(0, 1));
   }
 

@@ -8,10 +8,8 @@ import type { CopyHost } from './copy-host.ts';
 import type { RestoredRoot } from './restore-root.ts';
 import { DNS_FILE, type DnsFile } from './site-names.ts';
 
-const MAX_FILES = 100;
-
 async function readFromBackup(host: CopyHost, root: RestoredRoot): Promise<DnsFile[]> {
-  const paths = [...root.paths.keys()].filter((path) => DNS_FILE.test(`/${path}`)).slice(0, MAX_FILES);
+  const paths = [...root.paths.keys()].filter((path) => DNS_FILE.test(`/${path}`));
   const files: DnsFile[] = [];
   for (const path of paths) files.push({ path: `/${path}`, text: await host.read(root.folder + path) });
   return files;

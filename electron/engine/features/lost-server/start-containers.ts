@@ -7,6 +7,7 @@ import type { CopyHost } from './copy-host.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import { gap } from '../../snapshots/sources/gaps.ts';
 import type { RestoredRoot } from './restore-root.ts';
+import { inChunks } from '../../base/platform/in-chunks.ts';
 
 /** The settings that say where Docker's images and networks are. The others may not work in a sandbox. */
 const DaemonSettings = z.object({
@@ -18,7 +19,7 @@ const DaemonSettings = z.object({
 });
 
 const COMPOSE_FILE = /^(?:etc|home|opt|root|srv|docker|data)\/(?:[^/.][^/]*\/){0,3}(?:docker-)?compose\.ya?ml$/u;
-const MAX_FILES = 100;
+const FILES_PER_CALL = 100;
 
 export const parseDaemonSettings = (text: string) =>
   DaemonSettings.safeParse(parseJson(text)).data ?? DaemonSettings.parse({});
@@ -38,9 +39,11 @@ const notRebuilt = (why: string): SnapshotGap =>
   );
 
 async function listComposeImages(host: CopyHost, { paths }: RestoredRoot): Promise<string[]> {
-  const files = [...paths.keys()].filter((path) => COMPOSE_FILE.test(path)).slice(0, MAX_FILES);
-  const { stdout } = await host.ask('cd /; grep -h image: "$@" /dev/null', files);
-  return stdout.match(/(?<=^[^#\n]{0,80}\bimage: {1,9}["']?)[\w./:@${}-]+/gmu) ?? [];
+  const files = [...paths.keys()].filter((path) => COMPOSE_FILE.test(path));
+  let lines = '';
+  for (const some of inChunks(files, FILES_PER_CALL))
+    lines += `${(await host.ask('cd /; grep -h image: "$@" /dev/null', some)).stdout}\n`;
+  return lines.match(/(?<=^[^#\n]{0,80}\bimage: {1,9}["']?)[\w./:@${}-]+/gmu) ?? [];
 }
 
 export async function startContainers(

@@ -54,7 +54,6 @@ export const PROVIDED =
 export const ENGINE_PROGRAM =
   /^(?:docker-proxy|dockerd|containerd|conmon|rootless(?:kit|port)|slirp4netns|pasta.*|aardvark-dns)$/u;
 const MAX_LINE = 8_192;
-const MAX_PACKAGES = 500;
 /** cron skips the copies that editors and package managers leave. */
 const LEFTOVER = /(?:~|\.(?:dpkg-\w+|ucf-\w+|rpm\w+|swp))$/u;
 
@@ -159,7 +158,7 @@ export async function listServer(host: ProductionHost): Promise<ServerListing | 
   const owners = await findPackages(host, [...programs, ...listed.dropIns, ...cronFiles]);
   const ofUnits = units.map((unit) => unit.package).filter((name) => !PROVIDED.test(name ?? ''));
   const names = new Set([...ofUnits, ...cronFiles.map((path) => owners.get(path))]);
-  const asked = [...names].filter((name) => typeof name === 'string').slice(0, MAX_PACKAGES);
+  const asked = [...names].filter((name) => typeof name === 'string');
   const packages = new Map(await Promise.all(asked.map((name) => readPackageUse(host, name))));
   return { ...listed, units, owners, packages, problems: [...listed.problems, ...problems] };
 }

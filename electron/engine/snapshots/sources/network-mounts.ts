@@ -6,8 +6,6 @@ import { withoutCredentials } from '../../base/secrets/without-credentials.ts';
 import { isInside } from './host-files.ts';
 import type { ProductionHost } from './production-host.ts';
 
-const MAX_MOUNTS = 100;
-
 export async function readNetworkMounts(host: ProductionHost): Promise<NetworkMount[]> {
   const { stdout } = await host.ask('network_mounts');
   return parseNetworkMounts(stdout.toString());
@@ -30,5 +28,5 @@ export function mountsUsedBy({ workloads, data }: Deployment, mounts: readonly N
   const paths = [...bound.map(({ source }) => source), ...folders];
   const isUsed = ({ path }: NetworkMount): boolean =>
     paths.some((own) => isInside(own, path)) || folders.some((folder) => isInside(path, folder));
-  return mounts.filter(isUsed).slice(0, MAX_MOUNTS);
+  return mounts.filter(isUsed);
 }

@@ -8,6 +8,7 @@ import { DatabaseId } from '../../../contract/databases.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { digestReading, sortedByPath } from './digest-reading.ts';
+import { findFullLists } from './full-lists.ts';
 import { saltPath, snapshotsFolder } from './paths.ts';
 import type { ConfigFile, Reading } from './source.ts';
 
@@ -38,6 +39,7 @@ export async function describeReading(
   const parsed = ProductionState.safeParse({
     ...reading.deployment,
     ...digests,
+    gaps: [...reading.deployment.gaps, ...findFullLists(reading)],
     engines: DatabaseId.options,
     rules: RULES,
   });

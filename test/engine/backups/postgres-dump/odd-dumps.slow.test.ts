@@ -110,6 +110,13 @@ describe('a dump that tries to run a program', () => {
     expect(existsSync(marker)).toBe(false);
   });
 
+  it('gets a warning if it tries only after more statements than are watched', { timeout: 300_000 }, async () => {
+    const padding = "INSERT INTO public.notes VALUES ('x');\n".repeat(50_001);
+    const found = await prove(withSql(`${checked}\n${padding}SELECT public.ok();`));
+    expect(found.summary).toContain('were watched for COPY … PROGRAM');
+    expect(found.outcome).toBe('warn');
+  });
+
   it('is distinguished from one that only mentions it', async () => {
     const mentions = `DO $$ BEGIN IF false THEN ${copy}; END IF; INSERT INTO public.notes VALUES ($q$; ${copy}$q$); END $$;`;
     expect(await prove(withSql(`${checked} ${mentions}`))).toMatchObject({ outcome: 'pass', rows: { notes: 2 } });

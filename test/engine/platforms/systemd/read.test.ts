@@ -59,6 +59,11 @@ describe('what a service refers to', () => {
     expect(parseEnvironmentFile(text)).toEqual({ A: 'x#y $z', B: 'it"s\\', C: 'two\nlines "\\n', D: 'oneline' });
   });
 
+  it('finds a file behind hundreds of redirects', () => {
+    const redirects = Array.from({ length: 300 }, (_, index) => `rewrite /old${index} /new${index};`).join('\n');
+    expect(pathsIn(`${redirects}\nssl_certificate_key /etc/a/key.pem;`).at(-1)).toBe('/etc/a/key.pem');
+  });
+
   it('finds paths, but not in comments or URLs', () => {
     const text =
       '# /old\nkey = "/etc/a/key.pem";\ninclude /etc/a/conf.d/*.conf;\nurl = https://example.com/b\ndb=sqlite:////srv/a/a.db';

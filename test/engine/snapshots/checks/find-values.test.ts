@@ -5,13 +5,10 @@ import { QueryFailed } from '../../../../electron/engine/backups/core/restored.t
 import { findEncryptedValues } from '../../../../electron/engine/snapshots/checks/master-key/find-values.ts';
 import { findUndecryptable } from '../../../../electron/engine/snapshots/checks/master-key/try-secrets.ts';
 import { HIDDEN_COLUMNS, HIDDEN_KEY, hideCiphertext } from '../../../support/hidden-ciphertext.ts';
+import { queryOf } from '../../../support/sqlite-query.ts';
 
 it('searches every column and row, and tries every secret on what it finds', async () => {
-  const database = new Database(':memory:').exec(hideCiphertext('blob'));
-  const query = async (sql: string): Promise<string> => {
-    const rows = database.prepare<[], unknown[]>(sql).raw().all();
-    return rows.map((cells) => cells.join('\t')).join('\n');
-  };
+  const query = queryOf(new Database(':memory:').exec(hideCiphertext('blob')));
   const { columns } = await findEncryptedValues(SQLITE, query, undefined);
   expect(columns.map(({ column }) => column)).toEqual(HIDDEN_COLUMNS);
   const others = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`API_KEY_${index}`, `other-${index}`]));

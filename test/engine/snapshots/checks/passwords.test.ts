@@ -104,6 +104,10 @@ describe('the database password in the config', () => {
       REPORTS_URL: 'mysql://shop:wrong@reports.example.com/shop',
     };
     expect(await judge(others, [])).toBe('pass');
+    const many = Object.fromEntries(
+      Array.from({ length: 60 }, (_, index) => [`A${index}_URL`, `mysql://tenant${index}:made-up@db/shop`]),
+    );
+    expect(await judge({ ...many, LAST_URL: 'mysql://shop:wrong@db/shop' }, [])).toBe('fail');
 
     const servers = ['db', 'stats'].flatMap((id) => snapshot.database_servers.map((one) => ({ ...one, id })));
     const environment = { DB_HOST: 'stats', DB_USER: 'shop', DB_PASSWORD: PASSWORD };

@@ -17,7 +17,7 @@ import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
 import { type ScratchServer, readServerLog, startScratchServer, type ScratchHost } from '../scratch-server.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from '../postgres/account.ts';
 import { type ScratchFolder, makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
-import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { lastErrorLine, requireAnswer, runProgram } from '../../core/run-program.ts';
 import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
@@ -265,8 +265,8 @@ async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<strin
     stdin: { bytes: Buffer.from(sql, 'utf8') },
     timeoutMs: QUERY_MS,
   });
-  if (!outcome.ok) throw new QueryFailed(mariaDbErrorLine(outcome));
   if (outcome.stdout.truncated) throw new QueryFailed('the query result is too large (over 16 MiB)');
+  if (!requireAnswer(outcome).ok) throw new QueryFailed(mariaDbErrorLine(outcome));
   return parseXmlRows(outcome.stdout.text);
 }
 

@@ -3,7 +3,7 @@ import { constants, openSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
-import { type ScratchServer, startScratchServer, type ScratchHost } from '../scratch-server.ts';
+import { type ScratchServer, readServerLog, startScratchServer, type ScratchHost } from '../scratch-server.ts';
 import { ON_LAPTOP, type ServerRuntime } from '../server-runtime.ts';
 import type { SystemAccount } from './account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
@@ -29,6 +29,8 @@ export interface PostgresCluster {
   /** Production's image, if the binaries are in it. */
   image?: ServerImage;
 }
+
+const REPLAY_PROGRESS = /restored log file \S+|current LSN: \S+/gu;
 
 interface PostgresServerOptions {
   settings: Readonly<Record<string, string>>;
@@ -66,6 +68,8 @@ export function startPostgresServer(
     log: folder.log,
     argv: command.argv,
     isReady: () => isReady(folder),
+    // A server that waits for a segment restores the same ones again.
+    progress: () => new Set(readServerLog(folder.log).match(REPLAY_PROGRESS)).size,
     requestClose:
       runtime === ON_LAPTOP
         ? undefined

@@ -11,8 +11,9 @@ import { hashWithProgress } from '../../core/hash-with-progress.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { findLfsPointers, type LfsPointer, listLfsObjects, POINTER_BYTES } from '../../file-types/lfs-pointer.ts';
 import type { GitRunner } from './scratch-repository.ts';
+import { inChunks } from '../../../base/platform/in-chunks.ts';
 
-const MAX_SEARCHED_REFS = 50;
+const TREES_PER_CALL = 200;
 const PACKED_STORE = /(?:^|[/._-])lfs[^/]*\.(?:tar|tgz|zip|7z)[^/]*$/iu;
 const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the lfs/objects folder';
 
@@ -60,9 +61,11 @@ export async function checkLfsObjects(
 }
 
 async function usesLfs(git: GitRunner): Promise<boolean> {
-  const refs = await git('for-each-ref', `--count=${MAX_SEARCHED_REFS}`, '--sort=-committerdate', '--format=%(tree)');
+  const refs = await git('for-each-ref', '--sort=-committerdate', '--format=%(tree)');
   const trees = new Set(refs.match(/^[0-9a-f]{40,64}$/gmu));
-  return trees.size > 0 && (await git('grep', '-l', '-F', 'filter=lfs', ...trees, '--', '*.gitattributes')) !== '';
+  for (const some of inChunks([...trees], TREES_PER_CALL))
+    if ((await git('grep', '-l', '-F', 'filter=lfs', ...some, '--', '*.gitattributes')) !== '') return true;
+  return false;
 }
 
 async function listPointers(git: GitRunner, commits: readonly string[]): Promise<LfsPointer[]> {

@@ -9,7 +9,7 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { runProgram } from '../../core/run-program.ts';
+import { requireAnswer, runProgram } from '../../core/run-program.ts';
 import type { Content } from '../../contents/content.ts';
 import { type BackupInspection, type BackupReader, notListed } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
@@ -25,7 +25,7 @@ export interface GitRunner {
 /** Returns a warning without a trailing full stop, or null. */
 type Fill = (path: string, git: GitRunner, folder: string, context: BackupContext) => Promise<string | null>;
 
-const MAX_PIPED_BYTES = 256 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 
 /** The repository is missing a bundle's prerequisite commits. */
 export class PrerequisitesMissing extends RestoreFailed {}
@@ -83,14 +83,16 @@ export function gitIn(folder: string, context: BackupContext): GitRunner {
     );
   const start = [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'];
   const run = async (args: readonly string[], first?: readonly string[]): Promise<string> => {
-    const { ok, how, stdout, stderr } = await runProgram(context, {
+    const outcome = await runProgram(context, {
       argv: [...start, ...args],
-      ...(first === undefined ? {} : { before: [[...start, ...first]], keepBytes: MAX_PIPED_BYTES }),
+      ...(first === undefined ? {} : { before: [[...start, ...first]] }),
+      keepBytes: MAX_OUTPUT_BYTES,
       cwd: folder,
       env: { GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: devNull, GIT_ALLOW_PROTOCOL: 'file', LC_ALL: 'C' },
       okExitCodes: args[0] === 'grep' ? [0, 1] : [0],
     });
-    if (ok) return stdout.text.trim();
+    const { ok, how, stdout, stderr } = outcome;
+    if (ok) return requireAnswer(outcome).stdout.text.trim();
     throw classifyGitError(`${stderr.text}\n${stdout.text}`, how === 'exited');
   };
   const pipe: GitRunner['pipe'] = (first, second) => run(second, first);

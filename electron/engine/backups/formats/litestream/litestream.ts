@@ -16,8 +16,6 @@ import { findChain, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
-const RESTORE_MS = 6 * 3_600_000;
-
 export const litestream: FileFormat = {
   title: () => 'Litestream SQLite replica',
   marks: { folder: REPLICA_FILE },
@@ -93,7 +91,7 @@ async function restoreByProgram(files: readonly ReplicaFile[], copy: string, con
   }
   context.progress('restoring the replica');
   const argv = [program, 'restore', '-o', copy, pathToFileURL(replica).href];
-  const outcome = await runProgram(context, { argv, cwd: replica, timeoutMs: RESTORE_MS });
+  const outcome = await runProgram(context, { argv, cwd: replica });
   await rm(replica, { recursive: true });
   if (outcome.ok) return;
   if (/checksum|\bEOF\b|lz4|invalid (?:ltx|page|size)|corrupt/iu.test(`${outcome.stderr.text}${outcome.stdout.text}`))

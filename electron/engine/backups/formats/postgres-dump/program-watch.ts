@@ -4,6 +4,7 @@
  * from EXECUTE. That log is large, so it is only enabled while code from the dump could run such a statement.
  */
 import type { DatabaseError } from 'pg';
+import { countOf } from '../../../../contract/wording.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import { tokenizeSql, type SqlToken } from './sql-words.ts';
 import type { Statement } from './statement.ts';
@@ -63,7 +64,11 @@ export class ProgramWatch {
       this.#wasRefused ||
       [...log.matchAll(NESTED_STATEMENT)].some(([, sql = '']) => runsProgram(sql)) ||
       [...log.matchAll(CALLED_SQL_FUNCTION)].some(([, name = '']) => this.#functionsWithProgram.has(name));
-    if (!hasTried) return [];
+    if (!hasTried && this.#traced <= MAX_TRACED_STATEMENTS) return [];
+    if (!hasTried)
+      return [
+        `Only the first ${countOf(MAX_TRACED_STATEMENTS, 'statement', 'statements')} that can run code were watched for COPY … PROGRAM. Inspect the routines in the dump before you restore it as a superuser`,
+      ];
     return [
       'The dump tried to run a program with COPY … PROGRAM. The restore test blocked it, but a restore as a superuser would run it. Inspect the dump and the source database for tampering before you restore it',
     ];

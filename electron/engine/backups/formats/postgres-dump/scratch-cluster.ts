@@ -9,6 +9,7 @@ import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.t
 import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { isDuplicate } from './statement-rules.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
 
 /** Most dumps use this name for the owner role. */
 export const DUMP_ROLE = 'postgres';
@@ -122,6 +123,10 @@ export class ScratchCluster {
       if ((await this.#session.run(`SHOW ${name}`)).text === value) return;
       await this.#admin.run('SELECT pg_sleep(0.002)');
     }
+    throw new InconclusiveError(
+      'timeout',
+      `The temporary PostgreSQL server did not apply ${name} in time. Try again when the laptop is less busy.`,
+    );
   }
 
   /** @param role The name as written in the dump, quoted if necessary. */

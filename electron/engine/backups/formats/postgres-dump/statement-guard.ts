@@ -2,6 +2,7 @@
  * Refuses statements that run a program or access files on the target while the dump loads. This is not a sandbox: SQL
  * that a function assembles at run time cannot be recognised.
  */
+import { constants } from 'node:buffer';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { ROUTINE, RUNS_CODE } from './program-watch.ts';
 import { tokenizeSql } from './sql-words.ts';
@@ -11,7 +12,6 @@ const FILE_FUNCTION =
   /\b(?:lo_(?:im|ex)port|pg_read_(?:binary_)?file|pg_ls_dir|pg_file_(?:write|rename|unlink))"?\s*\(/iu;
 /** The dump chooses its database's name, and psql reads the value as input, commands included. */
 const PSQL_VARIABLE = /: ?DBNAME\b/u;
-const MAX_INSERT_BYTES = 256 * 1024 * 1024;
 const TRUSTED_LANGUAGES = ['sql', 'plpgsql'];
 
 export class StatementGuard {
@@ -30,7 +30,11 @@ export class StatementGuard {
 
   /** An INSERT is not parsed, because a dump can have millions. */
   inspectInsert({ sql, at }: Pick<Statement, 'sql' | 'at'>): void {
-    if (sql.length >= MAX_INSERT_BYTES) return;
+    if (sql.length > constants.MAX_STRING_LENGTH)
+      throw new InconclusiveError(
+        'too-large',
+        'The dump has an INSERT statement of more than 512 MiB, which cannot be inspected. Create the dump without --inserts.',
+      );
     const text = sql.toString('latin1');
     if (hasCode(text, FILE_FUNCTION) || hasCode(text, PSQL_VARIABLE)) throw refusal(at);
   }

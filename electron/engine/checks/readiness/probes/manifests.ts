@@ -9,7 +9,7 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
+import { lastErrorLine, requireAnswer, runProgram } from '../../../backups/core/run-program.ts';
 import { readChecksumFile, findChecksum } from '../../../backups/core/sums.ts';
 import { verifySumsFile } from './dir.ts';
 import { fail, unknown, pass } from '../../../backups/core/outcome.ts';
@@ -51,7 +51,7 @@ async function judgeBundle(probe: Manifests, path: string, context: ProbeContext
     LC_ALL: 'C',
   };
   const call = (args: string[]): ReturnType<typeof runProgram> =>
-    runProgram(context, { argv: [git, ...args], cwd: folder, env, timeoutMs: RENDER_MS });
+    runProgram(context, { argv: [git, ...args], cwd: folder, env }).then(requireAnswer);
   try {
     const clone = join(folder, 'clone');
     const cloned = await call(['clone', '--quiet', '--bare', '-c', 'transfer.fsckObjects=true', path, clone]);
@@ -83,7 +83,7 @@ async function judgeKustomization(probe: Manifests, path: string, context: Probe
       { path },
     );
   const argv = tool.name === 'kubectl' ? [tool.program, 'kustomize', path] : [tool.program, 'build', path];
-  const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: RENDER_MS });
+  const outcome = requireAnswer(await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: RENDER_MS }));
   if (!outcome.ok) return fail(`${basename(path)} failed to render: ${lastErrorLine(outcome)}.`, { path });
   const kinds = [...outcome.stdout.text.matchAll(/^kind: (\S+)/gmu)].map((match) => match[1] ?? '');
   const evidence: Evidence = { path, objects: kinds.length, kinds: [...new Set(kinds)].slice(0, 50) };

@@ -19,9 +19,6 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type S3Probe = ProbeOf<'s3-object'>;
 
-/** Above this count, object versions are not listed, because that would take too many paginated requests. */
-const MAX_LISTED = 20_000;
-
 /**
  * Fails on a problem with the object. Returns `unknown` if the store is unreachable, denies access or does not provide
  * the information.
@@ -207,7 +204,7 @@ async function judgeOtherCopies(
 ): Promise<ProbeResult> {
   const now = context.clock.now();
   const copies = judgeBackupSchedule(probe, listing.times, now);
-  const deletions = listing.times.length > MAX_LISTED ? null : await listDeletedObjects(store, address);
+  const deletions = await listDeletedObjects(store, address);
   const newer = deletions?.newest ?? null;
   if (newer !== null && newer.writtenMs > head.modifiedMs)
     return fail(

@@ -10,7 +10,7 @@ import { runWithTimeLimit } from '../../../base/assertion/within-limit.ts';
 import { toolboxFolders } from '../../../base/files/kit-place.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { lastErrorLine, runProgram } from '../../../backups/core/run-program.ts';
+import { lastErrorLine, requireAnswer, runProgram } from '../../../backups/core/run-program.ts';
 import { normalizeDigest } from '../../../backups/core/sums.ts';
 import { fail, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
@@ -37,12 +37,8 @@ export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
   if (probe.version !== undefined && semver.validRange(probe.version) === null)
     return fail(`"${probe.version}" is not a valid version range. Use a range such as >=15.2 <17.`, evidence);
   const argv = versionArgv(probe, path);
-  const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: VERSION_MS });
-  if (!outcome.ok)
-    return fail(
-      `${probe.tool} failed to run: ${outcome.how === 'timed-out' ? 'the version command timed out after 20 s' : lastErrorLine(outcome)}.`,
-      evidence,
-    );
+  const outcome = requireAnswer(await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: VERSION_MS }));
+  if (!outcome.ok) return fail(`${probe.tool} failed to run: ${lastErrorLine(outcome)}.`, evidence);
   const version = findVersion(`${outcome.stdout.text}\n${outcome.stderr.text}`, probe.version_match);
   if (version === null)
     return fail(

@@ -1,7 +1,7 @@
 /** Finds the sites of a namespace: its routes, and the ports of the pods behind them. No side effects. */
 import { type Deployment, type KubernetesNamespace, TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { type MeasuredSite, SITE_LIMITS } from '../../../baselines/sites/measured.ts';
+import type { MeasuredSite } from '../../../baselines/sites/measured.ts';
 import { unanswered } from '../../../snapshots/sources/measure/sites/request-site.ts';
 import { rankWebPorts } from '../../../snapshots/sources/site/web-ports.ts';
 import { containersOf } from '../pod-spec.ts';
@@ -80,7 +80,7 @@ function listRouted(layout: Layout, backends: readonly Backend[]): { url: URL; b
     runtime.hosts.filter(({ name }) => /^[\w.-]{1,250}$/u.test(name)),
     ({ name }) => name,
   );
-  return [...named].slice(0, SITE_LIMITS.names).flatMap(([name, hosts]) => {
+  return [...named].flatMap(([name, hosts]) => {
     const scheme = hosts.some(({ has_tls }) => has_tls) ? 'https' : 'http';
     for (const url of candidates.flatMap((path) => URL.parse(`${scheme}://${name}${path}`) ?? [])) {
       const backend = backendOf(url);

@@ -4,7 +4,13 @@ import { TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { startSession } from '../../../base/tool/start-session.ts';
 import { findPageFault, showsOtherContent } from '../../../baselines/sites/compare-pages.ts';
 import { describeSite } from '../../../baselines/sites/compare.ts';
-import { isServed, type MeasuredSite, type MeasuredSites, SITE_LIMITS } from '../../../baselines/sites/measured.ts';
+import {
+  isServed,
+  type MeasuredSite,
+  type MeasuredSites,
+  SITE_LIMITS,
+  withinSiteLimit,
+} from '../../../baselines/sites/measured.ts';
 import { portOfUrl } from '../../../snapshots/links/proxy-ports.ts';
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
@@ -66,7 +72,7 @@ export async function measureSites(
       const isSite = found.page !== null || site.is_published || (isRequired && found.unmeasured !== undefined);
       return isSite || !isProduction ? [found] : [];
     });
-    return (await Promise.all(measuring)).flat();
+    return withinSiteLimit((await Promise.all(measuring)).flat());
   });
 }
 

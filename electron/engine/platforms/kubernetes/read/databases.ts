@@ -49,7 +49,6 @@ const canBeRemote = (family: string | null): boolean => engineOfFamily(family)?.
 const UNNAMED_DATABASE = 'postgres';
 const HOST_NAME = /^(?:\w[\w.-]{0,252}|\[[\da-f:]+\])$/iu;
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.$@ -]{0,63}$/u;
-const MAX_ACCOUNTS = 50;
 
 /** The official images and Bitnami's use the same words, with different prefixes. */
 function settingOf(variables: ReadonlyMap<string, string>, ...words: string[]): string | undefined {
@@ -225,8 +224,7 @@ function accountsOf(server: Server, databases: readonly string[], administrator:
       databases: databases.filter((name) => all.some(({ database }) => database === name || database === '')),
     }))
     .filter(({ user, password }) => (user === own.user ? password === own.password : user !== administrator))
-    .sort((a, b) => compareCodeUnits(a.user, b.user))
-    .slice(0, MAX_ACCOUNTS);
+    .sort((a, b) => compareCodeUnits(a.user, b.user));
 }
 
 function describeServer(server: Server, engine: ServerEngine, seed: string): DatabaseReading {

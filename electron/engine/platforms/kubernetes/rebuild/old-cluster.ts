@@ -10,8 +10,6 @@ import { Cluster, namespaceOf } from './cluster.ts';
 import { type Fields, idOf } from './objects.ts';
 import { podsOf } from './wait-for-pods.ts';
 
-const MAX_ADDRESSES = 4;
-
 /** Returns the cluster that the system file names. */
 function openOldCluster({ system, settings, defaults, env, signal }: ProbeRequest): Cluster | null {
   const place = system.places?.[settings.on];
@@ -65,7 +63,7 @@ export async function probeOldCluster(request: ProbeRequest): Promise<OldSitePro
   ];
   const probes = [
     ...servers.map(({ hostname, port }) => ({ host: hostname.replace(/^\[|\]$/gu, ''), port: Number(port || 443) })),
-    ...addresses.slice(0, MAX_ADDRESSES).flatMap((host) => [443, 80].map((port) => ({ host, port }))),
+    ...addresses.flatMap((host) => [443, 80].map((port) => ({ host, port }))),
   ];
   const results = await Promise.all(probes.map(({ host, port }) => answers(host, port, signal)));
   const open = probes[results.indexOf(true)];

@@ -40,8 +40,6 @@ export interface Subject extends PathUser {
 
 type Pending = Reference & { namesFolders?: boolean };
 
-/** A config file may name another, which names a certificate, which is a link. */
-const MAX_ROUNDS = 6;
 const MAX_REFERENCES = 3_000;
 const LARGEST_SCRIPT = 256 * 1024;
 const DATA_NAME = /\/(?:attachments|data|instance|media|storage|uploads?)$/u;
@@ -82,7 +80,7 @@ export class Footprint {
   /** The order matters: what is inside a known data or application folder is not stored again. */
   async follow(subject: Subject, references: readonly Reference[]): Promise<void> {
     let pending: readonly Pending[] = references;
-    for (let round = 0; round < MAX_ROUNDS && pending.length > 0; round += 1) {
+    while (pending.length > 0) {
       const fresh = pending.filter(
         ({ path, use }) => !PAUSE_FILE.test(path) && this.#isNew(`${subject.name} ${use} ${path}`),
       );

@@ -19,13 +19,16 @@ export interface Reference {
 }
 
 const PATH_IN_TEXT = /(?<=^|[\s"'=,;(<>[{]|(?:file|sqlite3?|append|truncate):\/{0,3})\/[\w.@+-][\w.@+/*-]*/gmu;
+/** A list of redirects has thousands of URL paths. Only those outside the usual top folders are limited. */
 const MAX_PER_TEXT = 200;
+const IN_USUAL_FOLDER = /^\/(?:etc|home|mnt|opt|root|run|srv|usr|var)\//u;
 const SEARCH_PATH = ['/usr/local/bin', '/usr/bin'];
 
 /** A pattern stands for the folder that it searches. */
 export function pathsIn(text: string): string[] {
   const found = text.replace(/^[ \t]*(?:[#;]|\/\/).*$/gmu, '').match(PATH_IN_TEXT) ?? [];
-  return [...new Set(found.map((path) => posix.resolve(path.replace(/\/[^/]*\*.*/u, '/'))))].slice(0, MAX_PER_TEXT);
+  const paths = [...new Set(found.map((path) => posix.resolve(path.replace(/\/[^/]*\*.*/u, '/'))))];
+  return paths.filter((path, index) => index < MAX_PER_TEXT || IN_USUAL_FOLDER.test(path));
 }
 
 export function workingDirectoryOf({ settings }: Service): string | null {

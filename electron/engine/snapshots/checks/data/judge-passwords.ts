@@ -10,7 +10,6 @@ import type { RestoredSample } from './sample-database.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 type Hashes = RestoredSample['hashes'];
-const MAX_LOGINS = 50;
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 
 /** A user can have several accounts. */
@@ -29,7 +28,7 @@ export async function judgePasswords(
   );
   if (servers.size === 0) return [];
   const findings: Statement[] = [];
-  for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
+  for (const login of findLogins(snapshot.workloads, opened)) {
     const { user, password, foundIn } = login;
     const results: { fits: boolean | null; isMeant: boolean }[] = [];
     for (const [server, ofData] of servers) {

@@ -1,7 +1,12 @@
 /** Finds the sites of production, or requests the same ones on a rebuilt host. */
 import { proxiedUrlsOf } from '../../../../../contract/links.ts';
 import { isSameSite } from '../../../../baselines/sites/compare.ts';
-import { type MeasuredSite, type MeasuredSites, SITE_LIMITS } from '../../../../baselines/sites/measured.ts';
+import {
+  type MeasuredSite,
+  type MeasuredSites,
+  SITE_LIMITS,
+  withinSiteLimit,
+} from '../../../../baselines/sites/measured.ts';
 import { portOfUrl } from '../../../links/proxy-ports.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { hostAddressOf } from '../../site/site-address.ts';
@@ -31,9 +36,9 @@ export async function measureSites(
   instances: Instances,
 ): Promise<MeasuredSites> {
   const known = request.references.flatMap(({ sites }) => sites);
-  const wanted = known
-    .filter((site, index) => known.findIndex((other) => isSameSite(site, other)) === index)
-    .slice(0, SITE_LIMITS.sites);
+  const wanted = withinSiteLimit(
+    known.filter((site, index) => known.findIndex((other) => isSameSite(site, other)) === index),
+  );
   if ('unmeasured' in instances) return wanted.map((site) => ({ ...unanswered(site), ...instances }));
   if (request.site !== 'production')
     return Promise.all(wanted.map((site) => requestSite(host, request, instances, site)));
@@ -51,7 +56,7 @@ export async function measureSites(
   const inner = published.some(({ page }) => page !== null) ? [] : await discoverSites(host, request, instances, false);
   const others = published.filter((site) => !inner.some((other) => isSameSite(site, other)));
   const direct = [...inner, ...others].filter((site) => !routed.some((other) => isSameSite(site, other)));
-  return [...routed, ...direct].slice(0, SITE_LIMITS.sites);
+  return withinSiteLimit([...routed, ...direct]);
 }
 
 /** Returns the system's pages at other systems' proxies, and the pages that its own shared proxies serve by themselves. */
@@ -63,7 +68,7 @@ function listRoutedSites({ deployment }: SiteRequest, instances: readonly Instan
       return inner === undefined ? [] : { url, service, inner_port: inner, is_published: true, aliases: [] };
     });
   });
-  return [...proxiedUrlsOf(deployment).map(proxiedSite), ...own].slice(0, SITE_LIMITS.names);
+  return [...proxiedUrlsOf(deployment).map(proxiedSite), ...own];
 }
 
 function listWebPorts(
@@ -102,9 +107,12 @@ async function discoverSites(
 ): Promise<MeasuredSite[]> {
   const { deployment, siteHints, references } = request;
   const validNames = (names: readonly string[]): string[] =>
-    [...new Set(names.map(asUrlHost))].filter((name) => VALID_NAME.test(name)).slice(0, SITE_LIMITS.names);
+    [...new Set(names.map(asUrlHost))].filter((name) => VALID_NAME.test(name));
   const configured = validNames([...(siteHints?.names ?? []), ...instances.flatMap(({ hostNames }) => hostNames)]);
-  const aliases = validNames([...configured, hostAddressOf(deployment), 'localhost', '127.0.0.1']);
+  const aliases = validNames([...configured, hostAddressOf(deployment), 'localhost', '127.0.0.1']).slice(
+    0,
+    SITE_LIMITS.aliases,
+  );
   const earlier = references.flatMap(({ sites }) => sites);
   const ports = listWebPorts(request, instances, isPublished);
   const sites: MeasuredSite[] = [];
@@ -128,10 +136,12 @@ async function discoverSites(
     const otherNames = isProxy || service === ports[0]?.service ? configured.filter((other) => other !== name) : [];
     ofOtherNames.push(...otherNames.map((other) => addressOf(other, site.url.startsWith('https:'))));
   }
-  const further = ofOtherNames.slice(0, SITE_LIMITS.sites - sites.length);
+  const further = ofOtherNames.slice(0, SITE_LIMITS.sites);
   const answers = await Promise.all(further.map((site) => requestSite(host, request, instances, site)));
   const served = answers.filter((site) => site.page !== null || earlier.some((other) => isSameSite(site, other)));
-  return [...sites, ...served];
+  const unmeasured = `Only ${SITE_LIMITS.sites} host names are requested. Test the others with a health check.`;
+  const unasked = ofOtherNames.slice(further.length).map((site) => ({ ...unanswered(site), unmeasured }));
+  return [...sites, ...served, ...unasked];
 }
 
 /** A TLS port answers plain HTTP with status 400, or not at all. */
