@@ -200,6 +200,8 @@ export interface PackagedServer {
   initCommand?(unit: string): string;
   /** Returns a shell command for root that prints one database a line, and fails if the server does not answer. */
   listCommand(server: DatabaseServer): string;
+  /** What `listCommand` prints on a newly installed server. */
+  initialDatabases: readonly string[];
   /** Returns the files to install: production's settings are set aside, and those that clients depend on are generated. */
   withSettings(server: DatabaseServer, files: readonly SettingsFile[]): SettingsFile[];
   /** Returns the files of a whole server. Production's settings stay, but nothing is archived. */

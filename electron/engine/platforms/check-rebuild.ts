@@ -39,12 +39,18 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
     .map(({ text }): RebuildFinding => ({ about: 'snapshot', outcome: 'warn', text, fix: null }));
   const ofNeighbours = new Set(request.listNeighbourContent?.());
   const present = wasEmpty ? [] : (content?.present ?? []).filter((name) => !ofNeighbours.has(name));
-  const inUse = request.isLive && present.length > 0 ? describeUse(request, report, oldSite === null) : '';
-  const holds = `${inUse} The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`.trim();
+  const foreign = wasEmpty || !request.isLive ? [] : (content?.foreign ?? []);
+  const inUse = [
+    ...(request.isLive && present.length > 0 ? describeUse(request, report, oldSite === null) : []),
+    ...(foreign.length > 0 ? [`The target is in use: it has ${listSome(foreign)}.`] : []),
+  ].join(' ');
+  const holds =
+    present.length > 0 ? `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.` : '';
+  const ofContent = `${inUse} ${holds}`.trim();
   const occupied = [
-    ...(present.length === 0
+    ...(ofContent === ''
       ? []
-      : [warning('content', holds, 'Use another target, or confirm the overwrite when the run asks.')]),
+      : [warning('content', ofContent, 'Use another target, or confirm the overwrite when the run asks.')]),
     ...(content?.remote ?? []).map((name) =>
       warning(
         'content',
@@ -79,7 +85,7 @@ export async function checkRebuild(given: CheckRequest): Promise<RebuildCheck> {
 }
 
 /** @param isUnprobed The old site was not probed, because the target has its address. */
-function describeUse({ snapshot, hosts }: CheckRequest, report: TargetReport, isUnprobed: boolean): string {
+function describeUse({ snapshot, hosts }: CheckRequest, report: TargetReport, isUnprobed: boolean): string[] {
   const { content, host_addresses: addresses = [], target_name: name } = report;
   const isServer = modelOf(snapshot).site === 'server';
   // Private addresses repeat across networks, so the name must match too.
@@ -91,7 +97,7 @@ function describeUse({ snapshot, hosts }: CheckRequest, report: TargetReport, is
       ? [`The target is the current production ${isServer ? 'server' : 'namespace'} of ${snapshot.system}.`]
       : []),
     ...(running.length > 0 ? [`The application is running on the target: ${listSome(running)}.`] : []),
-  ].join(' ');
+  ];
 }
 
 function checkLaptopSpace({ store, sizes }: CheckRequest): RebuildFinding[] {

@@ -54,6 +54,7 @@ export async function inspectHost(
     ],
     content: {
       present: [...report.present, ...filled.map((path) => `files in ${path}`)],
+      foreign: report.foreign ?? [],
       running: report.running ?? [],
       remote: request.isLive ? report.remote : [],
     },

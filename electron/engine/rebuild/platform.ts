@@ -54,7 +54,7 @@ export type SnapshotFiles = Promise<OpenedSnapshot['files'] | null>;
 
 export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied' | 'old_site'> {
   /** Null if it could not be inspected. */
-  content: Pick<PlatformReport, 'present' | 'running' | 'remote'> | null;
+  content: Pick<PlatformReport, 'present' | 'foreign' | 'running' | 'remote'> | null;
 }
 
 export interface PlatformRebuild {
@@ -92,6 +92,8 @@ export interface PlatformReport {
   findings: RebuildFinding[];
   /** What the host already holds of the system. A database that exists must be listed, or a restore drops it. */
   present: string[];
+  /** What the rebuild would disturb, although it is not part of the system. */
+  foreign?: string[];
   /** Every new host has files in these data folders, such as /root, so they are no sign of use. */
   hasOwnFiles?: boolean;
   /** The system's services that run there. */

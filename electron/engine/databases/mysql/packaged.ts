@@ -21,6 +21,7 @@ const serverSections = (text: string): string[] =>
 export const PACKAGED_MYSQL: PackagedServer = {
   settingsPaths: () => MYSQL_SETTINGS,
   listCommand: () => `$(command -v mariadb || command -v mysql) -BNe 'SHOW DATABASES'`,
+  initialDatabases: ['information_schema', 'mysql', 'performance_schema', 'sys', 'test'],
   withSettings({ port }, files) {
     const folder = MYSQL_FOLDERS.find((candidate) => files.some(({ path }) => path === candidate));
     if (folder === undefined) return [...files];

@@ -38,6 +38,7 @@ export const PACKAGED_POSTGRES: PackagedServer = {
     return `${setup} && systemctl start ${shellWord(unit)}`;
   },
   listCommand: ({ port }) => `cd /; PGPORT=${port} ${LIST} || ${LIST}`,
+  initialDatabases: ['postgres', 'template0', 'template1'],
   withSettings({ id, port }, files) {
     const main = postgresConfigOf(files, id);
     if (main === null) return [...files];

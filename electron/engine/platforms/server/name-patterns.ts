@@ -18,6 +18,10 @@ export function nameMatcher(patterns: readonly string[], suffix = ''): (name: st
   return (name) => expression.test(name);
 }
 
+/** Returns an expression for `grep -E` that matches a whole name. */
+export const grepPatternOf = (patterns: readonly string[]): string =>
+  `^(${sourceOf(patterns).replaceAll('(?:', '(')})$`;
+
 /** Perl reads it in the same way. */
 export const OWN_PACKAGE_PATTERN = `^(?:${sourceOf(OWN_PACKAGES)})$`;
 export const isOwnPackage = nameMatcher(OWN_PACKAGES);

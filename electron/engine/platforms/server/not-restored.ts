@@ -31,7 +31,7 @@ export const OWN_PATHS = [
   '/var/lib/systemd/random-seed',
 ];
 
-const AGENTS = [
+export const AGENTS = [
   '{amazon-*,cloud-*,do-agent,droplet-agent,ec2-*,google-{compute,guest,osconfig,oslogin}*,hc-*,hv-*,hyperv-*}',
   '{open-vm-tools*,oracle-cloud-agent*,qemu-guest-agent,vgauth,vmtoolsd,waagent,walinuxagent}',
 ];

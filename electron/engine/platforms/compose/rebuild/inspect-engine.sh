@@ -13,7 +13,9 @@ inspect_engine() {
   echo "engine ${info%% *}"
   [ "$engine" != docker ] || docker version --format 'min-api {{.Server.MinAPIVersion}}'
   storage=${info#* }
-  "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}'
+  "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}' || echo unlisted containers
+  # A failed inspection of a volume means that it does not exist only if the volumes can be listed.
+  "$engine" volume ls --quiet >/dev/null || echo unlisted volumes
   "$engine" ps --filter "$2" --format 'running {{.Names}}'
   return 0
 }

@@ -216,6 +216,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
     ],
     present: [
       ...containers.map(([name]) => `container ${name}`),
+      ...facts.all('unlisted').map(([what]) => `possibly ${what}, which the engine does not list`),
       ...facts.all('volume').map(([index]) => `volume ${volumes[Number(index)]?.name}`),
       ...facts.all('bound').map(([index]) => `files in ${bound[Number(index)]}`),
       ...facts.all('configured').map(([index]) => files[Number(index)] ?? ''),

@@ -31,6 +31,9 @@ import { listActive } from './old-cluster.ts';
 const SIGNS_OF_SYSTEM =
   'deployments,statefulsets,daemonsets,cronjobs,jobs,pods,persistentvolumeclaims,secrets,configmaps,services';
 
+/** A rebuild applies policies and quotas that affect everything in the namespace. */
+const WORKLOAD = /^(?:deployment|statefulset|daemonset|cronjob)\//u;
+
 const minorOf = (version: string): number => Number(/^v?1\.(\d+)/u.exec(version)?.[1]);
 
 /** An older cluster may still serve all APIs, which are checked one by one. */
@@ -121,7 +124,9 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
         old === now ? [] : passed('address', `${old} will be replaced with ${now}.`),
       ),
     ],
-    content: contents.includes(null) ? null : { present: contents.flatMap((one) => one ?? []), running, remote: [] },
+    content: contents.includes(null)
+      ? null
+      : { present: contents.flatMap((one) => one ?? []), foreign: cluster?.foreign ?? [], running, remote: [] },
     ...(host_key === undefined ? {} : { host_key }),
     target_address: null,
     addresses: map ?? {},
@@ -145,6 +150,7 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
     return {
       findings: [failed('login', `The cluster could not be read (${problem}).`, fix)],
       present: null,
+      foreign: [],
       classes: {},
     };
   }
@@ -157,7 +163,7 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
   const referenced = runtime.needs.objects
     .filter((id) => !coming.includes(id) && (isLive || typeOfId(id) === 'runtimeclass'))
     .map((id) => ({ id }));
-  const [resources, nodes, storage, ingress, namespace, present, ofOwn, ofReferenced] = await Promise.all([
+  const [resources, nodes, storage, ingress, namespace, content, ofOwn, ofReferenced] = await Promise.all([
     cluster.resources(),
     cluster.tryGet(['nodes']),
     cluster.tryGet(['storageclasses']),
@@ -225,7 +231,12 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
           ),
         ]),
   ];
-  return { findings, present, classes: { storage_classes: ofStorage.choices, ingress_classes: ofIngress.choices } };
+  return {
+    findings,
+    present: content?.present ?? null,
+    foreign: content?.foreign ?? [],
+    classes: { storage_classes: ofStorage.choices, ingress_classes: ofIngress.choices },
+  };
 }
 
 /** Adds the classes that the cluster will have when they are needed. */
@@ -241,7 +252,7 @@ async function findPresent(
   cluster: Cluster,
   { snapshot }: CheckRequest,
   entries: readonly PhasedEntry[],
-): Promise<string[] | null> {
+): Promise<{ present: string[]; foreign: string[] } | null> {
   const { stdout, problem } = await cluster.ask(['get', SIGNS_OF_SYSTEM, '--output=name']);
   if (problem !== null) return null;
   const ids = stdout.split('\n').map((line) => line.replace(/^(\w+)[\w.]*\//u, '$1/'));
@@ -253,11 +264,13 @@ async function findPresent(
       .filter(({ phase }) => phase === 'database')
       .map(async ({ id }) => ((await cluster.tryGet([id]))?.length === 1 ? [id] : [])),
   );
-  return [
-    ...releases.map(({ name }) => `the release ${name}`),
-    ...databases.flat(),
-    ...ids.filter((id) => entries.some((one) => one.id === id)),
-  ];
+  const isOwn = (id: string): boolean => entries.some((one) => one.id === id);
+  // Every cluster has workloads of its own in kube-system.
+  const workloads = cluster.namespace === 'kube-system' ? [] : ids.filter((id) => WORKLOAD.test(id));
+  return {
+    present: [...releases.map(({ name }) => `the release ${name}`), ...databases.flat(), ...ids.filter(isOwn)],
+    foreign: workloads.filter((id) => !isOwn(id)),
+  };
 }
 
 async function checkPermissions(

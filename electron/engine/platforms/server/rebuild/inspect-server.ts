@@ -7,6 +7,7 @@ import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { describeRelease } from '../steps/model.ts';
 import { inspectUnits, judgeSystemd, judgeUnits } from '../../systemd/rebuild/inspect-services.ts';
 import { unitsOf } from '../../systemd/rebuild/units.ts';
+import { FIND_USE, listForeignUses } from './find-use.ts';
 import { SMTP } from './releases.ts';
 import { serverOf, STATE_FOLDER, swapFilesOf } from './server-snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
@@ -26,27 +27,41 @@ const MAX_SERVICES = 50;
 export const inspectServer = (snapshot: Snapshot): string[] => [
   ...inspectUnits(snapshot),
   INSPECT,
+  ...FIND_USE,
   ...dataFolders(snapshot).map(
     ({ name }, index) => `inspect_folder ${index} ${shellWord(name)} ${SERVER_LIMITS.state.bytes}`,
   ),
 ];
 
+interface Obstacle {
+  text: string;
+  fix: string;
+  /** The target may be someone else's server, so not even the jobs are installed without the operator's decision. */
+  isForeign: boolean;
+}
+
 /** Returns why the server cannot be merged into the target, or null. */
-function findObstacle(inspected: Inspected): { text: string; fix: string } | null {
+function findObstacle(inspected: Inspected): Obstacle | null {
   const { snapshot, facts, isLive } = inspected;
   const wanted = describeRelease(serverOf(snapshot).release);
   const found = describeRelease(facts.text('release'));
   const fix = `Use a newly installed server with ${wanted}.`;
   if (isLive !== true) return null;
-  if (found !== wanted) return { text: `The target runs ${found}.`, fix };
-  if (facts.text('systemd') === '') return { text: 'The target does not run systemd.', fix };
-  const uses = [...judgeUnits(inspected).present];
+  const isMerged = facts.all('merged').length > 0;
+  const foreign = listForeignUses(facts);
+  const isForeign = foreign.length > 0 && !isMerged;
+  const inUse = isForeign ? ` It is in use: it has ${listSome(foreign)}.` : '';
+  if (found !== wanted) return { text: `The target runs ${found}.${inUse}`, fix, isForeign };
+  if (facts.text('systemd') === '') return { text: `The target does not run systemd.${inUse}`, fix, isForeign };
+  const { present, foreign: databases = [] } = judgeUnits(inspected);
+  const uses = [...present, ...databases, ...foreign];
   if (facts.all('containers').length > 0) uses.push('containers');
   if (facts.all('person').length > MAX_PEOPLE) uses.push(`${facts.all('person').length} personal accounts`);
-  if (uses.length === 0 || facts.all('merged').length > 0) return null;
+  if (uses.length === 0 || isMerged) return null;
   return {
     text: `The target is in use: it has ${listSome(uses)}.`,
     fix: `${fix} To merge anyway, first run on the target: mkdir ${STATE_FOLDER}`,
+    isForeign,
   };
 }
 
@@ -77,13 +92,10 @@ function describeLoss(snapshot: Snapshot): string {
 }
 
 /** The target is of use if it gets the server's containers, or if the server has nothing but jobs. */
-function judgeForJobs(
-  { snapshot, system, hasTenants }: Inspected,
-  { text, fix }: { text: string; fix: string },
-): PlatformReport {
+function judgeForJobs({ snapshot, system, hasTenants }: Inspected, { text, fix, isForeign }: Obstacle): PlatformReport {
   const hasBackups = Object.keys(system?.backups ?? {}).length > 0;
   const hasOnlyJobs = serverOf(snapshot).jobs.length > 0 && !hasBackups && listServices(snapshot).length === 0;
-  const toFinding = hasTenants === true || hasOnlyJobs ? warning : failed;
+  const toFinding = !isForeign && (hasTenants === true || hasOnlyJobs) ? warning : failed;
   return {
     findings: [{ ...toFinding('software', `${text} ${describeLoss(snapshot)}`, fix), is_jobs_only: true }],
     present: [],
@@ -126,6 +138,7 @@ export function judgeServer(inspected: Inspected): PlatformReport {
       ...large.map(({ name }) => `files in ${name}`),
       ...facts.all('merged').map(() => 'an earlier rebuild'),
     ],
+    foreign: [...(units.foreign ?? []), ...listForeignUses(facts)],
     hasOwnFiles: true,
     // Mail servers conflict with each other, so the target's is removed.
     ownPorts: [...units.ownPorts, SMTP],

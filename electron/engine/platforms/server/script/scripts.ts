@@ -39,7 +39,7 @@ export function serverScripts(rebuild: Rebuild): ScriptParts {
       demand(`^release ${release}$`, `The server does not run ${describeRelease(release)}.`),
       demand('^systemd ', 'The server does not run systemd.'),
       refuse('^interrupted$', 'dpkg is running, or was interrupted. Wait, or run: dpkg --configure -a'),
-      refuse('^(containers|merged|large|database|site)( |$)', IN_USE),
+      refuse('^(containers|merged|large|database|site|foreign)( |$)', IN_USE),
       `[ "$(echo "$facts" | grep -c '^person ')" -le ${MAX_PEOPLE} ] || problem ${quote(IN_USE)}`,
     ],
   };

@@ -5,7 +5,8 @@ require useradd runuser
 
 # Prints the state of a unit, and the ports that its main process listens on. Arguments: INDEX UNIT
 inspect_unit() {
-  echo "unit $1 $(systemctl show --property=LoadState --value -- "$2") $(systemctl is-active -- "$2")"
+  load=$(systemctl show --property=LoadState --value -- "$2")
+  echo "unit $1 ${load:+$load $(systemctl is-active -- "$2")}"
   pid=$(systemctl show --property=MainPID --value -- "$2")
   sockets=" $(find "/proc/$pid/fd" -lname 'socket:*' -printf '%l ' | tr -dc '0-9 ')"
   cat /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 |

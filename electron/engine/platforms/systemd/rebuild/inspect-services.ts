@@ -1,5 +1,5 @@
 /** Checks that a target has systemd and the packages, and whether it already holds the services. */
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { STAND_INS } from '../../../sandbox/stand-ins.ts';
@@ -18,12 +18,15 @@ function inspectServer({ files }: Snapshot, server: DatabaseServer, index: numbe
   if (packaged === undefined) return [];
   const config = packaged.mainConfig?.(files, id) ?? null;
   const list = packaged.listCommand(server);
+  const usual = ['', ...packaged.initialDatabases, ...databases.map(({ name }) => name)];
+  const listOthers = shellCommand(['grep', '-vxF', ...usual.flatMap((name) => ['-e', name])]);
   return [
     ...(config === null ? [] : [`[ -e ${shellWord(config)} ] || echo uninitialised ${index}`]),
     `names=$(${list}) || echo silent ${index}`,
     ...databases.map(
       ({ name }, at) => `printf '%s\\n' "$names" | grep -qxF -- ${shellWord(name)} && echo database ${index} ${at}`,
     ),
+    `printf '%s\\n' "$names" | ${listOthers} | sed 's/^/other-database /'`,
   ];
 }
 
@@ -152,7 +155,21 @@ export function judgeServices(inspected: Inspected): PlatformReport {
   };
 }
 
-export function judgeUnits({ snapshot, settings, facts }: Inspected): Omit<PlatformReport, 'findings'> {
+/** A rebuild replaces the settings of a database server, and restarts it. The old server's other systems expect that. */
+function listForeignDatabases({ snapshot, store, facts }: Inspected): string[] {
+  const found = facts.all('other-database').map((words) => words.join(' '));
+  if (found.length === 0) return [];
+  const neighbours = store
+    .systems()
+    .flatMap((system) => store.latest(system) ?? [])
+    .filter(({ host }) => host?.name === snapshot.host?.name);
+  const known = neighbours.flatMap((one) => one.database_servers).flatMap(({ databases }) => databases);
+  return found.filter((name) => !known.some((one) => one.name === name)).map((name) => `the database ${name}`);
+}
+
+export function judgeUnits(inspected: Inspected): Omit<PlatformReport, 'findings'> {
+  const { snapshot, settings, facts } = inspected;
+  const isUnlisted = facts.text('systemd') !== '' && facts.all('unit').some(([, load]) => load === undefined);
   const units = unitsOf(snapshot);
   const found = facts.all('unit').flatMap(([index, load, state]) => {
     const unit = units[Number(index)];
@@ -168,6 +185,7 @@ export function judgeUnits({ snapshot, settings, facts }: Inspected): Omit<Platf
     items.reduce((all, { size }) => all + (size ?? 0), 0);
   return {
     present: [
+      ...(isUnlisted ? ['possibly its units, because systemd does not answer'] : []),
       ...found.filter((unit) => !unit.is_packaged).map(({ name }) => `unit ${name}`),
       ...facts.all('database').map(([server, at]) => `database ${serverAt(server)?.databases[Number(at)]?.name ?? ''}`),
       ...facts
@@ -177,6 +195,7 @@ export function judgeUnits({ snapshot, settings, facts }: Inspected): Omit<Platf
         ),
       ...facts.all('site').map((words) => `site ${words.join(' ')}`),
     ],
+    foreign: listForeignDatabases(inspected),
     running: found.filter((unit) => unit.isActive).map(({ name }) => name),
     remote: [],
     ownPorts: [
