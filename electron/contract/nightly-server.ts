@@ -17,6 +17,8 @@ export const KitDifference = z.object({
   systems: z.array(z.string()),
   /** A unified diff, or a sentence. It never has a secret. */
   detail: z.string(),
+  /** It cannot be accepted, and neither can the other changes while it is there. */
+  is_refused: z.literal(true).optional(),
 });
 export type KitDifference = z.infer<typeof KitDifference>;
 

@@ -58,6 +58,10 @@ async function fetchAndReview(
   if (accept !== id) say(`The kit has changes to ${names}. Nothing uses them until you accept them.`);
   if (accept !== id)
     for (const { name, detail } of differences) say('', name, ...detail.split('\n').map((line) => `  ${line}`));
+  if (accept !== id && differences.some((one) => one.is_refused === true)) {
+    say('', `This laptop keeps its own version of ${names}.`);
+    return fetched;
+  }
   if (
     accept !== id &&
     !(mayAsk && (await agrees(session, {}, 'Accept these changes, and sign them on this laptop?')))

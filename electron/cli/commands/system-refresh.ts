@@ -5,6 +5,7 @@ import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/sna
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
 import { readSystems } from '../../engine/data-folder/open/systems-reader.ts';
+import { changesSinceAccepted } from '../../engine/rebuild/select-snapshot.ts';
 import { acceptSnapshot, removeUnencrypted } from '../../engine/features/refresh/keep-snapshots.ts';
 import { type SharedReads, withSharedReads } from '../../engine/backups/core/shared-reads.ts';
 import { recheckSnapshot } from '../../engine/features/status/recheck-snapshot.ts';
@@ -116,6 +117,8 @@ export function snapshotsCommand(): CliCommand {
       const { accepted, confirmed } = catalog.history(system);
       const suspicions = readSuspicions(session.reader()).get(system) ?? [];
       const suspicionOf = (takenAt: string) => findSuspicion(suspicions, Date.parse(takenAt));
+      // The digests of a nightly server's snapshots are only its claims.
+      const isFetched = catalog.fetched(system) !== null;
       const snapshots = all.map((snapshot, index) => ({
         id: snapshot.id,
         taken_at: snapshot.taken_at,
@@ -124,7 +127,9 @@ export function snapshotsCommand(): CliCommand {
         folder: catalog.folderOf(snapshot),
         contents: contentsOf(snapshot),
         ...(suspicionOf(snapshot.taken_at) === undefined ? {} : { is_suspect: true }),
-        changes: compareSnapshots(all[index - 1] ?? snapshot, snapshot),
+        changes:
+          (isFetched ? changesSinceAccepted(catalog, snapshot) : null) ??
+          compareSnapshots(all[index - 1] ?? snapshot, snapshot),
       }));
       const corrupt = catalog.ids(system).filter((id) => !all.some((one) => one.id === id));
       terminal.document({ system, snapshots, corrupt });

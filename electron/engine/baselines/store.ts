@@ -70,7 +70,7 @@ export function readBaselineFile(path: string, maxBytes: number = BASELINE_LIMIT
   return attempt(() => (statSync(path).size > maxBytes ? null : readFileSync(path)));
 }
 
-function loadFirst(system: string, candidates: readonly ListedBaseline[]): Baseline | null {
+export function loadFirst(system: string, candidates: readonly ListedBaseline[]): Baseline | null {
   for (const { name, path } of candidates) {
     const bytes = readBaselineFile(path);
     const baseline = bytes && decodeBaseline(bytes);

@@ -11,6 +11,7 @@ import { writeFileDurably } from '../base/files/durable-file.ts';
 import { parseJson } from '../base/platform/attempt.ts';
 import { addressCapture, listOutsideDatabases, stateCapture } from './kubernetes/steps/outside-databases.ts';
 import { formatAddressMap } from '../rebuild/addresses.ts';
+import { compareFetched } from '../rebuild/compare-fetched.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { platformOf } from './registry.ts';
 import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuild/select-snapshot.ts';
@@ -94,6 +95,7 @@ export const chooseSnapshot: Runner<'select-snapshot'> = async (context) => {
   const stored = selectSnapshot(store, system.system, chosen, madeAt, { suspicions, isAttack: records?.isAttack() });
   const isLater = isLive && madeAt !== null && lastMatchOf(store, stored) < madeAt;
   const { snapshot, isCurrent = false, newer = [], lacking = '' } = await catchUp(context, stored, madeAt);
+  await compareFetched(store, system.system, [snapshot], context.open);
   const age = isCurrent ? 'current' : 'older';
   const why =
     chosen === '' && madeAt !== null

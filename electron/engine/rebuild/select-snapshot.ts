@@ -3,9 +3,12 @@ import { EngineError } from '../../contract/errors.ts';
 import { NO_HINT, type Snapshot, type SnapshotChange } from '../../contract/snapshot.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshots/store/changes.ts';
+import { otherChange } from '../snapshots/store/content-changes.ts';
 import { findSuspicion, type Suspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
 import { SHORTEST_HINTED } from '../snapshots/store/digest-reading.ts';
+
+const NOT_COMPARED = otherChange('The content was not compared since the last kit fetch, so anything else may have');
 
 interface Threat {
   suspicions?: readonly Suspicion[] | undefined;
@@ -71,7 +74,11 @@ export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot
 export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot): SnapshotChange[] | null {
   const accepted = store.find(snapshot.system, store.history(snapshot.system).accepted ?? '');
   if (accepted === null) return null;
+  const fetched = store.fetched(snapshot.system);
+  const compared = fetched?.changes[snapshot.id];
+  if (compared?.since === accepted.id) return compared.found;
   const changes = compareSnapshots(accepted, snapshot).filter((change) => !isRoutine(change, accepted));
+  if (fetched !== null) return [...changes, NOT_COMPARED];
   const mayHideOthers =
     accepted.settings_digest !== snapshot.settings_digest && changes.some(({ what }) => what !== 'settings');
   return mayHideOthers ? [...changes, ...describeUncompared(snapshot)] : changes;
@@ -81,5 +88,5 @@ export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot)
 function describeUncompared({ files }: Snapshot): SnapshotChange[] {
   const { length } = files.filter(({ hint, size }) => hint === NO_HINT && size >= SHORTEST_HINTED);
   const name = `Any of ${pluralize(length, 'file', 'files')} compared only by size may also have`;
-  return length === 0 ? [] : [{ prerequisite: 'config', what: 'settings', name, before: '', after: '' }];
+  return length === 0 ? [] : [otherChange(name)];
 }

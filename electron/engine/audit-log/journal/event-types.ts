@@ -46,6 +46,7 @@ const BY_TOPIC = {
     'published',
     'fetching',
     'fetched',
+    'alarms-fetched',
     'accepting',
     'accepted',
   ],

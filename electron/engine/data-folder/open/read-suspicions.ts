@@ -1,12 +1,15 @@
 /** Collects what the rule for suspect backups needs from a data folder. It reads no backup and uses no network. */
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
+import { iso } from '../../../contract/wording.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { spreadSuspicion, type Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { readIncidents } from '../../recovery/incident/read-incidents.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { readPublishedAlarms } from '../../runbooks/kit/published-alarms.ts';
 import { listSitesOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
 
@@ -18,7 +21,8 @@ export interface SuspicionSources {
 
 export function readSuspicions({ journal, library, runs }: SuspicionSources): Suspicions {
   const marks = readRestoreTestMarks(journal);
-  if (!marks.some(({ fault }) => fault === 'ransomware')) return new Map();
+  const published = readPublishedAlarms(journal);
+  if (published.size === 0 && !marks.some(({ fault }) => fault === 'ransomware')) return new Map();
   const ofRunbook = Map.groupBy(marks, ({ runbook }) => runbook);
   const closings = new Map(readIncidents(journal).map(({ id, closed }) => [id, closed && Date.parse(closed.at)]));
   const recoveries = runs
@@ -29,7 +33,7 @@ export function readSuspicions({ journal, library, runs }: SuspicionSources): Su
       return { system, at, closedAt: incident === undefined ? at : (closings.get(incident.id) ?? Infinity) };
     });
   const systems = Map.groupBy(ownRunbooksIn(library.list()), ({ front }) => front.system);
-  return spreadSuspicion(
+  const found = spreadSuspicion(
     [...systems].map(([system, runbooks]) => {
       const own = runbooks
         .flatMap(({ front }) => ofRunbook.get(front.id) ?? [])
@@ -43,4 +47,20 @@ export function readSuspicions({ journal, library, runs }: SuspicionSources): Su
       };
     }),
   );
+  const all = new Map(found);
+  for (const [system, alarms] of published) {
+    const recovered = recoveries.flatMap((run) => (run.system === system ? run.at : []));
+    const both = [...(found.get(system) ?? []), ...alarms.map((alarm) => endAtRecovery(alarm, recovered))];
+    all.set(
+      system,
+      both.toSorted((a, b) => Date.parse(a.first_sign_at) - Date.parse(b.first_sign_at)),
+    );
+  }
+  return all;
+}
+
+/** The nightly server does not know of this laptop's recoveries. */
+function endAtRecovery(alarm: Suspicion, recoveries: readonly number[]): Suspicion {
+  const later = recoveries.filter((at) => at > Date.parse(alarm.first_sign_at));
+  return alarm.until !== null || later.length === 0 ? alarm : { ...alarm, until: iso(Math.min(...later)) };
 }

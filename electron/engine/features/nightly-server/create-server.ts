@@ -95,7 +95,7 @@ export async function createNightlyServer(folder: DataFolder, request: CreateReq
       journal.append({ type: SERVER_CREATED, run: null, actor: `person/${by}`, data: { repository, vkey, by } });
       const gaps = await removeAfter(createTemporaryFolder(join(dataDir, 'scratch')), async (to) => {
         const packed = await packForRepository(folder, { to, number: 1, signer, by, results: null, signal });
-        recordKnownFiles(folder, packed.kit, by);
+        recordKnownFiles(folder, to, packed.kit.root, by);
         await store.upload(to, 1);
         return packed.gaps;
       });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
+import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
 import { openKitManifest, type SignedKit } from '../../runbooks/kit/kit-manifest.ts';
 import { requireSignedFiles } from '../../runbooks/kit/verify-kit.ts';
 import { LAYERS } from '../kit/kit-draft.ts';
@@ -15,7 +16,7 @@ export function refuseUpload(why: string): never {
 
 /** @throws EngineError `refused` if it is forged, or an older kit under a newer number */
 export async function openUploadedKit(store: KitRepository, uploaded: UploadedKit, vkey: string): Promise<SignedKit> {
-  const note = await store.readManifest(uploaded);
+  const note = await store.readText(uploaded, MANIFEST_FILE);
   const kit = attempt(() => openKitManifest(note, [parseVerifier(vkey)]));
   if (kit === null) refuseUpload('It does not have the signature of the nightly server.');
   if (kit.number !== uploaded.number)
@@ -41,6 +42,9 @@ export async function downloadKit(
   const files = kit.files.filter(
     ({ path }) => !isLayer(path) || besides === undefined || !existsSync(join(besides, path)),
   );
+  // A blob is found by its name, so one with other content would change an image without changing its digest.
+  const misnamed = files.find(({ path, sha256 }) => isLayer(path) && path !== `${LAYERS}${sha256}`);
+  if (misnamed !== undefined) refuseUpload(`${misnamed.path} does not match the digest in its name.`);
   await store.download(uploaded, to, LAYERS, files.map(({ path }) => path).filter(isLayer));
   await requireSignedFiles(to, files, { signal });
 }

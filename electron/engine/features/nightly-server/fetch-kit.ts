@@ -4,25 +4,19 @@
  */
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { FetchedKit } from '../../../contract/nightly-server.ts';
 import { formatUtcDateTime, iso, toSentence } from '../../../contract/wording.ts';
-import { readBlobText } from '../../audit-log/journal/blob-text.ts';
-import { FaultError } from '../../backups/core/fault.ts';
-import { rememberStoreAddresses } from '../../backups/sources/store-addresses.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { copySnapshots } from '../../data-folder/open/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { SignedKit } from '../../runbooks/kit/kit-manifest.ts';
 import {
-  BlobReference,
   KIT_FETCHING,
   type KitFetched,
   listFetchedKits,
@@ -32,16 +26,22 @@ import {
   toServerStatus,
 } from '../../runbooks/kit/nightly-server-events.ts';
 import { findIdentity } from '../../snapshots/store/key.ts';
-import { copyBaselines } from '../../snapshots/store/kit-baselines.ts';
-import { systemFolder } from '../../snapshots/store/paths.ts';
-import { removeSnapshots } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { readRepositoryAccess } from '../kit/repository-access.ts';
 import { readSnapshotKey } from '../refresh/snapshot-key.ts';
 import { PublishedResults } from '../status/published-results.ts';
 import { downloadKit, openUploadedKit, refuseUpload } from './download-kit.ts';
+import { fetchAlarms, isFaultOfUpload } from './fetch-alarms.ts';
 import { CHECK_WRITERS, type KitRepository, type UploadedKit, withKitRepository } from './kit-repository.ts';
 import { fetchedKitFolder, recordFetched } from './review-kit.ts';
+import {
+  findSnapshotChanges,
+  listNewSnapshots,
+  markEarlierFetches,
+  removeLaterSnapshots,
+  takeBaselines,
+  takeSnapshots,
+} from './take-snapshots.ts';
 
 /** Forged kits must not keep a recovery waiting. */
 const MAX_TRIED = 20;
@@ -50,22 +50,6 @@ export interface FetchRequest {
   /** Unix time in milliseconds. Later kits do not count, and the snapshots that came from them are removed. */
   before?: number | undefined;
   signal: AbortSignal;
-}
-
-const AddedSnapshots = z.array(z.object({ system: z.string(), id: z.string() }));
-
-function removeLaterSnapshots({ journal, dataDir }: DataFolder, kit: SnapshotStore, number: number): void {
-  const later = [...journal.events({ types: [KIT_FETCHING] })].filter(({ data }) => Number(data['number']) > number);
-  const added = later.flatMap(({ data }) => {
-    const text = readBlobText(journal.blobs, BlobReference.parse(data['snapshots']).sha256);
-    return AddedSnapshots.safeParse(parseJson(text ?? '')).data ?? [];
-  });
-  const own = new SnapshotStore(dataDir);
-  for (const system of own.systems()) {
-    const isLater = (id: string): boolean => added.some((one) => one.system === system && one.id === id);
-    const ids = own.ids(system).filter((id) => isLater(id) && !kit.ids(system).includes(id));
-    if (ids.length > 0) removeSnapshots(own, system, ids);
-  }
 }
 
 async function adopt(
@@ -85,7 +69,7 @@ async function adopt(
     refuseUpload('It is not encrypted to the snapshot key that this laptop has.');
   const theirs = new SnapshotStore(from);
   const own = new SnapshotStore(dataDir);
-  const added = theirs.listAll().flatMap(({ system, id }) => (own.ids(system).includes(id) ? [] : { system, id }));
+  const added = listNewSnapshots(theirs, own);
   const blobOf = (value: unknown) => ({ ...journal.blobs.put(Buffer.from(JSON.stringify(value))) });
   journal.append({
     type: KIT_FETCHING,
@@ -94,14 +78,11 @@ async function adopt(
     data: { number, root, made_at, snapshots: blobOf(added) },
   });
   withDiskErrors('saving the fetched kit', () => {
-    // Whoever recovers reviews what has changed since the snapshot that was accepted on this laptop.
-    for (const system of theirs.systems()) rmSync(join(systemFolder(from, system), 'accepted.json'), { force: true });
-    copySnapshots(theirs, own);
+    takeSnapshots(theirs, own, added);
     if (before !== undefined) removeLaterSnapshots(folder, theirs, number);
   });
   for (const { system } of contents.systems)
-    await copyBaselines(dataDir, { kit: from, system, key, recipient: contents.recipient });
-  rememberStoreAddresses(dataDir, contents.store_addresses);
+    await takeBaselines(own, from, { system, key, recipient: contents.recipient });
   const results = PublishedResults.safeParse(parseJson(tryReadText(join(from, KIT_PATHS.results)) ?? '')).data;
   withDiskErrors('saving the fetched kit', () => {
     for (const copied of [KIT_PATHS.snapshots, KIT_PATHS.baselines])
@@ -168,20 +149,23 @@ export async function fetchKit(folder: DataFolder, request: FetchRequest): Promi
       hint: 'To set one up, run on the laptop: blackstart nightly-server create',
     });
   const { before = Infinity, signal } = request;
+  markEarlierFetches(folder);
   const access = await readRepositoryAccess(folder, server);
   return withKitRepository(folder, { ...server, access, signal }, async (store) => {
-    const uploads = (await store.list()).filter(({ at }) => at < before);
+    const { uploads = [], later = [] } = Object.groupBy(await store.list(), ({ at }) =>
+      at < before ? 'uploads' : 'later',
+    );
+    await fetchAlarms(folder, store, later.slice(0, MAX_TRIED), server.vkey);
     const attempt = { ...request, server, store, fetched: listFetchedKits(folder, server) };
     const refused: string[] = [];
     for (const [index, uploaded] of uploads.slice(0, MAX_TRIED).entries()) {
       try {
         const result = await take(folder, uploaded, attempt);
+        await findSnapshotChanges(folder);
         const status = toServerStatus(server, listFetchedKits(folder, server).at(-1));
         return { ...status, is_new: result === 'new', refused: [...refused, ...describeReplay(uploads.slice(index))] };
       } catch (thrown) {
-        const isOfUpload =
-          thrown instanceof FaultError || (thrown instanceof EngineError && ['refused', 'bad'].includes(thrown.code));
-        if (!isOfUpload || signal.aborted) throw thrown;
+        if (!isFaultOfUpload(thrown) || signal.aborted) throw thrown;
         refused.push(`${describeUpload(uploaded)} was refused. ${toSentence(thrown.message)}`);
       }
     }

@@ -14,7 +14,6 @@ import { parseVerifier } from '../../base/signed-note/note.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import { withProofContext } from '../../checks/restore-test/proof-context.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
 import type { NightlyServer } from '../../runbooks/kit/nightly-server-events.ts';
 import type { RepositoryAccess } from '../kit/repository-access.ts';
 
@@ -67,8 +66,8 @@ export class KitRepository {
     return kits.toSorted((a, b) => b.number - a.number || b.at - a.at);
   }
 
-  readManifest({ id }: UploadedKit): Promise<string> {
-    return this.#read('dump', id, `/${MANIFEST_FILE}`);
+  readText({ id }: UploadedKit, path: string): Promise<string> {
+    return this.#read('dump', id, `/${path}`);
   }
 
   /** Restores everything except the folder `large`, of which it only takes the files in `wanted`. */

@@ -4,7 +4,7 @@ import { createPrivateFolder } from '../../base/files/durable-file.ts';
 import type { Signer } from '../../base/signed-note/note.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, kitSystemPath } from '../../runbooks/kit/kit-layout.ts';
 import type { SignedKit } from '../../runbooks/kit/kit-manifest.ts';
 import { signKit } from '../../runbooks/kit/sign-kit.ts';
 import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
@@ -60,6 +60,8 @@ export async function packForRepository(
       wanted,
       signal,
     );
+    // The server tests with every snapshot that it has, and a laptop keeps its own note.
+    for (const { system } of wanted) draft.written.delete(`${kitSystemPath(system)}/fetched.json`);
     const { recipient, identity } = await sealSecrets(folder, draft, {
       by,
       hasBackups: true,

@@ -34,11 +34,12 @@ async function readSigner({ credentials }: DataFolder): Promise<Signer> {
   }
 }
 
-async function readResults({ options }: DataFolder, night: NightlyResult): Promise<PublishedResults> {
+async function readResults(folder: DataFolder, night: NightlyResult): Promise<PublishedResults> {
+  const { options } = folder;
   const reader = readSystems(options);
   try {
     const { systems } = await loadHome(reader, options.clock.now());
-    return toPublishedResults(night, systems, ownRunbooksIn(reader.library.list()));
+    return toPublishedResults(night, systems, ownRunbooksIn(reader.library.list()), folder.suspicions());
   } finally {
     reader.close();
   }

@@ -1,5 +1,6 @@
 /** Records which snapshot a person has reviewed, and removes those that no backup needs. */
 import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { listBaselines } from '../../baselines/catalog.ts';
 import { findUnneededSnapshots, removeSnapshots } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { actorOf, type SnapshotFolder } from './take-snapshot.ts';
@@ -13,6 +14,15 @@ export function acceptSnapshot({ dataDir, journal }: SnapshotFolder, system: str
   store.get(system, id);
   journal.append({ type: 'snapshot.accepted', run: null, actor: actorOf(by), data: { system, id } });
   store.recordAccepted(system, id);
+  if (store.fetched(system) === null) return;
+  const measured = listBaselines(dataDir, system).flatMap(({ snapshot, measuredMs }) =>
+    snapshot === id ? measuredMs : [],
+  );
+  store.updateFetched(system, ({ snapshots, baselines }) => ({
+    snapshots: snapshots.filter((other) => other !== id),
+    baselines: baselines.filter((time) => !measured.includes(time)),
+    changes: { [id]: { since: id, found: [] } },
+  }));
 }
 
 /**

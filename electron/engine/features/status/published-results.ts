@@ -7,10 +7,12 @@ import type { NightlyServerStatus } from '../../../contract/nightly-server.ts';
 import { NIGHTLY_RUN_OVERDUE_MS, type NightlyResult } from '../../../contract/nightly.ts';
 import { SystemVerdict, VERDICT_LABELS } from '../../../contract/prerequisites.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { Suspicion } from '../../../contract/suspicion.ts';
 import { formatAgo } from '../../../contract/wording.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { listFetchedKits, readNightlyServer, toServerStatus } from '../../runbooks/kit/nightly-server-events.ts';
 
 const TestedSystem = SystemRow.pick({
@@ -32,7 +34,7 @@ export const PublishedResults = z.object({
   host: z.string().max(255),
   at: z.iso.datetime(),
   /** `digest` is that of the system's files on the server. */
-  systems: z.array(z.object({ digest: z.string(), result: TestedSystem })),
+  systems: z.array(z.object({ digest: z.string(), result: TestedSystem, suspicions: z.array(Suspicion).optional() })),
 });
 export type PublishedResults = z.infer<typeof PublishedResults>;
 
@@ -58,8 +60,13 @@ export function toPublishedResults(
   night: NightlyResult,
   rows: readonly SystemRow[],
   runbooks: readonly Runbook[],
+  suspicions: Suspicions,
 ): PublishedResults {
-  const systems = rows.map((row) => ({ digest: digestSystem(row.system, runbooks), result: TestedSystem.parse(row) }));
+  const systems = rows.map((row) => ({
+    digest: digestSystem(row.system, runbooks),
+    result: TestedSystem.parse(row),
+    suspicions: suspicions.get(row.system) ?? [],
+  }));
   // They are read on a laptop, where "this laptop" would name the wrong machine.
   const text = JSON.stringify({ host: night.host, at: night.ended_at, systems }).replace(
     /\b([Tt])his laptop/gu,

@@ -13,6 +13,8 @@ export const KIT_PUBLISHING = 'kit.publishing';
 export const KIT_PUBLISHED = 'kit.published';
 export const KIT_FETCHING = 'kit.fetching';
 export const KIT_FETCHED = 'kit.fetched';
+/** The results of a kit from after an attack, of which only the ransomware alarms are used. */
+export const KIT_ALARMS_FETCHED = 'kit.alarms-fetched';
 export const KIT_ACCEPTING = 'kit.accepting';
 export const KIT_ACCEPTED = 'kit.accepted';
 

@@ -3,7 +3,13 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { RefreshResult, type Snapshot, SnapshotId, SnapshotManifest } from '../../../contract/snapshot.ts';
+import {
+  RefreshResult,
+  type Snapshot,
+  SnapshotChange,
+  SnapshotId,
+  SnapshotManifest,
+} from '../../../contract/snapshot.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
@@ -34,7 +40,16 @@ const NOTES = {
   exclusions: z.array(z.string()),
   unrestored: z.array(UnrestoredFiles),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
+  /** Exists once a nightly server has supplied anything. The digests in the manifests are then only its claims. */
+  fetched: z.object({
+    /** The fetched snapshots that no person has accepted, and the times of such baselines. */
+    snapshots: z.array(SnapshotId),
+    baselines: z.array(z.number()),
+    /** What this laptop has found in the content of each snapshot, compared with the accepted one, `since`. */
+    changes: z.record(SnapshotId, z.object({ since: SnapshotId, found: z.array(SnapshotChange) })),
+  }),
 };
+export type FetchedNote = z.infer<typeof NOTES.fetched>;
 export type ChangeTimes = z.infer<typeof NOTES.changed>;
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
 const MAX_FITS = 1_000;
@@ -275,6 +290,21 @@ export class SnapshotCatalog {
     this.#write(system, 'accepted', { id });
   }
 
+  /** Returns null unless a nightly server has supplied a snapshot or baseline of the system. */
+  fetched(system: string): FetchedNote | null {
+    return NOTES.fetched.safeParse(this.#read(system, 'fetched')).data ?? null;
+  }
+
+  updateFetched(system: string, change: (note: FetchedNote) => FetchedNote): void {
+    this.#write(system, 'fetched', change(this.fetched(system) ?? { snapshots: [], baselines: [], changes: {} }));
+  }
+
+  /** Like `list`, without the snapshots of a nightly server that no person has accepted. */
+  listTrusted(system: string): Snapshot[] {
+    const unreviewed = this.fetched(system)?.snapshots ?? [];
+    return this.list(system).filter(({ id }) => !unreviewed.includes(id));
+  }
+
   /** Records the cluster of a live rebuild, which no snapshot has yet. The id is null if it could not be read. */
   recordRebuilt(system: string, at: number, clusterId: string | null): void {
     this.#write(system, 'rebuilt', { at, cluster_id: clusterId });
@@ -307,6 +337,15 @@ export class SnapshotCatalog {
     if (last !== null) this.#write(system, 'refresh', { last, confirmed, started });
     if (theirs.accepted !== null && theirs.accepted > (own.accepted ?? ''))
       this.recordAccepted(system, theirs.accepted);
+    const fetched = other.fetched(system);
+    if (fetched !== null)
+      this.updateFetched(system, ({ snapshots, baselines }) => ({
+        snapshots: [...new Set([...snapshots, ...fetched.snapshots])].filter(
+          (id) => id !== this.history(system).accepted,
+        ),
+        baselines: [...new Set([...baselines, ...fetched.baselines])],
+        changes: fetched.changes,
+      }));
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
     if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
     this.recordChangeTimes(system, other.changeTimes(system));

@@ -250,8 +250,12 @@ function withoutUnread(state: ProductionState, { runtime }: ProductionState): Pr
 }
 
 /** Returns an empty list only if a rebuild from either state would give the same result. */
-export function compareSnapshots(before: ProductionState, later: ProductionState): SnapshotChange[] {
-  const after = withoutUnread(later, before);
+export function compareSnapshots(
+  before: ProductionState,
+  later: ProductionState,
+  { withUnread = false } = {},
+): SnapshotChange[] {
+  const after = withUnread ? later : withoutUnread(later, before);
   const all = ASPECTS.flatMap((aspect) => compareAspect(aspect, before, after));
   const whole = new Set(all.filter(addsOrRemovesWorkload).map(({ name }) => name));
   // The line of a release that was added or removed covers its files.

@@ -31,7 +31,7 @@ export function imagesOfSystem(dataDir: string, system: string | undefined): Pro
   return () => {
     if (system === undefined) return [];
     const store = new SnapshotStore(dataDir);
-    const latestFirst = store.list(system).toReversed();
+    const latestFirst = store.listTrusted(system).toReversed();
     const all = latestFirst.flatMap((snapshot) => storedImagesOf(store, snapshot));
     const bySeries = Map.groupBy(all, ({ server, version }) => `${server} ${seriesOf(version ?? '')}`);
     return [...bySeries.values()].flatMap((images) => images.slice(0, 1));

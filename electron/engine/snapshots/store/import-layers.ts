@@ -30,6 +30,7 @@ export const keyOfLayer = ({ kind, name, id }: LayerLabel): string => `${kind} $
 /** A server reports the ids itself, so it must never select a layer for another system. */
 export function findKnownLayers(store: SnapshotStore, system: string, recipient: string): Map<string, BlobRef> {
   const latest = store.latest(system);
+  if (store.fetched(system)?.snapshots.includes(latest?.id ?? '') === true) return new Map();
   const stored = (latest && attempt(() => listStoredLayers(store.images, latest))) ?? [];
   const usable = stored.filter(({ kind }) => kind === 'package' || latest?.sealed.recipient === recipient);
   return new Map(usable.map((layer) => [keyOfLayer(layer), layer.blob]));

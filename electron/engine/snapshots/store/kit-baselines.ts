@@ -4,7 +4,7 @@ import { writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { BASELINE_LIMITS, decodeBaseline } from '../../baselines/baseline.ts';
+import { type Baseline, BASELINE_LIMITS, decodeBaseline } from '../../baselines/baseline.ts';
 import { baselinesFolder, listBaselines } from '../../baselines/catalog.ts';
 import { BaselineStore, readBaselineFile } from '../../baselines/store.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
@@ -38,21 +38,22 @@ export async function adoptBaselines(dataDir: string, system: string, key: Uint8
   if (kit === null || tryReadText(marker) === kit) return;
   const recipient = readKitContents(kitRoot(dataDir))?.recipient;
   if (recipient == null || (await findIdentity(key, recipient)) === null) return;
-  await copyBaselines(dataDir, { kit: kitRoot(dataDir), system, key, recipient });
+  const store = new BaselineStore(dataDir);
+  for await (const baseline of readKitBaselines(kitRoot(dataDir), { system, key, recipient })) store.save(baseline);
   // The marker's folder does not exist if there is no baseline.
   attempt(() => writeFileDurably(marker, kit));
 }
 
-export async function copyBaselines(
-  dataDir: string,
-  { kit, system, key, recipient }: { kit: string; system: string; key: Uint8Array | string; recipient: string },
-): Promise<void> {
-  const store = new BaselineStore(dataDir);
+/** Yields the intact baselines of a system in a kit. */
+export async function* readKitBaselines(
+  kit: string,
+  { system, key, recipient }: { system: string; key: Uint8Array | string; recipient: string },
+): AsyncGenerator<Baseline> {
   const folder = join(kit, KIT_PATHS.baselines, system);
   for (const name of namesInFolder(folder)) {
     const encrypted = readBaselineFile(join(folder, name), MAX_ENCRYPTED_BYTES);
     const bytes = encrypted && (await decryptWithKey(encrypted, key, recipient).catch(() => null));
     const baseline = bytes && decodeBaseline(bytes);
-    if (baseline?.system === system) store.save(baseline);
+    if (baseline?.system === system) yield baseline;
   }
 }

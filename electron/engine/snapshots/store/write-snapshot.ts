@@ -175,7 +175,10 @@ async function fetchMissingImages(
 
 /** Also finds the images of other systems and of earlier snapshots. */
 function findStoredImages(store: SnapshotStore, wanted: readonly SnapshotImage[]): StoredImage[] {
-  const known = store.listAll().flatMap(({ stored_images }) => stored_images);
+  const known = store
+    .systems()
+    .flatMap((system) => store.listTrusted(system))
+    .flatMap(({ stored_images }) => stored_images);
   return wanted.flatMap((image) => {
     // Docker's containerd store uses the same ids, but keeps only one platform.
     const fits = (one: StoredImage): boolean =>

@@ -91,7 +91,12 @@ function ReviewDialog({ onClose }: { onClose(): void }) {
   const { result, error } = useQuery('kit.review', {});
   const [by, setBy] = useYourName();
   const accept = useCall('kit.accept', { digest: result?.digest ?? '', by }, onClose);
-  const missing = firstMissing([result !== null, PUBLISHED.loading], [by, PUBLISHED.needsName]);
+  const isAcceptable = result?.differences.every((one) => one.is_refused !== true) === true;
+  const missing = firstMissing(
+    [result !== null, PUBLISHED.loading],
+    [isAcceptable, PUBLISHED.refused],
+    [by, PUBLISHED.needsName],
+  );
   return (
     <FormDialog
       wide

@@ -6,6 +6,7 @@ export const PUBLISHED = {
   warning:
     'Runbooks contain commands that run on this laptop and on your servers. Accept only changes that you expect.',
   loading: 'The changes are still being read.',
+  refused: 'One of the changes cannot be accepted.',
   needsName: 'Enter your name.',
   accept: 'Accept and sign',
 };
