@@ -19,6 +19,9 @@ const HOW_TO_INSTALL =
 /** Large enough for a listing of a million files. */
 const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 
+/** No file system stores a longer symlink. */
+const MAX_TARGET_BYTES = 4096;
+
 export interface Archive {
   type: 'zip' | '7z';
   path: string;
@@ -102,16 +105,17 @@ export async function listArchive(archive: Archive, context: BackupContext): Pro
   return listing;
 }
 
-/** Symlinks are treated like devices, so a restore skips them. */
 function readEntry(member: string): PassedEntry {
   const isFolder = /\n(?:Folder = \+|Attributes = [A-Z]*D)/u.test(member);
   // Some writers, such as Python's zipfile, store permissions without a file type.
-  const isSpecial = /\nAttributes = .* [lbcps][-r][-w].{7}$/mu.test(member);
+  const letter = /\nAttributes = .* ([lbcps])[-r][-w].{7}$/mu.exec(member)?.[1];
   const size = Number(/\nSize = (\d+)/u.exec(member)?.[1] ?? 0);
+  const isLink = letter === 'l' && size > 0 && size <= MAX_TARGET_BYTES;
+  const otherType = isLink ? 'symlink' : 'special';
   const [, day, time] = /\nModified = (\S+) (\S+)/u.exec(member) ?? [];
   return {
     name: toSlashes(/^Path = ([^\n]*)/u.exec(member)?.[1] ?? ''),
-    type: isFolder ? 'folder' : isSpecial ? 'special' : 'file',
+    type: isFolder ? 'folder' : letter === undefined ? 'file' : otherType,
     target: '',
     size,
     stored: size,

@@ -1,4 +1,6 @@
-/** The `zip` and `7z` formats: optionally encrypted archives, read or extracted by 7-Zip. Symlinks are skipped. */
+/** The `zip` and `7z` formats: optionally encrypted archives, read or extracted by 7-Zip. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
@@ -9,7 +11,9 @@ import { type BackupInspection, type FileFormat, notListed } from '../format.ts'
 import { levelVerified } from '../../core/ladder.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import { NeedsExtraction, type EntryVisitor, type PassedEntry } from '../../core/file-pass.ts';
-import { NotStreamable, plainPath } from '../../streamed/entry-tree.ts';
+import { NotStreamable, parentOf, plainPath } from '../../streamed/entry-tree.ts';
+import { FileListing } from '../../transfer/file-listing.ts';
+import { LocalFolder, OWN_ID } from '../../transfer/local-folder.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
@@ -40,7 +44,6 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     marks: { bytes },
     content: FILES,
     stockCommands: (places) => withPlainFile(places, (file) => [{ run: ['7zz', 'x', `-o${places.folder}`, file] }]),
-    noteOnFolder: `Symlinks in a ${type} archive are not restored, because they could point outside the folder.`,
     mayHavePassword: true,
     needsPlainFile: true,
     isArchiveLayer: true,
@@ -78,11 +81,31 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     restore: (path, context) =>
       restoreIntoFolder(context, async (target) => {
         const outcome = await runSevenZip(archiveAt(path, context), ['x', '-snl-', `-o${target}`], context);
-        if (outcome.ok) return;
+        if (outcome.ok) return addSymlinks(archiveAt(path, context), target, context);
         const { detail, fault } = faultOfSevenZip(outcome);
         throw new RestoreFailed(detail, fault);
       }),
   };
+}
+
+/** As for tar, symlinks are created last, so that nothing is written through one. */
+async function addSymlinks(archive: Archive, target: string, context: BackupContext): Promise<void> {
+  const found = await listArchive(archive, context);
+  if ('fault' in found) throw new RestoreFailed(found.detail, found.fault);
+  if (!found.entries.some(({ type }) => type === 'symlink')) return;
+  const listing = new FileListing();
+  const visit: EntryVisitor = (entry) => {
+    listing.add(entry, 0);
+    return null;
+  };
+  await streamSevenZipOutput(archive, found.entries, visit, context);
+  const fault = listing.findFault();
+  if (fault !== null) throw new RestoreFailed(fault.detail, fault.fault);
+  const links = [...listing.paths]
+    .filter(([, { type }]) => type === 'symlink')
+    .map(([path, listed]) => ({ path, listed, owner: { uid: OWN_ID, gid: OWN_ID, mode: listed.mode } }));
+  for (const { path } of links) mkdirSync(join(target, parentOf(path)), { recursive: true });
+  new LocalFolder(target).addStructure(links);
 }
 
 /**
@@ -123,6 +146,12 @@ async function tryPassword(archive: Archive, context: BackupContext): Promise<Fo
   return outcome.ok || outcome.how === 'timed-out' ? null : faultOfSevenZip(outcome);
 }
 
+/** An archive stores the target of a symlink as its content. */
+async function withTarget(link: PassedEntry, source: ByteSource): Promise<PassedEntry> {
+  const rawTarget = Buffer.from((await source.peek(link.size)).subarray(0, link.size));
+  return { ...link, size: 0, stored: 0, target: rawTarget.toString(), rawTarget };
+}
+
 /** 7-Zip verifies the files of an archive and concatenates them on stdout. Its listing provides the file boundaries. */
 async function streamSevenZipOutput(
   archive: Archive,
@@ -140,12 +169,12 @@ async function streamSevenZipOutput(
   const source = new ByteSource(printed());
   try {
     for (const entry of entries) {
-      const sink = visit(entry);
+      const sink = visit(entry.type === 'symlink' ? await withTarget(entry, source) : entry);
       await visit.ready?.();
       for (let at = 0; at < entry.size;) {
         const chunk = await source.next();
         if (chunk === null) throw new NotStreamable('7-Zip output less data than it listed.');
-        sink?.(chunk.subarray(0, entry.size - at), at);
+        if (entry.type === 'file') sink?.(chunk.subarray(0, entry.size - at), at);
         await visit.ready?.();
         source.giveBack(chunk.subarray(entry.size - at));
         at += chunk.length;
