@@ -39,6 +39,26 @@ export interface ComparisonOptions {
   rebuiltMs?: number | undefined;
 }
 
+/** Returns true if neither this backup nor one that it could be compared with has been tested here. */
+export function lacksReference(
+  kept: CountsStore,
+  backup: string,
+  copy: CountedCopy,
+  { stamp, rebuiltMs = -Infinity }: ComparisonOptions,
+): boolean {
+  const id = kept.idOf(backup, copy, stamp);
+  const isEarlier = ({ madeMs }: KeptCopy): boolean => madeMs >= rebuiltMs && madeMs <= copy.madeMs + SAME_TIME_MS;
+  return !kept.copiesOf(backup).some((one) => one.id === id || (isEarlier(one) && isTrusted(one)));
+}
+
+/** Stores a backup that was only read to be a reference. Returns false if it is suspicious itself. */
+export function keepAsReference(kept: CountsStore, backup: string, copy: CountedCopy, stamp: unknown): boolean {
+  const id = kept.idOf(backup, copy, stamp);
+  if (examineFirstCopy(copy) !== null || kept.copiesOf(backup).some((one) => one.id === id)) return false;
+  attempt(() => kept.keep(backup, { ...copy, id, standing: 'ordinary' }));
+  return true;
+}
+
 /** Returns null if there is no earlier backup and nothing is suspicious. */
 export function compareWithReference(
   kept: CountsStore,

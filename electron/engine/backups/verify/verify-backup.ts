@@ -6,12 +6,18 @@ import { type Comparison, hasRansomware, needsAccepting } from '../../../contrac
 import { isVerified } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { CountedCopy, Counts } from '../comparison/counts.ts';
-import { compareWithReference, type ComparisonOptions } from '../comparison/compare-with-reference.ts';
+import {
+  compareWithReference,
+  type ComparisonOptions,
+  keepAsReference,
+  lacksReference,
+} from '../comparison/compare-with-reference.ts';
 import { identifyBackup, nameOfCopy } from '../comparison/identify-backup.ts';
 import { CountsStore } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
 import type { BackupContext } from '../core/context.ts';
 import { isRestoredLevel } from '../core/ladder.ts';
+import { unknown } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { judgeComparison } from '../judge/judge-comparison.ts';
 import { judgeVeleroClaims } from '../judge/judge-velero-claims.ts';
@@ -24,6 +30,8 @@ import type { Inventory } from '../consistency/inventory.ts';
 import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { EVERY_PATH, filterOf, filterOfOthers, type PathFilter } from '../core/restore-scope.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { countPreviousPoint, type PreviousPoint } from './previous-point.ts';
 import { RestoreSizes } from './restore-sizes.ts';
 import { judgeIfLoaded } from '../judge/judge-if-loaded.ts';
 import { listSuspiciousFiles } from '../comparison/measure-content.ts';
@@ -38,6 +46,8 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
    * stored.
    */
   against?: CountedCopy | 'nothing' | undefined;
+  /** Only called if no reference backup is stored. That restore point is then read to become one. */
+  findPrevious?: (() => Promise<PreviousPoint | undefined>) | undefined;
   /** If the backup's changes concern only some of its systems, the result is this one's. Defaults to an affected one. */
   forSystem?: string | undefined;
   onCounted?: ((copy: CountedCopy) => void) | undefined;
@@ -70,7 +80,7 @@ export async function verifyBackup(
       summary: `${verdict.summary} However, the backup is empty. Check the source of the backup job.`,
       evidence: addWarnings(evidence, [warnOfData('The backup is empty. Check the source of the backup job.')]),
     };
-  const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
+  const madeMs = timeOf(tree, context);
   const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };
   if (isComplete) onCounted?.(copy);
   const at = pattern ?? (isRemoteLocation(spec.at) ? spec.at : context.resolve(spec.at));
@@ -82,10 +92,41 @@ export async function verifyBackup(
     isInScope,
     rebuiltMs: context.hosts?.().findLast(({ isRebuilt, since }) => isRebuilt && since <= madeMs)?.since,
   };
+  const note = await provideReference({ spec, context, kept, series, copy }, options, request.findPrevious);
+  if (context.signal.aborted) return { ...verdict, ...unknown('cancelled', 'The restore test was cancelled.') };
   const compare = (own?: Partial<ComparisonOptions>) =>
     compareWithReference(kept, series, copy, { ...options, ...own });
   const compared = compareForSystems(compare, context, suspicious, request.forSystem);
-  return withComparison(verdict, compared, copy.name);
+  return withComparison({ ...verdict, summary: `${verdict.summary}${note}` }, compared, copy.name);
+}
+
+interface TestedBackup {
+  spec: BackupSpec;
+  context: BackupContext;
+  kept: CountsStore;
+  series: string;
+  copy: CountedCopy;
+}
+
+/** Returns text for the summary if the previous restore point is no reference. That is no fault of the tested one. */
+async function provideReference(
+  { spec, context, kept, series, copy }: TestedBackup,
+  options: ComparisonOptions,
+  findPrevious: VerifyRequest['findPrevious'],
+): Promise<string> {
+  const { against, rebuiltMs = -Infinity } = options;
+  const isFirst = against === undefined && lacksReference(kept, series, copy, options);
+  const previous = isFirst ? await findPrevious?.() : undefined;
+  if (previous === undefined || Date.parse(previous.copy.made_at) < rebuiltMs) return '';
+  const tally = new Tally(kept.key());
+  const counted = await countPreviousPoint(previous, spec, context, tally);
+  if (counted !== null) {
+    const { facts, madeMs } = counted;
+    const { counts } = tally;
+    const reference = { name: nameOfCopy(facts), madeMs: Math.min(madeMs, copy.madeMs), size: facts.size ?? 0, counts };
+    if (keepAsReference(kept, series, reference, stampOf(facts))) return '';
+  }
+  return ` It was not compared with the previous backup, ${toDisplayName(previous.copy.name)}, which is not verified.`;
 }
 
 function withComparison(verdict: NodeVerdict, { system, comparison }: SystemComparison, name: string): BackupResult {
@@ -124,6 +165,9 @@ function compareForSystems(
 
 /** A repository's restore points have unique names, and their stored ids do not include the time. */
 const stampOf = ({ dated_by, made_at }: NodeVerdict['evidence']) => (dated_by === undefined ? undefined : made_at);
+
+const timeOf = (tree: BackupNode, { clock }: BackupContext): number =>
+  (tree.state === 'opened' ? tree.timing?.at : undefined) ?? clock.now();
 
 const isEmpty = ({ database }: Counts): boolean => database?.tables.every(({ rows }) => rows === 0) === true;
 

@@ -10,6 +10,7 @@ import { buildSpec } from '../recognise/build-spec.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed } from '../recognise/recognise-named.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { CheckVerdict } from '../core/outcome.ts';
+import { findPreviousPoint } from './previous-point.ts';
 import type { VerifyRequest } from './verify-backup.ts';
 import { isFileRepository } from '../formats/formats.ts';
 import { locationsOf } from '../recognise/backup-locations.ts';
@@ -54,7 +55,8 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
     spec.listedAs = copy.name;
     spec.listedTimes = backup.copies.map(({ made_at }) => Date.parse(made_at));
   }
-  const request = { name: copy.name, isCheck: spec.rows === undefined };
+  const previous = named.restore?.set === undefined ? findPreviousPoint(backup, copy) : undefined;
+  const request = { name: copy.name, isCheck: spec.rows === undefined, findPrevious: async () => previous };
   const verdict = await withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
   return withHostNote(withNewerMatch(verdict, copy, backup.other_copies ?? []), backup);
 }

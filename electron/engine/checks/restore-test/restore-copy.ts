@@ -12,6 +12,7 @@ import type { BackupAccess } from './proof-context.ts';
 import { buildSpec, type SpecRequest } from '../../backups/recognise/build-spec.ts';
 import { trackProgress } from '../../backups/core/track-progress.ts';
 import { type VerifyRequest, verifyBackup, type BackupResult } from '../../backups/verify/verify-backup.ts';
+import { findPreviousPoint } from '../../backups/verify/previous-point.ts';
 import { backupTitle } from '../../backups/restore-points/detect-content.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
@@ -20,13 +21,15 @@ import { excuseEmptyDump } from '../../backups/contents/system-dumps.ts';
 import { withoutContent } from '../../backups/judge/node-verdict.ts';
 
 export interface RestoreTestRequest
-  extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
+  extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern' | 'findPrevious'> {
   /** An element of `backup.copies`, or its name. Defaults to the latest. */
   copy?: DatedRestorePoint | string | undefined;
   choice?: RestorePointChoice | undefined;
   by: string;
   /** True if another backup in the same location, from the same type of server, has rows. */
   isBesideData?: boolean | undefined;
+  /** The caller has another reference, such as production, so the previous restore point is not read. */
+  hasReference?: boolean | undefined;
   runbook?: string | null | undefined;
   /** Measures the restore time, which also writes the files to disk if there is enough space. */
   isTimed?: boolean | undefined;
@@ -67,7 +70,7 @@ export async function restoreCopy(
     'outcome' in spec
       ? withoutContent(spec)
       : await withStoredCredentials(spec, context, (withKeys) =>
-          verifyBackup(spec, withKeys, { ...request, ...comparingOf(request), name: copy.name }),
+          verifyBackup(spec, withKeys, { ...request, ...comparingOf(request, copy), name: copy.name }),
         );
   // Tables without units would be shown in the units of the latest backup, which may have a different format.
   if (!('outcome' in spec) && spec.engine !== request.backup.engine)
@@ -96,7 +99,9 @@ function listWarnings({ backup, copy: named, warnOf }: RestoreTestRequest, copy:
  * A backup selected at random, by bisection, by an auditor or by a time is not adjacent to a verified one, so it is not compared
  * or used as a reference backup.
  */
-function comparingOf({ backup, choice, against, time }: RestoreTestRequest): VerifyRequest {
+function comparingOf(request: RestoreTestRequest, copy: DatedRestorePoint): VerifyRequest {
+  const { backup, choice, against, time, hasReference = false } = request;
+  const findPrevious = async () => (hasReference ? undefined : findPreviousPoint(backup, copy));
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
-  return { pattern: backup.pattern, against: isDrawn || time !== undefined ? 'nothing' : against };
+  return { pattern: backup.pattern, findPrevious, against: isDrawn || time !== undefined ? 'nothing' : against };
 }

@@ -300,6 +300,7 @@ export class FoundBackups {
       // The checks of the saved system reuse this read, and need its restore time.
       isTimed: true,
       isSearch: true,
+      hasReference: systems.length > 0,
       time: this.time,
       by: search.by,
       signal: search.signal,

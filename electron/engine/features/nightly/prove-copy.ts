@@ -50,6 +50,7 @@ export type RestorePointsRequest = Pick<
   | 'isTimed'
   | 'productionImages'
   | 'isBesideData'
+  | 'hasReference'
   | 'warnOf'
 > & {
   runbook?: string | undefined;

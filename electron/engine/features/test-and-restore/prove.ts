@@ -58,7 +58,7 @@ export async function compareTwoCopies(
 ): Promise<[BackupProof, BackupProof]> {
   let against: RestorePointsRequest['against'] = 'nothing';
   const onCounted: RestorePointsRequest['onCounted'] = (counted) => void (against = counted);
-  const first = await proveWithKeptChecks(folder, { ...earlier, onCounted }, earlier.copy);
+  const first = await proveWithKeptChecks(folder, { ...earlier, onCounted, hasReference: true }, earlier.copy);
   return [first, await proveWithKeptChecks(folder, { ...later, against }, later.copy)];
 }
 
