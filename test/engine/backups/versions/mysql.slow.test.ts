@@ -79,6 +79,17 @@ for (const series of isLongRun ? ALL_SERIES : ALL_SERIES.slice(-1))
       expect(await source.query('SELECT max(city), twice(count(*)) FROM cities', 'again')).toBe('Köln\t4');
     });
 
+    it('restores a foreign key to a column that is not unique', async () => {
+      const tables = `CREATE TABLE zones(code int, KEY (code)); INSERT INTO zones VALUES (7), (7);
+        CREATE TABLE stops(zone int, FOREIGN KEY (zone) REFERENCES zones (code))`;
+      const allow = 'SET /*!80400 restrict_fk_on_non_standard_key = OFF, */ autocommit = ON';
+      await source.query(`${allow}; CREATE DATABASE bus; USE bus; ${tables}`, 'mysql');
+      writeFileSync(join(place.folder, 'bus.sql'), dump('bus'));
+      const socket = join(source.options, '../sock');
+      const result = await restoreIn(place, 'bus.sql', '--to', `mysql://root@/tram?socket=${socket}`);
+      expect([result.outcome, (await proveIn(place, 'bus.sql')).outcome], result.summary).toEqual(['pass', 'pass']);
+    });
+
     it('lets a dump change neither the server nor its accounts', async () => {
       for (const sql of ['SET GLOBAL general_log = ON', "UPDATE user SET Super_priv = 'Y'", 'FLUSH PRIVILEGES'])
         await expect(source.query(sql, 'mysql')).rejects.toThrow(/^ERROR (?:1227|1142) /u);

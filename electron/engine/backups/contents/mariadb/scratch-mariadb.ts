@@ -14,6 +14,7 @@ import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
 import { isIsolatedIn, ON_LAPTOP, type RuntimeCommand, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
+import { ALLOW_OLD_KEYS } from '../../../databases/mysql/load.ts';
 import { type ScratchServer, readServerLog, startScratchServer, type ScratchHost } from '../scratch-server.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from '../postgres/account.ts';
 import { type ScratchFolder, makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
@@ -125,7 +126,9 @@ export async function startScratchMariaDb(
       server: version,
       isIsolated: isIsolatedIn(runtime),
       feed: (text, database) =>
-        client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),
+        client(parts, ['--binary-mode', '--batch', '--show-warnings', ALLOW_OLD_KEYS, `--database=${database}`], {
+          stdin: text,
+        }),
       provideDefiners: (accounts) => provideDefiners(parts, accounts),
       query: (sql, database) => ask(parts, sql, database),
       databases: () => databases(parts),

@@ -53,8 +53,6 @@ function flavourOf(programs: Omit<ServerFlavour['programs'], 'installer'>, locat
       '--skip-replica-start',
       // Otherwise a dump from this server would overwrite the target's replication position.
       '--gtid-mode=OFF',
-      // MySQL 8.0 allowed foreign keys on non-standard keys, so its dumps can contain them.
-      '--loose-restrict-fk-on-non-standard-key=OFF',
     ],
   };
 }
