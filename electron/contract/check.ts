@@ -25,6 +25,7 @@ export const BackupEngine = z.enum([
   'litestream',
   'redis',
   'etcd',
+  'ldif',
   'vault',
   'velero',
   'restic',

@@ -1,7 +1,7 @@
-// @needs sqlite3
+// @needs 7z, sqlite3, zip
 /** Tests backups that can be read to the end but still show signs of being incomplete. */
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
@@ -26,6 +26,11 @@ afterAll(() => place.remove());
 
 const PACK = 'tar -cf nas/site.tar site';
 const SPOIL = 'printf x | dd of=nas/site.tar bs=1 seek=$(grep -abom1 ^499 nas/site.tar | cut -d: -f1) conv=notrunc';
+const PEOPLE = String.raw`for n in $(seq 40); do printf 'dn: uid=%s,ou=people,dc=test\nuid: %s\n\n' $n $n; done`;
+const search = (result: string): string => `(echo '# extended LDIF'; ${PEOPLE}; echo 'result: ${result}')`;
+const VAULT =
+  'mkdir -p site/vault/core; for name in keyring seal-config master mounts; do echo 1 > site/vault/core/_$name; done';
+const MIRROR = `mkdir nas/daily.0; cp -r site/uploads nas/daily.0; touch -d '2 hours ago' nas/daily.0/uploads/*`;
 const LIST = '(cd site; sha256sum uploads/* > SHA256SUMS)';
 
 describe('a backup', () => {
@@ -55,6 +60,20 @@ describe('a backup', () => {
       'warn',
       `${PACK}; cd nas; sha256sum < site.tar > site.tar.sha256; gzip site.tar`,
     ],
+    ['that is a complete LDAP search', 'pass', `${search('0 Success')} | gzip > nas/people.ldif.gz`],
+    [
+      'that is an LDAP search over its limit',
+      'fail',
+      `${search('11 Administrative limit exceeded')} > nas/people.ldif`,
+    ],
+    ['that is an LDAP search without a result', 'fail', `${search('0 Success')} | head -n 31 > nas/people.ldif`],
+    ['with a complete LDAP search', 'pass', `${search('0 Success')} > site/people.ldif; ${PACK}`],
+    ['with an LDAP search over its limit', 'fail', `${search('4 Size limit exceeded')} > site/people.ldif; ${PACK}`],
+    ['with the files of a Vault', 'pass', `${VAULT}; ${PACK}`],
+    ['with a Vault whose keyring is empty', 'fail', `${VAULT}; : > site/vault/core/_keyring; ${PACK}`],
+    ['that rsync did not finish', 'fail', `${MIRROR}; echo 1 > nas/daily.0/uploads/.scan9.pdf.k2RxQa`],
+    ['with a hidden copy as its latest file', 'pass', `${MIRROR}; echo 1 > nas/daily.0/uploads/.notes.backup`],
+    ['with an old temporary file', 'pass', `${MIRROR}; touch -d yesterday nas/daily.0/uploads/.scan9.pdf.k2RxQa`],
     ['with the messages of tar in it', 'fail', '(echo site/; tar -czf - site) > nas/site.tgz'],
     [
       'without most of the files of its rows',
@@ -101,6 +120,24 @@ describe('a backup', () => {
     const { status, stdout } = await place.run('restore', 'lacking/nas', '--to', 'lacking/out');
     expect([status, stdout]).toEqual([1, expect.stringContaining('missing 1 file listed in')]);
     expect(readdirSync(join(place.folder, 'lacking/out/site/uploads'))).toHaveLength(7);
+  });
+
+  it.each([
+    ['zip', 'zip -qry ../links.zip .'],
+    ['7z', '7zz a -snl ../links.7z'],
+  ])('that is a %s archive is restored with its symlinks', async (type, pack) => {
+    shell(`cp -a site with-${type}; cd with-${type}; ln -s uploads current; ln -s /etc/absent outside; ${pack}`);
+    expect((await place.run('restore', `links.${type}`, '--to', `from-${type}`)).status).toBe(0);
+    const targets = ['current', 'outside'].map((name) => readlinkSync(join(place.folder, `from-${type}`, name)));
+    expect(targets).toEqual(['uploads', '/etc/absent']);
+    expect((await proveIn(place, `links.${type}`, '--full-size', '1GB')).outcome).toBe('pass');
+  });
+
+  it('that is a zip archive is not restored through a symlink', async () => {
+    shell(`mkdir -p through/victim; cd through; ln -s "$PWD/victim" door; echo 1 > door/file; echo 2 > other
+      zip -qy ../through.zip other door door/file; rm victim/file`);
+    expect((await place.run('restore', 'through.zip', '--to', 'from-through')).status).toBe(1);
+    expect(readdirSync(join(place.folder, 'through/victim'))).toEqual([]);
   });
 
   it('that is a nightly folder with a database and uploads is compared as one restore point', async () => {

@@ -18,11 +18,15 @@ export function withRedis(cwd: string, work: (ask: (...commands: string[]) => Bu
 }
 
 /** The server's data folder is `live`. */
-export function withEtcd(cwd: string, work: (ask: (args: string[], input?: string) => Buffer) => void): Promise<void> {
+export function withEtcd(
+  cwd: string,
+  work: (ask: (args: string[], input?: string) => Buffer) => void,
+  options: readonly string[] = [],
+): Promise<void> {
   const clients = 'unix://localhost:1';
   const peers = 'unix://localhost:2';
   const server = ['etcd', '--data-dir=live', `--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`];
-  return withServer(cwd, [...server, `--listen-peer-urls=${peers}`], /serving (?:insecure )?client/u, () =>
+  return withServer(cwd, [...server, ...options, `--listen-peer-urls=${peers}`], /serving (?:insecure )?client/u, () =>
     work((args, input = '') =>
       execFileSync('etcdctl', [`--endpoints=${clients}`, ...args], { cwd, env, input, stdio: 'pipe' }),
     ),

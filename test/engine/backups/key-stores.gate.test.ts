@@ -121,6 +121,22 @@ describe('an etcd snapshot', () => {
   });
 });
 
+it('an etcd snapshot names its alarm and its encrypted values', async () => {
+  mkdirSync(at('full'));
+  await withEtcd(
+    at('full'),
+    (ask) => {
+      ask(['put', '/registry/secrets/shop/login', 'k8s:enc:secretbox:v1:first:noise']);
+      expect(() => ask(['put', '/large'], 'x'.repeat(300_000))).toThrow('space exceeded');
+      ask(['snapshot', 'save', 'alarm.db']);
+    },
+    ['--quota-backend-bytes=200000'],
+  );
+  const { outcome, summary } = await proveAs(bench, 'etcd', 'full/alarm.db');
+  expect(outcome).toBe('warn');
+  expect(summary).toMatch(/NOSPACE alarm.* 1 value is encrypted/u);
+});
+
 describe('a Vault snapshot', () => {
   const SUMMED = ['meta.json', 'state.bin', 'SHA256SUMS'];
   beforeAll(() => {

@@ -3,7 +3,7 @@ import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { LeftOutTable } from '../../../contract/comparison.ts';
 import { seriesPattern } from '../names/series.ts';
 import { formatCount, type FoundChange, isSignificantLoss } from './change.ts';
-import { isTransientTable } from '../names/transient-data.ts';
+import { isLastingGroup, isTransientTable } from '../names/transient-data.ts';
 import type { DatabaseCounts } from './counts.ts';
 
 /** It is normal for a table with fewer rows than this to be empty the next day. */
@@ -13,7 +13,7 @@ const LOOSE_LEFT = 0.1;
 export const totalRows = ({ tables }: DatabaseCounts): number => tables.reduce((sum, { rows }) => sum + rows, 0);
 
 export function findChangesOfTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
-  const changes = now.isLoose ? [] : compareTables(before, now);
+  const changes = compareTables(before, now);
   const had = totalRows(before);
   const has = totalRows(now);
   // The total includes tables that are not compared individually.
@@ -31,7 +31,8 @@ const amountOf = ({ units: { item } }: DatabaseCounts, rows: number): string => 
 
 function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
   const { group, item } = now.units;
-  return pairTables(before, now, (name) => !isTransientTable(name)).flatMap(({ name, had, has }): FoundChange[] => {
+  const isCompared = now.isLoose ? isLastingGroup : (name: string): boolean => !isTransientTable(name);
+  return pairTables(before, now, isCompared).flatMap(({ name, had, has }): FoundChange[] => {
     const count = { title: `${capitalize(item)}s in ${name}`, before: had, now: has ?? 0, is_bytes: false };
     if (has === undefined)
       return had === 0

@@ -38,7 +38,11 @@ const OTHER_KEYS = '(other keys)';
  * Counts the key under its first path segment. Kubernetes keeps everything under /registry, so its keys use the second.
  */
 export function countByPrefix(counts: Map<string, number>, key: string): void {
-  const prefix = toDisplayName(/^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0] ?? OTHER_KEYS);
+  countInGroup(counts, /^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0]);
+}
+
+export function countInGroup(counts: Map<string, number>, name = OTHER_KEYS): void {
+  const prefix = toDisplayName(name);
   const group = counts.has(prefix) || counts.size < MAX_PREFIXES ? prefix : OTHER_KEYS;
   counts.set(group, (counts.get(group) ?? 0) + 1);
 }

@@ -7,12 +7,13 @@ export type FileFlaw =
   | 'lfs-pointer'
   | 'wrong-signature'
   | 'truncated'
-  | 'malformed';
+  | 'malformed'
+  | 'failed-search';
 
 export interface FileScan {
   flaw: FileFlaw | null;
   /** Type of content check that ran, or null if none applies. */
-  checkedAs: 'json' | 'document' | 'disk-image' | null;
+  checkedAs: 'json' | 'ldif' | 'document' | 'disk-image' | null;
   /** First bytes of the file. */
   head: Buffer;
   /** Paths of other files that this file depends on, as written in it. */

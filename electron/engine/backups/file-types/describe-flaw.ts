@@ -22,4 +22,9 @@ export const FLAWS: Readonly<Record<FileFlaw, { fault: BackupFault; one: string;
   },
   truncated: { fault: 'damaged', one: 'is truncated', many: 'are truncated' },
   malformed: { fault: 'damaged', one: 'is malformed', many: 'are malformed' },
+  'failed-search': {
+    fault: 'incomplete',
+    one: 'lacks entries, because ldapsearch ended with an error such as a size limit. Export with slapcat instead',
+    many: 'lack entries, because ldapsearch ended with an error such as a size limit. Export with slapcat instead',
+  },
 };

@@ -14,6 +14,7 @@ import {
   readVmdkDescriptor,
 } from './check-disk-images.ts';
 import { checkJson } from './check-json.ts';
+import { checkLdif } from './check-ldif.ts';
 import { findLfsPointers } from './lfs-pointer.ts';
 import { endsWith, HEAD_LENGTH, isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
 import { detectCompression, skippableFrameLength } from '../layers/compression.ts';
@@ -92,6 +93,7 @@ export function* scanFile(name: string, size: number | null): RangeReader<FileSc
     return { ...scan, checkedAs: family, ...('flaw' in result ? result : yield* result) };
   }
   if (type?.family === 'json') return { ...scan, checkedAs: 'json', ...(yield* checkJson(head)) };
+  if (/\.ldif$/iu.test(name)) return { ...scan, checkedAs: 'ldif', ...(yield* checkLdif(head)) };
   if (/\.iso$/iu.test(name)) return { ...scan, checkedAs: 'disk-image', ...(yield* checkIso()) };
   // Raw disks sometimes have the extension of another image format.
   const isRawDisk = text.startsWith('\x55\xaa', 510) || head.toString('hex', 1080, 1082) === '53ef';

@@ -11,7 +11,7 @@ export interface ByteRange {
 export type RangeReader<Result> = Generator<ByteRange, Result, Buffer | null>;
 
 export interface Structure {
-  flaw: 'truncated' | 'malformed' | null;
+  flaw: 'truncated' | 'malformed' | 'failed-search' | null;
   refersTo?: string[];
 }
 

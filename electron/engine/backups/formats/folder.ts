@@ -10,16 +10,22 @@ import { FILES } from '../contents/content.ts';
 import { readAttributes } from './tar/folder-attributes.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
+import type { Caveats } from '../core/caveats.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { faultCorrupt } from '../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from './format.ts';
 import { levelVerified, levelUnverified } from '../core/ladder.ts';
 import { copyFolder } from '../commands/stock-command.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { FilePass, PassedEntry } from '../core/file-pass.ts';
-import { outlineOnDisk } from '../core/restored-files.ts';
+import { outlineOnDisk, type RestoredFile } from '../core/restored-files.ts';
 import { listTree, readEntries, topEntry } from '../transfer/pass-over-tree.ts';
 
 const NOT_A_FOLDER = faultCorrupt('expected a folder but found a file');
+
+/** rsync receives a file as `.NAME.XXXXXX`. Unlike a word, its random letters have a capital after the first. */
+const RSYNC_TEMPORARY = /(?<=^|\/)\.([^/]+)\.(?=.+[A-Z]|.*[A-Za-z]\d+[A-Za-z])[A-Za-z\d]{6}$/u;
+const SAME_MOMENT_MS = 60_000;
 
 export const folder: FileFormat = {
   title: () => 'folder',
@@ -29,7 +35,7 @@ export const folder: FileFormat = {
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
   async inspect(path) {
     if (!isFolder(path)) return notListed(NOT_A_FOLDER);
-    return inspectFiles(listFiles(path));
+    return inspectFiles(listRegularFiles(path));
   },
   stream: (path) => Object.assign(passOverFolder(path), { outline: () => outlineOnDisk(path) }),
   async restore(path, context) {
@@ -40,16 +46,32 @@ export const folder: FileFormat = {
   },
 };
 
-export function inspectFiles(files: readonly { size: number }[]): BackupInspection {
+export function inspectFiles(files: readonly RestoredFile[]): BackupInspection {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return {
-    listed: levelVerified('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
+    listed: {
+      ...levelVerified('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
+      ...findInterruption(files),
+    },
     intact: levelUnverified(
       'the format',
       'plain files have no checksums, so a modified or missing file would not be detected; set `sums`',
     ),
     facts: { files: files.length },
   };
+}
+
+/** rsync sets a file's time when it is complete, so a temporary file that is older than others came from the source. */
+function findInterruption(files: readonly RestoredFile[]): Caveats {
+  const latestMs = files.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
+  const temporary = files.find(
+    ({ name, mtimeMs }) => latestMs - mtimeMs < SAME_MOMENT_MS && RSYNC_TEMPORARY.test(name),
+  );
+  if (temporary === undefined) return {};
+  const text = `The latest file, ${toDisplayName(temporary.name)}, is a temporary file of rsync. The backup job was interrupted, or is still running`;
+  // An application may also replace a file in this way.
+  const finished = temporary.name.replace(RSYNC_TEMPORARY, '$1');
+  return files.some(({ name }) => name === finished) ? { warning: text } : { loss: text };
 }
 
 /** The first pass caches the file list for all later passes. */

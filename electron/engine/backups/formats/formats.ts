@@ -22,6 +22,7 @@ import { borg } from './borg/borg.ts';
 import { duplicity } from './duplicity/duplicity.ts';
 import { gitBare, gitBundle } from './git/git.ts';
 import { folder } from './folder.ts';
+import { ldif } from './ldif.ts';
 import { velero } from './velero/velero.ts';
 
 /**
@@ -55,10 +56,11 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   'postgres-plain': postgresPlain,
   mysqldump,
   mydumper,
+  ldif,
 };
 
 export const KINDS_READ =
-  'Supported formats: PostgreSQL, MariaDB, MySQL and MongoDB dumps; PostgreSQL data files; SQLite; Redis, etcd and Vault snapshots; tar, zip and 7z archives; git repositories; plain folders; and restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero backups.';
+  'Supported formats: PostgreSQL, MariaDB, MySQL and MongoDB dumps; PostgreSQL data files; SQLite; Redis, etcd and Vault snapshots; LDIF; tar, zip and 7z archives; git repositories; plain folders; and restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero backups.';
 
 /** In the same order as `FORMATS`. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -28,6 +28,10 @@ import { RestoreFailed } from '../core/restored.ts';
 
 const SUMMED = ['meta.json', 'state.bin'] as const;
 const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
+/** Every Vault has an identity store, which writes these paths. */
+const OF_IDENTITY_STORE = /^logical\/[^/]+\/(?:oidc_provider|oidc_tokens|packer|casesensitivity)(?:\/|$)/u;
+const NO_SECRETS =
+  'no secrets engine has any entry. Check that the snapshot is from the right Vault, and that its mounts exist';
 const Meta = z.looseObject({ Size: z.int() });
 
 function describeSealed({ core }: State): { reason: string; message: string } {
@@ -62,7 +66,10 @@ export const vault: FileFormat = {
     if ('fault' in state) return notListed(state);
     const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
     return {
-      listed: levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
+      listed: {
+        ...levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
+        loss: state.hasSecrets ? undefined : NO_SECRETS,
+      },
       intact: levelVerified('SHA256SUMS', "the snapshot's checksums match"),
     };
   },
@@ -118,10 +125,12 @@ class State {
   /** The entries that describe the seal. */
   readonly core = new Map<string, Buffer>();
   readonly splitter = new EntrySplitter();
+  hasSecrets = false;
 
   take(chunk: Buffer): void {
     for (const { path, value } of this.splitter.take(chunk)) {
       countByPrefix(this.counts, path);
+      this.hasSecrets ||= path.startsWith('logical/') && !OF_IDENTITY_STORE.test(path);
       if ([KEYRING, SEAL_CONFIG, STORED_KEYS].includes(path)) this.core.set(path, value);
     }
   }

@@ -16,6 +16,8 @@ import { listAbsentMounts } from './absent-mounts.ts';
 
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
+const VAULT_CORE = /(?:^|\/)core\/_(?:keyring|seal-config|master|mounts|local-mounts|auth|local-auth|audit)$/u;
+const MIN_OF_VAULT = 3;
 const DEEPEST_LINK = 4;
 const PCT_CONF = /(?<=^(?:[^/]+\/)?)etc\/vzdump\/pct\.conf$/u;
 const MAX_PCT_BYTES = 1024 * 1024;
@@ -31,7 +33,7 @@ export async function findGapsInFiles(
   const mismatches = await verifyChecksumLists(files, common, context, isJudged);
   const mounts = await findAbsentMounts(files, isJudged);
   const warnings = [...mounts, ...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged)];
-  return [...warnings.map(asWarning), ...mismatches];
+  return [...warnings.map(asWarning), ...mismatches, ...findLockedVaults(files, isJudged).map(asLoss)];
 }
 
 /** An fstab is no evidence here, because a backup that includes /etc need not be one of the whole server. */
@@ -58,6 +60,16 @@ function findUnrestored({ needsRoot = [] }: RestoredFiles, isJudged: PathFilter)
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   return [`Restoring ${first}${more} requires root (device files, for example). Run as root to test these files`];
+}
+
+/** Vault's file storage keeps each entry in a file whose name starts with an underscore. */
+function findLockedVaults(files: RestoredFiles, isJudged: PathFilter): string[] {
+  const core = files.list.filter(({ name, size }) => size > 0 && VAULT_CORE.test(name)).map(({ name }) => name);
+  return [...Map.groupBy(core.filter(isJudged), (name) => posix.dirname(name))].flatMap(([folder, names]) => {
+    const absent = ['_keyring', '_seal-config'].filter((needed) => !names.includes(`${folder}/${needed}`));
+    if (absent.length === 0 || names.length < MIN_OF_VAULT) return [];
+    return `Vault's file storage has no ${absent.join(' or ')} in ${toDisplayName(folder)}, so it cannot be unsealed`;
+  });
 }
 
 /** Most backup tools store a symlink itself rather than its target. */

@@ -118,6 +118,7 @@ function chooseCompressed(scanned: readonly ScannedFile[], backup: Backup): Scan
 function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): FileFinding | null {
   const fault = faultOf(file, backup);
   if (fault === null || isMovedState(file, backup)) return null;
+  if (fault.fault === 'incomplete') return { ...fault, role: isSuperseded(file, scanned) ? 'large' : 'data' };
   if (isMainState(file, backup) || isMainDisk(file, scanned, backup) || isMainContent(file, backup))
     return { ...fault, role: isSuperseded(file, scanned) ? 'large' : 'purpose' };
   const isBrokenShard = file.compression != null && isMainFamily(file, backup);

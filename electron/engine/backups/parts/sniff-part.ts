@@ -43,7 +43,8 @@ function sniffHead(head: Buffer, isAll: boolean): Sniffed {
   const text = head.toString('latin1');
   if (MESSAGE_OF_DUMP.test(text) || (text === '' && isAll)) return 'failed-job';
   const engine = detectEngine(head);
-  if (engine !== null) return kindOf(engine);
+  // Servers have many LDIF files that are not backups, so they are only checked as files.
+  if (engine !== null) return engine === 'ldif' ? 'text' : kindOf(engine);
   const unopened = detectUnopenedKind(head);
   if (unopened !== undefined) return unopened.isDatabase ? 'dump' : 'archive';
   if (text === '') return 'hidden';

@@ -256,9 +256,10 @@ async function onlyBackups(
     const reason = index < MAX_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
     if (reason !== null) reasons.set(series, reason);
   }
-  // Next to another backup, a disk image is only listed. On its own, it is the backup to test.
-  if (reasons.size === all.length)
-    for (const series of all) if (claimedType(series.newest.name)?.family === 'disk-image') reasons.delete(series);
+  // Next to another backup, a disk image or an empty LDIF file is only listed. On its own, it is the backup to test.
+  const mayBeAlone = ({ name, size }: FoundRestorePoint): boolean =>
+    claimedType(name)?.family === 'disk-image' || (size === 0 && name.endsWith('.ldif'));
+  if (reasons.size === all.length) for (const series of all) if (mayBeAlone(series.newest)) reasons.delete(series);
   const files = [
     ...unfinished.map((file) => ({ file, reason: 'unfinished' as const })),
     ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),

@@ -54,6 +54,15 @@ export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
       void runIn(writeDocuments(work), ['duplicity', '--no-encryption', '.', `file://${into}/backup`]),
   },
 
+  ldif: {
+    make: (into) =>
+      writeFileSync(
+        join(into, 'backup.ldif'),
+        LAMPS.map(({ id, note }) => `dn: cn=${id},ou=lamps,dc=test\ndescription: ${note}\nentryUUID: ${id}\n\n`).join(
+          '',
+        ),
+      ),
+  },
   'sqlite-text': {
     isSlow: true,
     make: (into) => writeFileSync(join(into, 'backup.sql'), runIn(into, ['sqlite3', ':memory:', LAMPS_SQL, '.dump'])),

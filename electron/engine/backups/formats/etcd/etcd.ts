@@ -9,10 +9,12 @@ import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
 import { countByPrefix, keyContent, type KeyCounts, queryKeyCounts } from '../../contents/keys.ts';
+import { asLoss, asWarning, type Caveats, joinCaveats } from '../../core/caveats.ts';
+import { countOf } from '../../../../contract/wording.ts';
 import { faultTruncated, faultCorrupt, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { levelFailed, levelVerified, type LevelResult } from '../../core/ladder.ts';
-import { readEntryKey } from '../../../base/files/protobuf.ts';
+import { bytesOfField, integerOfField, readEntryKey, readFields } from '../../../base/files/protobuf.ts';
 import { BOLT_MARK, BoltFile } from './bolt-file.ts';
 import { withPlainFile } from '../../commands/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -22,6 +24,25 @@ const HASH_BYTES = 32;
 /** Each change is keyed by its revision. A tombstone key is one byte longer. */
 const REVISION_BYTES = 17;
 const RESTORE_MS = 30 * 60_000;
+
+/** See KeyValue and AlarmMember in etcd's API. */
+const VALUE_FIELD = 5;
+const ALARM_TYPE_FIELD = 2;
+const ENCRYPTED_PREFIX = 'k8s:enc:';
+const ALARMS = new Map([
+  [
+    1,
+    asWarning(
+      'The snapshot has a NOSPACE alarm, so etcd rejects writes, also after a restore. Compact and defragment it, then run: etcdctl alarm disarm',
+    ),
+  ],
+  [
+    2,
+    asLoss(
+      'The snapshot has a CORRUPT alarm: the members had different data. Replace the corrupt member, then take a new snapshot',
+    ),
+  ],
+]);
 
 export const etcd: FileFormat = {
   title: () => 'etcd snapshot',
@@ -56,7 +77,7 @@ export const etcd: FileFormat = {
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       context.progress('restoring into a new data directory');
       // Read the pages first, because the tool exits without an explanation on a corrupt page.
-      const counts = countKeys(path);
+      const { counts, caveats } = readSnapshot(path);
       const outcome = await runProgram(context, {
         argv: [program, 'snapshot', 'restore', path, '--data-dir', join(folder, 'data')],
         cwd: folder,
@@ -68,7 +89,12 @@ export const etcd: FileFormat = {
           'unsupported',
           `The snapshot is intact, but ${program} failed to restore it: ${lastErrorLine(outcome)}. Install the etcdutl version that matches your cluster.`,
         );
-      return { query: queryKeyCounts(counts), stop: async () => {}, detail: 'into a new etcd data directory' };
+      return {
+        query: queryKeyCounts(counts),
+        stop: async () => {},
+        detail: 'into a new etcd data directory',
+        ...caveats,
+      };
     });
   },
 };
@@ -104,22 +130,44 @@ async function checkHash(path: string, { signal }: BackupContext): Promise<Level
  * Counts the keys that exist at the latest revision. `snapshot status` would also count old revisions and internal
  * entries.
  */
-function countKeys(path: string): KeyCounts {
-  const keys = new Set<string>();
+function readSnapshot(path: string): { counts: KeyCounts; caveats: Caveats } {
+  const isEncrypted = new Map<string, boolean>();
+  const caveats: Caveats[] = [];
   try {
     withFile(openSync(path, 'r'), (file) => {
       const bolt = new BoltFile(file);
       for (const { key: revision, value } of bolt.entries(changesIn(bolt))) {
         const key = readEntryKey(value)?.toString('latin1');
         if (key === undefined) throw new FaultError('the snapshot is corrupt: an entry has no key');
-        if (revision.length > REVISION_BYTES) keys.delete(key);
-        else keys.add(key);
+        if (revision.length > REVISION_BYTES) isEncrypted.delete(key);
+        else isEncrypted.set(key, hasEncryptedValue(value));
       }
+      caveats.push(...listAlarms(bolt));
     });
   } catch (thrown) {
     throw thrown instanceof FaultError ? new RestoreFailed(thrown.detail, thrown.fault) : thrown;
   }
   const counts = new Map<string, number>();
-  for (const key of keys) countByPrefix(counts, Buffer.from(key, 'latin1').toString('utf8'));
-  return counts;
+  for (const key of isEncrypted.keys()) countByPrefix(counts, Buffer.from(key, 'latin1').toString('utf8'));
+  const encrypted = [...isEncrypted.values()].filter(Boolean).length;
+  if (encrypted > 0)
+    caveats.push(
+      asWarning(
+        `${countOf(encrypted, 'value is', 'values are')} encrypted by the Kubernetes API server, and the key was not tested. Back up its encryption configuration or KMS key separately`,
+      ),
+    );
+  return { counts, caveats: joinCaveats(caveats) };
+}
+
+function hasEncryptedValue(change: Buffer): boolean {
+  const value = bytesOfField(readFields(change) ?? [], VALUE_FIELD);
+  return value?.toString('latin1', 0, ENCRYPTED_PREFIX.length) === ENCRYPTED_PREFIX;
+}
+
+/** A restored server keeps the alarms. Each is stored as a key, and several members may have the same one. */
+function listAlarms(bolt: BoltFile): Caveats[] {
+  const bucket = bolt.buckets().get('alarm');
+  const alarms = bucket === undefined ? [] : [...bolt.entries(bucket)];
+  const types = new Set(alarms.map(({ key }) => integerOfField(readFields(key) ?? [], ALARM_TYPE_FIELD)));
+  return [...types].flatMap((type) => ALARMS.get(type) ?? []);
 }
