@@ -226,6 +226,8 @@ export const PausedJob = z.object({
   schedule: z.string().optional(),
   /** What its release does, if it is not a job. */
   effect: z.enum(['monitoring', 'object', 'certificate', 'dns', 'mail', 'accounts', 'login', 'tunnel']).optional(),
+  /** Set if its code was read, and has no backup command. */
+  is_routine: z.literal(true).optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
   backup: z
     .object({

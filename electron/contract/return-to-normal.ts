@@ -32,9 +32,8 @@ export const NormalItem = z.object({
 });
 export type NormalItem = z.infer<typeof NormalItem>;
 
-/** A routine job writes no backup, and changes nothing about the site itself, such as its login or its DNS records. */
-export const isRoutineJob = ({ job }: NormalItem): boolean =>
-  job !== undefined && job.backup === undefined && job.effect === undefined;
+/** A routine job is known to write no backup. A job whose code was not read may prune the old restore points. */
+export const isRoutineJob = ({ job }: NormalItem): boolean => job?.is_routine === true;
 
 /** Returns the backup jobs that Blackstart can run on request. */
 export const listBackupJobs = ({ items }: Pick<ReturnToNormal, 'items'>): NormalItem[] =>

@@ -108,7 +108,8 @@ it('leaves the status when all is done, and starts again after another rebuild',
 it('releases the routine jobs with one command, and makes the first backup only after its job is released', async () => {
   const run = `tar -cf ${at('files-3.tar')} -C ${cli.folder} note.txt`;
   const paused = [
-    ...['digest', 'index'].map((name) => ({ name, release: `touch ${at(name)}` })),
+    ...['digest', 'index'].map((name) => ({ name, release: `touch ${at(name)}`, is_routine: true as const })),
+    { name: 'keeper', release: 'false' },
     { name: 'outgoing-mail', release: 'false', effect: 'mail' as const },
     { name: 'save', release: 'true', backup: { destination: null, run: `sleep 1; ${run}` } },
   ];
@@ -119,6 +120,8 @@ it('releases the routine jobs with one command, and makes the first backup only 
   expect(existsSync(at('digest'))).toBe(false);
   expect(await cli.run('normal', 'release', '--routine', '--yes')).toMatchObject({ status: 0 });
   expect(await states()).toMatchObject({ 'notes/index': 'done', 'notes/outgoing-mail': 'open', 'notes/save': 'open' });
+  expect(await states()).toMatchObject({ 'notes/keeper': 'open' });
+  expect(stdout).toMatch(/Release keeper.*prunes\s+no\s+backups/su);
 
   const backUpNow = () => cli.run('normal', 'verify', '--back-up', '--yes', '--runbooks', at('books'));
   expect((await backUpNow()).stderr).toContain('the paused notes/save');

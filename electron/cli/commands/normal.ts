@@ -69,7 +69,7 @@ function releaseCommand(): CliCommand {
   return new CliCommand('release')
     .description('start paused jobs on the new site')
     .argument('[job...]', 'jobs, as SYSTEM/NAME')
-    .option('--routine', 'release every job that writes no backup and does not change logins, mail or DNS')
+    .option('--routine', 'release the cron jobs and timers that are known to write no backup')
     .option('--all', 'release every paused job, the backup jobs last')
     .option(...YES_OPTION)
     .option(...INCIDENT_OPTION)

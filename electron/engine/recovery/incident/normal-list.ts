@@ -146,10 +146,12 @@ const EFFECTS: Readonly<Record<NonNullable<PausedJob['effect']>, string>> = {
   dns: 'If the cluster runs external-dns, it may then change the DNS records of these host names.',
 };
 
-function describeCaution({ schedule, backup, effect }: PausedJob): string {
+function describeCaution({ schedule, backup, effect, is_routine }: PausedJob): string {
   if (effect !== undefined && backup === undefined) return EFFECTS[effect];
   const when = schedule === undefined ? '' : `${toSentence(`Runs ${schedule}`)} `;
-  if (backup === undefined) return `${when}It may repeat work that was done after the backup, such as sending mail.`;
+  const repeats = `${when}It may repeat work that was done after the backup, such as sending mail.`;
+  if (is_routine === true) return repeats;
+  if (backup === undefined) return `${repeats} Its code was not read, so check that it prunes no backups.`;
   const where = backup.destination ?? 'the same location as on the old site';
   if (backup.may_prune === false) return `${when}It writes to ${where}. No command that prunes was found in it.`;
   return `${when}It writes to ${where}, and may prune the old restore points.`;

@@ -51,9 +51,16 @@ function withOwnPrograms(task: RebuildTask): RebuildTask {
   };
 }
 
-function toPausedJob({ name, schedule, backup }: HostJob): PausedJob {
+/** The scan only reads shell code, so it does not know what these programs run. */
+const RUNS_OTHER_CODE = /(?:^|\/)(?:python|perl|php|ruby|node|java|docker|podman|kubectl|ssh)(?:-compose|[\d.]*)$/u;
+
+export const isRoutine = ({ backup, programs }: Pick<HostJob, 'backup' | 'programs'>): boolean =>
+  backup === null && programs.every((program) => program.package !== null && !RUNS_OTHER_CODE.test(program.name));
+
+function toPausedJob(job: HostJob): PausedJob {
+  const { name, schedule, backup } = job;
   const paused = { name, schedule, release: `sh ${releaseScriptOf(name)}` };
-  if (backup === null) return paused;
+  if (backup === null) return isRoutine(job) ? { ...paused, is_routine: true } : paused;
   const destination = backup.destinations.join(', ') || null;
   return { ...paused, backup: { destination, may_prune: backup.may_prune, run: `${paused.release} --run` } };
 }
