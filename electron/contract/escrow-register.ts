@@ -277,6 +277,7 @@ export const EscrowKeyView = z.object({
   /** Number of witnesses required to verify this key, not counting the custodian. */
   witnesses: z.int(),
   opens_kit: z.literal(true).optional(),
+  has_backup_set: z.literal(true).optional(),
   /** The command that prints the key's current value, and when that last was the enrolled one. */
   source: z.object({ run: z.array(z.string()), matched_at: Instant.nullable() }).optional(),
   versions: z.array(KeyVersionView), // latest first

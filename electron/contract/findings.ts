@@ -103,7 +103,7 @@ export const Finding = z.object({
   level: FindingLevel,
   /** What it is about, such as "Folder uploads" or a host name. */
   subject: z.string(),
-  /** Empty if it concerns a server, but none of its systems. */
+  /** Empty if it concerns a server or an escrowed key, but no system. */
   systems: z.array(z.string()),
   server: z.string().optional(),
   /** The prerequisite whose state it decides. */
@@ -194,8 +194,8 @@ export function findingsFor(view: FindingView, findings: readonly Finding[]): Fi
 const MAX_NAMED_SYSTEMS = 4;
 
 /** Returns a phrase such as "Shop and Wiki", "6 systems" or the server's name. */
-export function nameOwners({ systems, server }: Finding): string {
-  if (systems.length === 0) return server ?? '';
+export function nameOwners({ systems, server, subject }: Finding): string {
+  if (systems.length === 0) return server ?? subject;
   return systems.length > MAX_NAMED_SYSTEMS ? `${systems.length} systems` : joinWithAnd(systems.map(systemName));
 }
 

@@ -89,6 +89,39 @@ beforeEach(() => {
 });
 afterEach(() => here.remove());
 
+describe('without --backups', () => {
+  const verifyByDefault = async (...options: string[]) => {
+    const done = await here.run('keys', 'verify', '--key', 'right', '--secret-file', 'right', ...options, '--json');
+    return { ...Answer.parse(done.json()), status: done.status };
+  };
+  const toDo = async () => (await here.run('status')).stdout;
+
+  it('the available backups are tested, and a failure is on the list of things to do', async () => {
+    await sealWithAge(`nas/shop-${day(3)}.db.age`, RIGHT);
+    await enrol();
+    await escrow('backup-set', 'right', '--backups', 'nas');
+    expect(await verifyByDefault()).toMatchObject({ status: 0, level: 'L4' });
+    expect(await toDo()).not.toContain('Key right');
+
+    await sealWithAge(`nas/shop-${day(1)}.db.age`, WRONG);
+    expect(await verifyByDefault('--no-backups')).toMatchObject({ status: 0, level: 'L3', proofs: [] });
+    expect(await verifyByDefault()).toMatchObject({ status: 1 });
+    expect(await toDo()).toMatch(/Key right: Not ready\..*keys status/su);
+  });
+
+  it('a backup that is not available is named, and the verification stays at L3', async () => {
+    await sealWithAge(`nas/shop-${day(3)}.db.age`, RIGHT);
+    await enrol();
+    await escrow('backup-set', 'right', '--backups', 'nas');
+    rmSync(at('nas'), { recursive: true });
+    const done = await verifyByDefault();
+    expect(done).toMatchObject({ status: 0, level: 'L3', proofs: [] });
+    expect(done.deviations.join()).toContain('was not tested');
+    expect(await verify()).toMatchObject({ status: 1 });
+    expect(await toDo()).toContain('The last ceremony failed');
+  });
+});
+
 describe('a key is tested on a backup location', { timeout: 600_000 }, () => {
   it('by the dates in the file names, and a failure persists after the disk is removed', async () => {
     const name = (ago: number): string => `shop-${day(ago)}.db.age`;

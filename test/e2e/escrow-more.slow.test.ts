@@ -227,12 +227,13 @@ async function choose(key: string): Promise<void> {
     });
 }
 
-async function begin(goal: string, { signed = false } = {}): Promise<void> {
+async function begin(goal: string, { signed = false, isDefault = false } = {}): Promise<void> {
   await tabTo(page, page.locator('[data-primary]'));
   await enterToShow(page, dialog());
   await dialog()
     .getByText(/^This laptop is (?:offline|online)\.$/u)
     .waitFor();
+  if (isDefault) expect(await dialog().getByRole('radio', { name: goal }).isChecked()).toBe(true);
   await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
   while (!(await dialog().getByRole('radio', { name: goal }).isChecked())) await page.keyboard.press('ArrowDown');
   if (signed) {
@@ -335,7 +336,7 @@ describe('backup sets and other key types in the window', () => {
   });
 
   it("decrypts the new set's backups with the reconstructed key", async () => {
-    await begin(goalLabel(GOALS, 'L4'));
+    await begin(goalLabel(GOALS, 'L4'), { isDefault: true });
     await enterTo(/check the seal/u);
     for (const [index, name] of ['Anders Holm', 'Mei Tanaka'].entries()) {
       if (index > 0) await enterTo(new RegExp(`${name}: check the seal`, 'u'));

@@ -67,8 +67,9 @@ export function escrowVerifyCommand(): CliCommand {
     .option('--sample <which>', 'position of the sample in that set: "oldest" or "newest"')
     .option(
       '--backups',
-      'decrypt the oldest and latest backups of every backup set, including those of systems that use the key',
+      'fail unless the oldest and latest backups of every backup set are decrypted; default: test those that are available',
     )
+    .option('--no-backups', 'verify only the shares and the key')
     .option('--key-version <n>', 'key version; default: detected from the shares', wholeNumber())
     .option('--purpose <purpose>', `purpose of the verification: ${VerificationPurpose.options.join(', ')}`, 'routine')
     .option('--operator <person>', 'enrolled person who performs the verification')
@@ -118,7 +119,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
         brought,
         passphrase,
         trials,
-        backups: options.backups === true,
+        backups: options.backups ?? (trials.length === 0 && 'available'),
         purpose,
         operator: present.operator,
         witnesses,

@@ -14,6 +14,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
 import type { RecoveryMap } from '../../../contract/recovery-map.ts';
+import { listFailedKeys } from './key-findings.ts';
 import { buildRecoveryMap } from './map/recovery-map.ts';
 import {
   chainOf,
@@ -66,6 +67,8 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
   const [report] = own.flatMap(({ front }) => facts.readiness.get(front.id) ?? []);
   const servers = facts.servers?.(own);
   const ofServers = (servers ?? []).flatMap((server) => facts.serverFindings(server));
+  const ofSystems = systems.flatMap((row) => row.findings);
+  const ofKeys = listFailedKeys(facts.escrowed ?? [], ofSystems);
   return {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
@@ -87,7 +90,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
         kit,
         replacements: facts.replacementsOf?.(own, systems) ?? new Map(),
       }),
-    all_findings: findingsFor('status', [...systems.flatMap((row) => row.findings), ...ofServers]),
+    all_findings: findingsFor('status', [...ofSystems, ...ofServers, ...ofKeys]),
     ...(servers && { servers }),
     ...unloaded,
     demo: viewDemo(facts),

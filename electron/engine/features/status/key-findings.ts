@@ -7,6 +7,26 @@ import { toSentence } from '../../../contract/wording.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
 import type { EscrowedKey } from './escrow-facts.ts';
 
+const REVIEW_KEY: Finding['action'] = { title: 'Review the escrowed key', action: 'keys' };
+
+/** Lists the failed verifications of keys about which no system has a finding. */
+export function listFailedKeys(escrowed: readonly EscrowedKey[], ofSystems: readonly Finding[]): Finding[] {
+  return escrowed.flatMap(({ key, failure }) => {
+    const subject = `Key ${key}`;
+    const isListed = ofSystems.some((finding) => finding.code === 'escrowed-key' && finding.subject === subject);
+    if (failure === null || isListed) return [];
+    const text = toSentence(failure);
+    return createFinding(key, {
+      code: 'escrowed-key',
+      level: 'not-ready',
+      subject,
+      text,
+      systems: [],
+      action: REVIEW_KEY,
+    });
+  });
+}
+
 function findReplacedKeys(system: string, runbooks: readonly Runbook[], escrowed: readonly EscrowedKey[]): Finding[] {
   const secrets = runbooks.flatMap(({ front }) => Object.values(front.secrets ?? {}));
   const named = secrets.flatMap((spec) => escrowSourcesOf(spec).map(({ escrow }) => escrow));
@@ -21,7 +41,7 @@ function findReplacedKeys(system: string, runbooks: readonly Runbook[], escrowed
           prerequisite: 'keys',
           subject: `Key ${key}`,
           text: `Key ${key}: ${toSentence(words)}`,
-          action: { title: 'Review the escrowed key', action: 'keys' },
+          action: REVIEW_KEY,
           is_shared: true,
         }),
       ),

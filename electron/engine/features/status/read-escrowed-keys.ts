@@ -23,8 +23,19 @@ export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now:
     if (version === undefined) return [];
     const paper = version.kms === null ? toPaperKey(view, version) : null;
     const faults = view.alarms.filter(isReplaced);
-    return [{ key: key.key, paper, faults, judge: (backup) => judgeKeyOnBackup(key, backup) }];
+    const failure = findFailure(register, view, version);
+    return [{ key: key.key, paper, faults, failure, judge: (backup) => judgeKeyOnBackup(key, backup) }];
   });
+}
+
+const FAILURES: ReadonlySet<EscrowAlarm['kind']> = new Set(['silent-rotation', 'key-wrong', 'share-wrong']);
+
+/** A ceremony can also fail without an alarm, because it could not test a backup. */
+function findFailure(register: ReturnType<typeof readRegister>, view: EscrowKeyView, current: KeyVersionView) {
+  const alarm = view.alarms.find(({ kind, severity }) => severity === 'bad' && FAILURES.has(kind));
+  const last = register.verifications.findLast(({ key, quorum }) => key === view.key && quorum !== null);
+  const isOfCurrentShares = last?.version === current.version && last.generation === current.generation;
+  return alarm?.words ?? (isOfCurrentShares && !last.ok ? `The last ceremony failed. ${last.result}` : null);
 }
 
 function toPaperKey({ key, alarms, opens_kit: opensKit }: EscrowKeyView, version: KeyVersionView): PaperKey {

@@ -48,8 +48,11 @@ export interface VerificationRequest {
   brought: { shares: readonly ShareInput[] } | { whole: Uint8Array };
   passphrase?: Uint8Array | undefined;
   trials: readonly SampleTrial[];
-  /** Also tests the oldest and latest backups of each set. The verification fails if there are none. */
-  backups?: boolean;
+  /**
+   * Also tests the oldest and latest backups of each set. With `true`, the verification fails if there are none, or if one
+   * cannot be tested. With `available`, it then only reaches L3.
+   */
+  backups?: boolean | 'available';
   purpose: VerificationPurpose;
   operator: string | null;
   witnesses?: readonly { id: string; name: string }[];

@@ -20,7 +20,13 @@ import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { obtainKey, proveKey, verifyShares } from '../quorum/ask-quorum.ts';
 import type { KeyCheckRequest, ShareInput, ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { keptPublicKey, newEscrowRecordId } from './enroll.ts';
-import { type RegisteredKey, type KeyVersion, currentGeneration, isUnchecked } from './register-state.ts';
+import {
+  type RegisteredKey,
+  type KeyVersion,
+  currentGeneration,
+  currentVersion,
+  isUnchecked,
+} from './register-state.ts';
 import { recordVerification, type VerificationFindings } from './record-verification.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 import { loadSampleTrial, toSampleProof, type SampleTrial } from './trials.ts';
@@ -115,7 +121,8 @@ export async function examineEnrolledKey(host: EscrowRegisterHost, asked: Verifi
   const key = requireKey(host.registerState(), request.key);
   const version = requireKeyVersion(key, request.version);
   requireVerifiableOffline(request.key, version);
-  const { byAnswer, byContent } = request.backups === true ? await planSetTrials(host, key.key) : NO_SET_TRIALS;
+  const testsBackups = request.backups === true || request.backups === 'available';
+  const { byAnswer, byContent } = testsBackups ? await planSetTrials(host, key.key) : NO_SET_TRIALS;
   const planned = { ...request, trials: [...request.trials, ...byAnswer], byContent };
   return 'whole' in request.brought
     ? examineWholeKey(host, planned, version, request.brought.whole)
@@ -334,6 +341,16 @@ function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdic
 const NO_SET =
   'No backups were tested because this key has no backup set. To add one, run: blackstart keys backup-set --key KEY --backups PLACE';
 
+/** A replaced key need not open the latest backup. Backups that opened do not make up for one that was not tested. */
+function withoutUntested<T extends ShareFindings & { warnings: string[] }>(found: T, isCurrentKey: boolean): T {
+  if (!isCurrentKey) return { ...found, proofs: [] };
+  const untested = found.proofs.filter(({ verdict }) => verdict === 'cannot-tell');
+  if (untested.length === 0) return found;
+  const notes = untested.map(({ name, detail }) => `Backup ${name} was not tested: ${detail}`);
+  const proofs = found.proofs.filter(({ verdict }) => verdict === 'refused');
+  return { ...found, proofs, warnings: [...found.warnings, ...new Set(notes)] };
+}
+
 function findingsOf(
   host: EscrowRegisterHost,
   request: VerificationRequest,
@@ -341,8 +358,10 @@ function findingsOf(
   all: ShareFindings,
 ): VerificationFindings {
   const now = host.clock.now();
-  const current = withoutOlderSeals(requireKey(host.registerState(), request.key), version, all.proofs);
-  const found = { ...all, proofs: current.proofs, warnings: [...new Set(all.warnings), ...current.warnings] };
+  const key = requireKey(host.registerState(), request.key);
+  const current = withoutOlderSeals(key, version, all.proofs);
+  const tried = { ...all, proofs: current.proofs, warnings: [...new Set(all.warnings), ...current.warnings] };
+  const found = request.backups === 'available' ? withoutUntested(tried, version === currentVersion(key)) : tried;
   const shares = found.verdicts.map((one, position) => verifiedShare(host, request, version, found, one, position));
   const isVerified = found.verdict?.key.state === 'match' || found.verdict?.key.state === 'self-proven';
   const hasNoSet = request.backups === true && isVerified && found.proofs.length === 0;

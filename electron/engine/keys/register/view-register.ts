@@ -148,6 +148,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     state,
     witnesses: key.witnesses,
     ...(key.opensKit && { opens_kit: true }),
+    ...(key.sets.size > 0 && { has_backup_set: true }),
     ...(key.source !== null && { source: { run: [...key.source], matched_at: key.matchedAt } }),
     versions,
     sets: backupSetsOf(key),

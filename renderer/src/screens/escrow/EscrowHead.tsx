@@ -1,12 +1,7 @@
 /** The header of the Keys screen, with the export, change and verify actions. */
 import type { EscrowDialog } from './EscrowDialogs.tsx';
 import { useState } from 'react';
-import type {
-  DueVerification,
-  EscrowKeyView,
-  EscrowView,
-  KeyVersionView,
-} from '../../../../electron/contract/escrow-register.ts';
+import type { EscrowKeyView, EscrowView, KeyVersionView } from '../../../../electron/contract/escrow-register.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -21,8 +16,10 @@ import { isEscrowFinished } from '../../../../electron/contract/escrow-sheets.ts
 import { useNavigation } from '../../app/navigation.ts';
 import type { Navigation } from '../../app/route.ts';
 
-/** Returns the level that a ceremony must reach to clear this due item. */
-export function ceremonyGoalFor(due: DueVerification | undefined): CeremonyGoal {
+/** A ceremony tests the backups if the current key has any. Otherwise it reaches the level of the first due item. */
+export function ceremonyGoalFor({ has_backup_set, versions, due: [due] }: EscrowKeyView): CeremonyGoal {
+  const isReplaced = versions.some(({ version, state }) => version === due?.version && state !== 'current');
+  if (has_backup_set === true && !isReplaced) return 'L4';
   return due?.level === 'L4' || due?.level === 'L3' ? due.level : 'L1';
 }
 
@@ -88,7 +85,7 @@ export function EscrowHead({ view, shown, version, onOpen }: HeadProps) {
               first?.overdue === true ? ESCROW_HEAD.verifyOverdue : ESCROW_HEAD.verify(isWholeKeyFormat(version.scheme))
             }
             onPress={() =>
-              onOpen({ kind: 'start', goal: ceremonyGoalFor(first), version: first?.version ?? version.version })
+              onOpen({ kind: 'start', goal: ceremonyGoalFor(shown), version: first?.version ?? version.version })
             }
           />
         )}
@@ -148,7 +145,7 @@ function changes(
     isUnfinished &&
       item('verify', ESCROW_HEAD.verify(isWholeKeyFormat(version.scheme)), {
         kind: 'start',
-        goal: 'L3',
+        goal: key.has_backup_set === true ? 'L4' : 'L3',
         version: version.version,
       }),
     enrol,

@@ -85,6 +85,11 @@ export function HomeScreen({ route, home: view }: ScreenProps<'home'>) {
   if (isFirstLaunch(view))
     return (
       <Page className="homepage welcome">
+        {view.all_findings.length > 0 && (
+          <Suspense>
+            <ToDo view={view} showsSetup={false} />
+          </Suspense>
+        )}
         <DemoCard demo={view.demo} openRun={runs[0]} />
         <ErrorMessage error={openDropped.error} />
         <InvalidRunbooks count={view.invalid_runbooks} />
