@@ -16,6 +16,8 @@ import { parseRepositoryAddress } from '../../../contract/repository-address.ts'
 export interface BackupPlace {
   /** Equal names are the same place. */
   name: string;
+  /** The name with its server's address, if that is known. */
+  identity?: string;
   isOn(site: Site): boolean;
   /** The name or address of its server. */
   host?: string;

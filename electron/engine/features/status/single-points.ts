@@ -1,7 +1,7 @@
 /** Finds the single points of failure of one system. What cannot be told is not reported. */
 import type { SinglePointCode } from '../../../contract/single-points.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
+import { isLoopback, LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
 import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-locations.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
@@ -56,8 +56,16 @@ function createSinglePoint(
   });
 }
 
+/** What is known about the names of hosts, without using the network. */
+export interface HostNames {
+  /** The production host's own name and addresses. */
+  ofProduction: readonly string[];
+  /** The last address of each backup store's name. */
+  storeAddresses: ReadonlyMap<string, string>;
+}
+
 /** @param runbooks The runbooks of one system. */
-export function findSinglePoints(runbooks: readonly FilledRunbook[], known: KnownWays): Finding[] {
+export function findSinglePoints(runbooks: readonly FilledRunbook[], known: KnownWays, names: HostNames): Finding[] {
   const [own] = listRecoveryNeeds(runbooks, known);
   if (own === undefined) return [];
   const { system } = own;
@@ -67,12 +75,27 @@ export function findSinglePoints(runbooks: readonly FilledRunbook[], known: Know
   const advice = keys.some(({ hasOutdatedShares }) => hasOutdatedShares) ? OUTDATED_SHARES : undefined;
   const backups = placeBackups(runbooks, known.mounts).map((backup) => ({
     ...backup,
+    places: backup.places.map((place) => place && withOtherNames(place, sites[0], names)),
     isInKit: known.isBackupInKit?.(system, backup.name) === true,
   }));
   return worstFirst([
     ...(keys.length === 0 ? [] : [createSinglePoint('key-on-laptop', system, LAPTOP_SITE, what, advice)]),
     ...judgeBackups(system, sites, backups),
   ]);
+}
+
+/** A store can be the production host under another name, or be named once by its name and once by its address. */
+function withOtherNames(place: BackupPlace, site: Site | undefined, names: HostNames): BackupPlace {
+  const { host } = place;
+  if (host === undefined || isLoopback(host)) return place;
+  const address = names.storeAddresses.get(host) ?? host;
+  const hasOwnPort = place.name.startsWith(`${host}:`);
+  const isProduction = !hasOwnPort && [host, address].some((name) => names.ofProduction.includes(name));
+  return {
+    ...place,
+    identity: place.name.replace(host, address),
+    isOn: (other) => place.isOn(other) || (isProduction && other === site),
+  };
 }
 
 function judgeBackups(system: string, sites: readonly Site[], backups: readonly Backup[]): Finding[] {
@@ -101,7 +124,8 @@ function judgeBackups(system: string, sites: readonly Site[], backups: readonly 
   ];
   // Those two already name the place, and are worse.
   if (exposed.length > 0) return exposed;
-  const first = backups[0]?.places[0]?.name ?? '';
-  const together = onlyAt(({ name }) => name === first);
-  return together.length === backups.length ? report('backups-in-one-place', first, together) : [];
+  const first = backups[0]?.places[0];
+  if (first == null) return [];
+  const together = onlyAt((place) => (place.identity ?? place.name) === (first.identity ?? first.name));
+  return together.length === backups.length ? report('backups-in-one-place', first.name, together) : [];
 }

@@ -1,5 +1,6 @@
 /** Lists the findings that follow from what is stored, without a check. `status` loads this, so each source must be quick. */
 import { listKeyFindings } from './key-findings.ts';
+import { isCluster } from '../../../contract/cluster-address.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { describeStopped } from '../../../contract/snapshot-changes.ts';
@@ -10,7 +11,8 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import { fillRunbook } from './filled-runbook.ts';
 import type { KnownWays } from './recovery-needs.ts';
-import { findSinglePoints } from './single-points.ts';
+import { readStoreAddresses } from '../../backups/sources/store-addresses.ts';
+import { findSinglePoints, type HostNames } from './single-points.ts';
 import { listCarriedFindings } from '../../recovery/incident/carried-findings.ts';
 import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts';
 import { findingsOfExclusions } from './exclusions.ts';
@@ -26,7 +28,7 @@ export function listStoredFindings(stored: StoredSystem, known: KnownWays): Find
   const filled = stored.runbooks.map((runbook) => fillRunbook(runbook, stored.store.dataDir));
   const exclude = stored.runbooks.map(({ system }) => system?.definition.snapshot?.exclude).find(Boolean);
   return [
-    ...findSinglePoints(filled, known),
+    ...findSinglePoints(filled, known, readHostNames(stored)),
     ...listKeyFindings(stored.system, stored.runbooks, known.escrowed),
     ...listRefreshNotes(stored),
     ...listDraftFindings(stored),
@@ -34,6 +36,14 @@ export function listStoredFindings(stored: StoredSystem, known: KnownWays): Find
     ...listCarriedFindings(stored.journal, stored.system),
     ...stored.store.unrestored(stored.system).flatMap((backup) => findingsOfUnrestored(stored.system, backup)),
   ];
+}
+
+/** A cluster's addresses are those of its load balancers. */
+function readHostNames({ system, store }: StoredSystem): HostNames {
+  const host = store.latest(system)?.host;
+  const isServer = host != null && !isCluster(host.address);
+  const own = isServer ? [host.name.toLowerCase(), ...host.ip_addresses] : [];
+  return { ofProduction: own, storeAddresses: readStoreAddresses(store.dataDir) };
 }
 
 function listDraftFindings({ system, runbooks }: StoredSystem): Finding[] {

@@ -47,15 +47,23 @@ function pointsOf(backups: object[], more: object = {}, system = 'shop'): Findin
         key: 'shared',
         paper: null,
         faults: [],
+        failure: null,
         judge: () => ({ hasOpened: false, isOutdated: false, isOnLaptop: false }),
       },
     ],
     isInKeychain: () => true,
     keptOf: () => [],
   };
-  return findSinglePoints([fillRunbook(runbook ?? expect.fail(JSON.stringify(findings)), root)], known);
+  return findSinglePoints([fillRunbook(runbook ?? expect.fail(JSON.stringify(findings)), root)], known, NAMES);
 }
 
+const NAMES = {
+  ofProduction: ['srv1', '192.0.2.10'],
+  storeAddresses: new Map([
+    ['files.example', '192.0.2.10'],
+    ['nas.example', '192.0.2.20'],
+  ]),
+};
 const LAPTOP = ['backups-on-laptop this laptop'];
 const HOST = ['backups-on-production-host srv1.example'];
 const NAS = ['backups-in-one-place nas.example'];
@@ -71,6 +79,10 @@ it.each<[object[], string[]]>([
   [[{ at: 'nas/db' }, { at: 's3://files' }], []],
   [[{ at: 's3://backups/db' }, { at: 's3://backups/files' }], ['backups-in-one-place s3://backups']],
   [[{ at: 'server/db-*.dump' }], HOST],
+  [[{ at: 'sftp://backup@192.0.2.10/db' }], HOST],
+  [[{ at: 'sftp://backup@files.example/db' }], HOST],
+  [[{ at: 'sftp://backup@192.0.2.10:2222/db' }], ['backups-in-one-place 192.0.2.10:2222']],
+  [[{ at: 'nas/db', or_at: 'sftp://backup@192.0.2.20/db' }], NAS],
   [[{ at: 'sftp://backup@srv1.example/db', or_at: 'server/db' }], HOST],
   [[{ at: 's3://backups', endpoint: 'https://srv1.example:9000' }], HOST],
   [[{ at: 'sftp://srv1.example/db', or_at: 's3://offsite' }], []],
