@@ -59,6 +59,9 @@ ${more}---
 ${body}`;
 }
 
-export function wikiStep(id: string, yaml: string): string {
+/** A `run` step without `modes` of its own runs unconfined in a rehearsal. */
+export function wikiStep(id: string, fields: string): string {
+  const isUnconfined = /^kind: run$/mu.test(fields) && !/^modes:/mu.test(fields);
+  const yaml = isUnconfined ? `${fields}\nmodes: { rehearsal: run }` : fields;
   return `\n### ${id}\n\nProse.\n\n\`\`\`yaml step\nid: ${id}\nbudget: 1m\n${yaml}\n\`\`\`\n`;
 }

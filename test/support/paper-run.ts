@@ -113,6 +113,7 @@ export function simulatedRun(blocks: readonly unknown[], options: SimulatedRunOp
         const { events, launch } = findNextActions(run.runState, {
           condition: () => ({ value: true }),
           refusal: () => null,
+          missingAgreement: () => null,
           ...options.rules,
         });
         run.take(...events);

@@ -171,8 +171,9 @@ export async function finish(
   };
 }
 
-/** Returns the Markdown for one step. */
-export function step(id: string, fields: string, prose = ''): string {
+/** Returns the Markdown for one step. Its commands run unconfined in a rehearsal, unless it has `modes` of its own. */
+export function step(id: string, written: string, prose = ''): string {
+  const fields = /^modes:/mu.test(written) ? written : `${written}\nmodes: { rehearsal: run }`;
   return `### Step ${id}\n\n${prose}\n\n\`\`\`yaml step\nid: ${id}\n${fields}\n\`\`\`\n\n`;
 }
 

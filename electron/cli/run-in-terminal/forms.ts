@@ -72,7 +72,7 @@ function yes(said: string, then: PromptResult): PromptResult {
 
 async function noReturn(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
   showCommandPreview(at, step);
-  at.questions.say(`  ${at.terminal.paint('amber', 'This cannot be undone.')}`);
+  at.questions.say(`  ${at.terminal.paint('amber', step.reason ?? 'This cannot be undone.')}`);
   const said = (await at.questions.line(`Type ${step.id} to start this step (${OTHERS}): `, at.signal)).trim();
   return said === '?' ? 'other-ways' : { command: { do: 'start', step: step.id, typed_id: said } };
 }

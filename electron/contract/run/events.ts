@@ -218,7 +218,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     lacks: z.array(Id).optional(),
     host_key: HostKey.optional(),
   }),
-  defineEvent('step.released', { ...step, typed_id: z.boolean() }), // the operator started the step
+  // The operator started the step. `agreed` is the digest of a command that later rehearsals may run unconfined.
+  defineEvent('step.released', { ...step, typed_id: z.boolean(), agreed: z.string().optional() }),
   defineEvent('step.intent', {
     ...step,
     attempt: z.int(),

@@ -10,6 +10,8 @@ const RunbookSnapshot = z.object({
   params: z.record(z.string(), z.string()),
   /** Parameters whose value in the runbook contains `{{scratch.…}}`. They are expanded once, when they are used. */
   open: z.array(z.string()),
+  /** In a rehearsal, the steps that must be confined to the sandbox, or else need a person's agreement. */
+  own_commands: z.array(z.string()).optional(),
 });
 export type RunbookSnapshot = z.infer<typeof RunbookSnapshot>;
 

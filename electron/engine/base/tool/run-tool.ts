@@ -133,7 +133,8 @@ class ToolRun {
       throw new StartFailure(`An argument to ${name} contains a NUL byte, which is not allowed.`, []);
     const found = findProgram(name, this.#request.env, this.#request.cwd);
     if ('problem' in found) throw new StartFailure(found.problem, []);
-    return { program: found.path, arguments: rest };
+    const [program = found.path, ...args] = [...(this.#request.wrapper ?? []), found.path, ...rest];
+    return { program, arguments: args };
   }
 
   async #attend(tool: StartedTool): Promise<ToolOutcome> {
@@ -288,7 +289,8 @@ class ToolRun {
     stages: readonly StageOutcome[],
     survivors: readonly number[],
   ): string {
-    const names = (this.#request.names ?? this.#request.stages.map(([name = '']) => basename(name))).join(' | ');
+    const stageNames = this.#request.names ?? this.#request.stages.map(([name = '']) => basename(name));
+    const names = stageNames.join(' | ');
     const left =
       survivors.length === 0
         ? ''
@@ -303,7 +305,7 @@ class ToolRun {
           .flatMap((stage, index) =>
             stage.exitCode !== null && this.#request.okExitCodes.includes(stage.exitCode)
               ? []
-              : ended(stage, this.#request.names?.[index]),
+              : ended(stage, stageNames[index]),
           )
           .join('; ');
     }
@@ -333,7 +335,7 @@ async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): 
   return [...running];
 }
 
-function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : basename(stage.program)): string {
+function ended(stage: StageOutcome, name = 'a stage'): string {
   if (stage.signal !== null)
     return `${name} was terminated by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
   return `${name} exited with code ${stage.exitCode ?? 'unknown'}`;

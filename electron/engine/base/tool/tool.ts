@@ -49,6 +49,8 @@ export interface HostWait {
 export interface ToolRequest {
   /** One argv per pipeline stage, in order. */
   stages: readonly (readonly string[])[];
+  /** A command that starts each stage, such as a sandbox. Its program is an absolute path. */
+  wrapper?: readonly string[];
   /** Stage names for messages. Defaults to the program names. */
   names?: readonly string[];
   /**

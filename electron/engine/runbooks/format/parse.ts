@@ -10,6 +10,7 @@ import { errorAt, sortAndDeduplicate } from '../../base/files/lint-finding.ts';
 import { Assembly } from './assembly.ts';
 import type { RunbookDraft } from './draft.ts';
 import { withLiveConfirmations } from './drafts/imported-steps.ts';
+import { withUndirectedSimulated } from './drafts/undirected-imports.ts';
 import { insertIncludes, type LineOrigin, mapFindingToSource, readBesideOnDisk } from './includes.ts';
 import { decodeRunbook } from './limits.ts';
 import { parseOutline } from './outline.ts';
@@ -72,7 +73,7 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
   const digests = Object.values(included);
   const sha256 = digests.length === 0 ? ofFile : hash('sha256', [ofFile, ...digests].join('\n'));
   const finished = (runbook: Runbook, ownDefaults: object = {}): Runbook => {
-    const placed = withWrittenLines({ ...withLiveConfirmations(runbook), sha256 }, origins);
+    const placed = withWrittenLines({ ...withLiveConfirmations(withUndirectedSimulated(runbook)), sha256 }, origins);
     return system === null ? placed : withSystemNames(placed, system, [...ownParams, ...Object.keys(ownDefaults)]);
   };
   const parts: Runbook[] = [];

@@ -64,7 +64,7 @@ function inSandbox(
 export const namesPlace = (block: WrittenCheck | WrittenStep): boolean =>
   /"on":|\{\{place\./u.test(JSON.stringify(block));
 
-function notVerified(live: StepBlock, verifiedBy: string): StepBlock {
+export function notVerified(live: StepBlock, verifiedBy: string): StepBlock {
   const rehearsal = live.kind === 'decide' ? 'skip' : 'simulate';
   return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? verifiedBy };
 }
@@ -73,7 +73,7 @@ function notVerified(live: StepBlock, verifiedBy: string): StepBlock {
  * An omitted step captures nothing, so any step that uses its captures is omitted too.
  * @returns The id of the first omitted step that this block depends on.
  */
-function findOmittedDependency(block: StepBlock, before: readonly Step[]): string | undefined {
+export function findOmittedDependency(block: StepBlock, before: readonly Step[]): string | undefined {
   if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
   const names = [...valuesFilledInto({ ...block, at: undefined }), ...(block.when?.match(/\w+/gu) ?? [])];
   return findOmittedProducer(names, before);

@@ -56,8 +56,8 @@ export const ADD_STEP = {
     if (!is_rehearsed) return 'The step runs only in a live recovery, so no rehearsal tests it.';
     if (kind === 'manual') return 'A rehearsal waits for a person at this step, so the nightly run cannot test it.';
     return on === ''
-      ? 'A rehearsal that you start runs the command on this laptop, outside the sandbox. It must not change production.'
-      : 'A rehearsal runs the command in the sandbox of this target, or simulates it if there is none. The sandbox of a folder may be a temporary folder on this laptop, which does not isolate the command.';
+      ? 'A rehearsal that you start runs the command on this laptop, without a network, and lets it write only to the sandbox.'
+      : 'A rehearsal runs the command in the sandbox of this target, or simulates it if there is none.';
   },
   beforeRebuild: 'A rehearsal counts a skipped first step as not tested, so the system cannot become Ready.',
   needTitle: 'Enter a title.',

@@ -267,4 +267,22 @@ describe('a plan as teams write it', () => {
     expect(await rehearsed({ production: 'mill', sandbox: 'practice' })).toBe(1);
     expect(await rehearsed(folder, { production: 'mill', sandbox: 'mill' })).toBe(1);
   });
+
+  it.each([
+    ['pg_restore --clean -d postgresql://db7/mill /backups/mill.dump', 'db7'],
+    ['PGHOST=db7 pg_restore --clean -d mill /backups/mill.dump', 'db7'],
+    ['rsync --delete /backups/mill.dump web2:/srv', 'web2'],
+    ['aws s3 cp /backups/mill.dump s3://grain', 'grain'],
+  ])('rehearses %s only with a sandbox value for its server', async (line, server) => {
+    const text = `# Mill\n${sh(line)}`;
+    const dump = { production: '/backups/mill.dump', sandbox: '/samples/mill.dump' };
+    const modesWith = async (...values: ImportChoices['values']) => {
+      const { runbook } = await importPlan({ text }, { values });
+      const commands = runbook?.steps.filter(({ block }) => block.kind === 'run');
+      return commands?.map(({ rehearsed, block }) => (rehearsed ?? block).modes?.rehearsal);
+    };
+    expect(await modesWith(dump)).toEqual(['simulate']);
+    expect(await modesWith(dump, { production: server, sandbox: 'spare' })).toEqual([undefined]);
+    expect(await modesWith(dump, { production: server, sandbox: server })).toEqual(['run']);
+  });
 });

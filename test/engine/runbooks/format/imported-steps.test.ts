@@ -74,7 +74,6 @@ it.each([
   [{ run: ['millctl', 'live'], on: 'web' }, 'production value of tenant'],
   [{ run: ['millctl', '{{table}}'] }, 'nothing points millctl'],
   [{ run: ['millctl'], cwd: '/{{tenant}}', env: { PGHOST: '{{tenant}}' } }, 'nothing points millctl'],
-  [{ run: ['kubectl', 'get', 'pods'] }, 'nothing points kubectl'],
   [{ run: ['cp', '{{tenant}}', '/srv/mill'] }, 'nothing points cp'],
   [
     {
@@ -123,4 +122,46 @@ it('reports the split settings and merged placeholders of an earlier draft', () 
     { params },
   );
   expect(faultsOf(runbook)).toMatch(/into tenant and tenant_2\..*merged every <db>/u);
+});
+
+const DUMP = { dump: { type: 'string', default: '/backups/mill.dump', rehearsal: '/samples/mill.dump' } };
+const rehearsalOf = (fields: object, params: object = {}) =>
+  runbookForMode(draft(fields, { params: { ...DUMP, tenant: TENANT, ...params } }), 'rehearsal', []).steps[0]?.block;
+
+it.each([
+  ['pg_restore --clean -d postgresql://admin@db7:5432/{{tenant}} {{dump}}', 'db7'],
+  ['PGHOST=db7 pg_restore -d {{tenant}} {{dump}}', 'db7'],
+  ['psql "host=db7 dbname={{tenant}}"', 'db7'],
+  ['mysql -u root -hdb7 {{tenant}}', 'db7'],
+  ['mongorestore --drop --uri mongodb+srv://docs.mill.internal --archive={{dump}}', 'docs.mill.internal'],
+  ['rsync -a --delete {{dump}} web2:/srv/mill/', 'web2'],
+  ['scp {{dump}} root@web2:', 'web2'],
+  ['aws s3 cp {{dump}} s3://mill-files/{{tenant}}', 'mill-files'],
+  ['rclone sync {{dump}} offsite:mill/files', 'offsite'],
+  ['restic -r sftp:nas:/restic backup {{dump}}', 'nas'],
+  ['millctl load {{tenant}} 192.0.2.7', '192.0.2.7'],
+  ['curl -T {{dump}} files.example.com/{{tenant}}', 'files.example.com'],
+  ['kubectl get pods', 'the server of kubectl'],
+  ['pg_restore --clean -d mill {{dump}}', 'the server of pg_restore'],
+])('simulates %s', (line, name) => {
+  expect(rehearsalOf({ run: bash(line) })).toMatchObject({
+    modes: { rehearsal: 'simulate' },
+    proven_by: `A sandbox value for ${name}.`,
+  });
+});
+
+it('simulates a command whose URL keeps its host, or whose host is in its environment', () => {
+  const url = { type: 'string', default: 'postgresql://db7/mill', rehearsal: 'postgresql://db7/copy' };
+  expect(rehearsalOf({ run: ['psql', '{{url}}'] }, { url })?.proven_by).toBe('A sandbox value for db7.');
+  expect(rehearsalOf({ run: ['psql', '{{tenant}}'], env: { PGHOST: 'db7' } })?.modes?.rehearsal).toBe('simulate');
+});
+
+it.each([
+  [['pg_restore', '-d', 'postgresql://{{host}}/mill', '{{dump}}']],
+  [['tar', '-xzf', '{{dump}}', '--exclude=mill.sql.gz', '--mtime=12:30']],
+  [['chown', 'www-data:www-data', '{{dump}}']],
+  [['echo', 'See https://wiki.example.com/{{tenant}}']],
+])('rehearses %j', (run) => {
+  const host = { type: 'string', default: 'db7', rehearsal: 'spare-db' };
+  expect(rehearsalOf({ run }, { host })?.modes).toBeUndefined();
 });

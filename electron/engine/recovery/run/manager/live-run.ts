@@ -42,6 +42,7 @@ import { guardClients } from './guard-clients.ts';
 import type { ScratchResources } from './scratch-resources.ts';
 import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
+import { findMissingAgreement } from '../steps/confinement.ts';
 import { stopServices } from '../steps/background-services.ts';
 import { createRunView } from './run-view.ts';
 import { AdHocCommands } from '../ad-hoc/ad-hoc-commands.ts';
@@ -336,6 +337,7 @@ export class LiveRun implements StepExecutorContext {
     const { events, launch } = findNextActions(this.runState, {
       condition: (step) => evaluateCondition(this.runState, step),
       refusal: (step) => exerciseRefusal(this.runState, step),
+      missingAgreement: (step) => findMissingAgreement(this, step),
     });
     if (events.some(({ type }) => type === 'run.finished')) return this.#finish(events);
     if (events.length > 0) this.append(events);

@@ -92,9 +92,7 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     case 'host-key':
       return hostKeyNeed(step, answering, need);
     case 'point-of-no-return':
-      return need(`cannot be undone. To start it, type its ID: ${id}.`, {
-        point_of_no_return: { [id]: id },
-      });
+      return need(`${describeRisk(step)} To start it, type its ID: ${id}.`, { point_of_no_return: { [id]: id } });
     case 'approval':
       return approvalNeed(view, step, answering, need);
     case 'third-party':
@@ -105,6 +103,10 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     case null:
       return need('is ready to start.', {});
   }
+}
+
+function describeRisk({ reason }: StepView): string {
+  return reason === undefined ? 'cannot be undone.' : `requires your agreement. ${reason}`;
 }
 
 function hostKeyNeed(

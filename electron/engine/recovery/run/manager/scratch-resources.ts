@@ -21,6 +21,7 @@ import {
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import type { RunContext } from '../steps/run-context.ts';
+import { temporaryFolderOf } from '../steps/confinement.ts';
 import { discardOutput } from '../steps/run-helper.ts';
 import { type HostKeeper, offerHost } from './kept-host.ts';
 import { startSystemHost } from './throwaway-hosts.ts';
@@ -88,6 +89,7 @@ export function createScratchResources(keeper: HostKeeper, shared?: SharedHost):
         else await stopOne(host, name, resource);
         resources.delete(name);
       }
+      if (why === 'end') await removeRestoredFolder(temporaryFolderOf(host));
       cancelRemoval?.();
       cancelRemoval = undefined;
     },

@@ -17,6 +17,7 @@ import { resolveParams } from '../../../runbooks/format/params.ts';
 import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../state/plan.ts';
 import { refuseUnsafeRehearsal } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
+import { listOwnCommands } from '../../../runbooks/format/own-commands.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';
@@ -344,6 +345,7 @@ export function freezeRunbook(sources: FreezeContext, written: Runbook, options:
     folder,
     params: { ...params },
     open: Object.keys(params).filter((name) => hasOwnTemplate(name) && variablesIn(params[name] ?? '').length > 0),
+    ...(mode === 'rehearsal' && { own_commands: listOwnCommands(written, runbook) }),
   };
 }
 

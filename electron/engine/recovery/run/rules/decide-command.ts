@@ -2,6 +2,7 @@
  * Pure rules that turn a user command into events or a rejection message. The actor is already authenticated, and
  * secrets have been moved to the secret store, so they never reach this module.
  */
+import { digestOfOwnCommand } from './own-commands.ts';
 import { runbookOf } from '../state/plan.ts';
 import { findProductionValueIn } from '../../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import type { PastedOutput } from '../../../../contract/run/events.ts';
@@ -112,7 +113,7 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
   const by = actor.name;
   switch (command.do) {
     case 'start':
-      return start(step, command.typed_id);
+      return start(runState, step, command.typed_id);
     case 'confirm':
       return refuseEnteredValue(runState, step, command.note ?? '') ?? confirm(step, command, by);
     case 'attest':
@@ -168,12 +169,13 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
   }
 }
 
-function start(step: StepState, typed: string | undefined): CommandDecision {
+function start(runState: RunState, step: StepState, typed: string | undefined): CommandDecision {
   const { path, block } = step.plan;
   if (step.waitingFor === 'point-of-no-return') {
     if (typed !== path && typed !== block.id)
       return reject(`Step ${path} cannot be undone. To start it, type its ID.`, `Type ${block.id}.`);
-    return accept({ type: 'step.released', data: { step: path, typed_id: true } });
+    const agreement = step.waitingDetail === null ? {} : { agreed: digestOfOwnCommand(runState, step) };
+    return accept({ type: 'step.released', data: { step: path, typed_id: true, ...agreement } });
   }
   // A step that waits for a secret tries its sources again, for example after the credential file was unlocked.
   return step.waitingFor === 'start' || step.waitingFor === 'secret'

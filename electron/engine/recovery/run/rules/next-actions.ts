@@ -32,6 +32,8 @@ export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
   /** Returns the reason why the step must not run regardless of user input, or null if it may run. */
   refusal(step: StepState): string | null;
+  /** Returns why a person must agree to the step's command in this rehearsal, or null if nobody has to. */
+  missingAgreement(step: StepState): string | null;
 }
 
 export interface StepLaunch {
@@ -257,7 +259,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
   const refused = rules.refusal(step);
   if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });
   if (findBlockingRestore(runState, step) !== undefined) return NOTHING;
-  return gate(runState, step) ?? begin(runState, step);
+  return gate(runState, step, rules) ?? begin(runState, step);
 }
 
 function describeFalseCondition({ plan }: RunState, when: string): string {
@@ -311,11 +313,15 @@ function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
 }
 
 /** Waits for approval or for confirmation of a point of no return. Returns null if the step can proceed. */
-function gate(runState: RunState, step: StepState): NextActions | null {
+function gate(runState: RunState, step: StepState, rules: StepEvaluator): NextActions | null {
   const wanted = approvalRequirement(step);
   if (wanted !== null && approvers(step).length < wanted.quorum) return waitFor(step, 'approval');
-  if (step.plan.block.point_of_no_return === true && wanted === null && !step.typed)
-    return waitFor(step, 'point-of-no-return');
+  if (wanted === null && !step.typed) {
+    const { path, block } = step.plan;
+    const detail = rules.missingAgreement(step);
+    if (detail !== null) return emit({ type: 'step.waiting', data: { step: path, for: 'point-of-no-return', detail } });
+    if (block.point_of_no_return === true) return waitFor(step, 'point-of-no-return');
+  }
   return startsManually(runState, step) && !step.released ? waitFor(step, 'start') : null;
 }
 

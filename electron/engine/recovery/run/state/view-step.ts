@@ -286,7 +286,8 @@ function reasonOf(
 ): Pick<RunStepDocument, 'reason'> {
   if (interrupted) return { reason: 'Blackstart stopped during this step' };
   if (waitingFor === 'host-key' && hostKey !== undefined) return { reason: describeHostKey(hostKey) };
-  const why = waitingFor === 'third-party' ? (waitingDetail ?? reason) : reason;
+  const hasDetail = waitingFor === 'third-party' || waitingFor === 'point-of-no-return';
+  const why = hasDetail ? (waitingDetail ?? reason) : reason;
   return why === null ? {} : { reason: why };
 }
 

@@ -74,6 +74,7 @@ async function askToStop(context: RunContext, step: StepState): Promise<string> 
     const argv = fillArgv(block.background.stop, context.templateVariables(scope), {});
     const outcome = await runHelper(context, {
       argv,
+      step,
       cwd: context.runDir,
       env: context.toolEnvironment(scope),
       marker: `${context.id}/${step.plan.path}/stop`,

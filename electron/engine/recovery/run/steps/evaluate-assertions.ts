@@ -112,6 +112,7 @@ function contextOf(
     run: async (argv) => {
       const outcome = await runHelper(context, {
         argv,
+        step,
         cwd: given.cwd,
         env: given.env,
         marker: processMarker(context.id, step.plan.path, given.attempt),

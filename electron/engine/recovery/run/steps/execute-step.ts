@@ -1,4 +1,5 @@
 /** Executes one effect of a step, from intent to result. Any exception fails the step with the error message. */
+import { runForStep } from './confinement.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -200,7 +201,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
     const env = context.toolEnvironment(scope);
     await recordIntent(context, execution, { attempt, purpose: 'undo', shown, stages: [argv], env });
     const marker = processMarker(context.id, path, attempt);
-    const outcome = await context.runTool({
+    const outcome = await runForStep(context, step, {
       stages: [argv],
       cwd: context.runDir,
       env,

@@ -15,6 +15,7 @@ import { captureValues, failedAssertions, evaluateAssertions, pollUntil } from '
 import { diagnoseBackupFault } from '../rules/backup-fault.ts';
 import { fillCwd, fillEnv, fillStages, fillStdin, findStepSecrets, selectPrograms, showStages } from './programs.ts';
 import { writeSecretFiles, type SecretFiles } from './secret-files.ts';
+import { runForStep } from './confinement.ts';
 import { storeOutput } from './run-helper.ts';
 import { watchSilence } from './watch-silence.ts';
 import {
@@ -222,7 +223,7 @@ export async function runPreparedProgram(
   const timeout =
     choices.timeoutMs ?? (block.timeout === undefined ? undefined : durationSeconds(block.timeout) * 1000);
   try {
-    const outcome = await context.runTool({
+    const outcome = await runForStep(context, step, {
       stages: prepared.stages,
       cwd: prepared.cwd,
       env: prepared.env,

@@ -1,11 +1,15 @@
 /** Runs an auxiliary command, such as a poll, an assertion or a stop command. Its output is not stored. */
 import { toDiskError } from '../../../base/files/durable-file.ts';
 import type { HostWait, OutputSink, StoredOutput, ToolOutcome } from '../../../base/tool/tool.ts';
+import type { StepState } from '../state/state.ts';
+import { runForStep } from './confinement.ts';
 import type { RunContext } from './run-context.ts';
 import { errorMessage } from '../../../../contract/error-message.ts';
 
 export interface HelperRequest {
   argv: readonly string[];
+  /** The step that the command is written in. */
+  step?: StepState;
   cwd: string;
   env: Readonly<Record<string, string>>;
   marker: string;
@@ -14,14 +18,15 @@ export interface HelperRequest {
   hostWait?: HostWait | undefined;
 }
 
-export function runHelper(context: RunContext, { argv, ...request }: HelperRequest): Promise<ToolOutcome> {
-  return context.runTool({
-    ...request,
+export function runHelper(context: RunContext, { argv, step, ...settings }: HelperRequest): Promise<ToolOutcome> {
+  const request = {
+    ...settings,
     stages: [argv],
     okExitCodes: [0],
     redactor: context.redactor(),
     output: discardOutput(),
-  });
+  };
+  return step === undefined ? context.runTool(request) : runForStep(context, step, request);
 }
 
 export function discardOutput(): OutputSink {

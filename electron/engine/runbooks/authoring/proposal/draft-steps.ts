@@ -24,6 +24,8 @@ export interface DraftStep {
   /** The value that the operator enters here. */
   asks?: { name: string; prompt: string };
   isRehearsed?: boolean;
+  /** The user has said that a target of its command is the same in the sandbox, so it cannot be confined. */
+  hasKeptTarget?: boolean;
   /** Why a rehearsal only simulates its command. */
   simulated?: string;
   seconds?: number | undefined;

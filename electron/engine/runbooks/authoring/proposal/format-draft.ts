@@ -9,8 +9,9 @@ const USUAL_SECONDS = 300;
 
 export const roleIdOf = (approver: string): string => toId(approver, 'approver');
 
-export function blockOf({ fields, context, approver, asks, isRehearsed }: DraftStep): object {
-  const modes = isRehearsed === true ? undefined : { rehearsal: 'simulate' };
+export function blockOf({ fields, context, approver, asks, isRehearsed, hasKeptTarget }: DraftStep): object {
+  const whenRehearsed = hasKeptTarget === true ? { rehearsal: 'run' } : undefined;
+  const modes = isRehearsed === true ? whenRehearsed : { rehearsal: 'simulate' };
   if (approver !== undefined) return { kind: 'approve', by: [roleIdOf(approver)], modes };
   if (asks !== undefined) return { kind: 'manual', confirm: asks.prompt, as: asks.name, modes };
   if (fields === null)

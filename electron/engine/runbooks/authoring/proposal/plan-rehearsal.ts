@@ -70,8 +70,10 @@ export function planRehearsal(drafter: StepDrafter, values: ImportChoices['value
       obstacles.get(step) ??
       (sandbox.isPointed(fields) || onlyComputes(fields) ? undefined : NO_SANDBOX) ??
       (usedBy(step).some((name) => uncaptured.has(name)) ? 'it needs the result of a simulated step' : undefined) ??
-      findCommandRisk(fields, variables.params);
+      findCommandRisk(fields, variables.params) ??
+      sandbox.findUndirectedServer(fields);
     step.isRehearsed = reason === undefined;
+    step.hasKeptTarget = sandbox.hasKeptTarget(fields);
     if (reason === undefined) continue;
     step.simulated = reason;
     for (const name of Object.keys(fields.capture ?? {})) uncaptured.add(name);

@@ -2,6 +2,8 @@
 import { expandAfter } from '../shell/typed-commands.ts';
 import type { ImportChoices } from '../../../../contract/plan-import.ts';
 import { mayChangeAnything, stagesOf } from '../../format/drafts/imported-steps.ts';
+import { findRemoteNames } from '../../format/drafts/remote-names.ts';
+import { commandText, findUndirectedClient, listUnchangedRemotes } from '../../format/drafts/undirected-imports.ts';
 import { valuesFilledInto } from '../../format/template.ts';
 import { escapeTemplate } from '../runbook-text.ts';
 import type { ProgramFields } from '../shell/direct-command.ts';
@@ -61,12 +63,14 @@ export class SandboxValues {
 
   /** Returns the step's command as the document has it, with the values of its variables. */
   #textOf(fields: ProgramFields): string {
-    const { params, unset } = this.#variables;
     const texts = [...stagesOf(fields).map((argv) => argv.join(' ')), ...Object.values(fields.env ?? {}), fields.cwd];
     const text = texts.filter((one) => typeof one === 'string').join('\n');
-    return text.replace(/\{\{(\w+)\}\}/gu, (all, name: string) =>
-      String(params[name]?.default ?? unset.get(name) ?? all),
-    );
+    return text.replace(/\{\{(\w+)\}\}/gu, (_, name: string) => this.#valueOf(name));
+  }
+
+  #valueOf(name: string): string {
+    const { params, unset } = this.#variables;
+    return String(params[name]?.default ?? unset.get(name) ?? `{{${name}}}`);
   }
 
   /** A target that has a word such as "production" in it is represented by that word. */
@@ -74,7 +78,8 @@ export class SandboxValues {
     const text = this.#textOf(fields);
     const options = [...text.matchAll(TARGET_OPTION)].map(([, value = '']) => value);
     const paths = mayChangeAnything(fields) ? (text.match(DATA_PATH) ?? []) : [];
-    return [...options, ...paths].filter((value) => value.search(PRODUCTION_WORD) < 0);
+    const remotes = findRemoteNames(commandText(fields, (name) => this.#valueOf(name)));
+    return [...options, ...remotes, ...paths].filter((value) => value.search(PRODUCTION_WORD) < 0);
   }
 
   /** Returns the values that probably select the command's target, and its other arguments. */
@@ -97,12 +102,9 @@ export class SandboxValues {
   /** Replaces the values in the command by parameters. Returns why a rehearsal cannot run it, if that is plain already. */
   point({ fields }: DraftStep): string | undefined {
     if (fields === null) return undefined;
-    // A value that the user has repeated as its own sandbox value is the same in both.
-    const isKept = (value: string): boolean =>
-      this.#values.some(({ production, sandbox }) => production === value && sandbox.trim() === value);
     const targets = mayChangeAnything(fields) ? this.#listTargets(fields) : [];
     const marked = [
-      ...[...this.#values.map(({ production }) => production), ...targets].filter((value) => !isKept(value)),
+      ...[...this.#values.map(({ production }) => production), ...targets].filter((value) => !this.#isKept(value)),
       ...(this.#textOf(fields).match(PRODUCTION_WORD) ?? []),
     ];
     const rest = replaceValues(this.#textOf(fields), [...this.#sandboxes.keys()], () => ' ');
@@ -110,6 +112,25 @@ export class SandboxValues {
     this.#useParameters(fields);
     if (fields.on !== undefined) return 'it runs on another host';
     return left === undefined ? undefined : `${left} has no sandbox value`;
+  }
+
+  /** Returns why a command that has been pointed could still reach a production server. */
+  findUndirectedServer(fields: ProgramFields): string | undefined {
+    const { params } = this.#variables;
+    const remotes = listUnchangedRemotes(fields, params);
+    const open = remotes.find((name) => !this.#isKept(name));
+    if (open !== undefined) return `${open} has no sandbox value`;
+    const client = remotes.length === 0 ? findUndirectedClient(fields, params) : undefined;
+    return client && `nothing points ${client} at a sandbox`;
+  }
+
+  hasKeptTarget(fields: ProgramFields): boolean {
+    return this.#listTargets(fields).some((value) => this.#isKept(value));
+  }
+
+  /** A value that the user has repeated as its own sandbox value is the same in both. */
+  #isKept(value: string): boolean {
+    return this.#values.some(({ production, sandbox }) => production === value && sandbox.trim() === value);
   }
 
   isPointed(fields: ProgramFields): boolean {

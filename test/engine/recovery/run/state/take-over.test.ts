@@ -69,7 +69,7 @@ const step = (runState: RunState, id: string): StepState => {
   return found;
 };
 const follows = (runState: RunState): NextActions =>
-  findNextActions(runState, { condition: () => ({ value: true }), refusal: () => null });
+  findNextActions(runState, { condition: () => ({ value: true }), refusal: () => null, missingAgreement: () => null });
 
 describe('a run that is taken over on another laptop', () => {
   it('keeps completed steps, asks how the interrupted one ended, and stops its time at the last event', () => {
