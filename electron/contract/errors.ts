@@ -31,7 +31,7 @@ export const ErrorReason = z.enum([
   'host-key', // the host's SSH key is new or has changed
   'login-refused', // the host rejected the SSH login, or sudo asks for a password
   'unreachable', // the host did not answer, or the connection was lost
-  'outdated-script', // the forced command on the host is from another version or for another system
+  'outdated-script', // the forced command on the host is too old, or for another system
   'no-engine', // the host has no container engine that this account may use
   'unverified-text', // production fails a health check, or its text is not known to come from the data
   'nothing-deployed', // the host does not run the project or service

@@ -24,7 +24,8 @@ import {
 } from './production-hosts.ts';
 import { readSnapshotContents } from './snapshot-contents.ts';
 import {
-  HostAccess,
+  readAccess,
+  RELEASES_WITH_CURRENT_KEYS,
   inSystems,
   JOBS,
   RecordedSystems,
@@ -32,6 +33,7 @@ import {
   SYSTEMS_LOCK,
   systemsLaptop,
 } from './systems-home.ts';
+import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 
 const DOCKER = { engine: 'docker' } as const;
 /** The version of `board` in the latest recorded snapshot, and one that no snapshot has. */
@@ -77,13 +79,14 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
   const { snapshots, baselines } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
   /** The releases have the same two answers files, so each rebuilds with only one of them, except in the long run. */
   const isOldest = release === '56d4f55';
+  const hasCurrentKeys = RELEASES_WITH_CURRENT_KEYS.includes(release);
 
   beforeEach(() => unpackHome(release, 'systems', SYSTEMS_HOME));
   afterAll(() => rmSync(SYSTEMS_HOME, { recursive: true, force: true }));
 
   /** Refreshes a system of the new version through its released key and script, without a gap. */
   async function refresh(host: Host, system: string): Promise<{ refreshed: unknown; snapshot: unknown }> {
-    await allowOnlyReadOnlyKeys(host, [HostAccess.parse(JSON.parse(read(`access/${system}.json`)))]);
+    await allowOnlyReadOnlyKeys(host, [readAccess(system)]);
     const refreshed: unknown = JSON.parse(await good('system', 'refresh', system, '--skip-checks', '--json'));
     expect(refreshed).toMatchObject({ systems: [{ outcome: 'stored' }] });
     expect(refreshed).not.toHaveProperty('systems.0.baseline_error');
@@ -92,7 +95,34 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
     return { refreshed, snapshot };
   }
 
-  it.each([
+  it.runIf(!hasCurrentKeys)(
+    'its key is too old, and a refresh, the nightly run and the status say what to run',
+    async () => {
+      const host = await startHost('board', DOCKER);
+      await deployBoard(host, NEW_VERSION);
+      const ownKeys = await host.run('cat /root/.ssh/authorized_keys');
+      await allowOnlyReadOnlyKeys(host, [readAccess('board')]);
+      const { call } = systemsLaptop(lab.env);
+      const before = new SnapshotCatalog(inSystems('data')).ids('board');
+      for (const argv of [
+        ['system', 'refresh', 'board', '--skip-checks'],
+        ['prove', '--all'],
+        ['status', 'board'],
+      ]) {
+        const { status, stdout } = await call(...argv, '--json');
+        expect(stdout, argv.join(' ')).toMatch(/is too old[^"]*blackstart system access board --install/u);
+        if (argv[0] !== 'status') expect(status).toBe(1);
+      }
+      expect(new SnapshotCatalog(inSystems('data')).ids('board')).toEqual(before);
+      await host.run('cat >>/root/.ssh/authorized_keys', { input: ownKeys });
+      await good('system', 'access', 'board', '--install', '--by', 'Kim Lee');
+      expect(JSON.parse(await good('system', 'refresh', 'board', '--skip-checks', '--json'))).toMatchObject({
+        systems: [{ outcome: 'stored' }],
+      });
+    },
+  );
+
+  it.runIf(hasCurrentKeys).each([
     { system: 'board', options: DOCKER, install: deployBoard, databases: [] },
     {
       system: 'ledger',
@@ -114,27 +144,24 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
       });
       const baseline = new BaselineStore(inSystems('data')).latest(system);
       expect(snapshot).toHaveProperty('manifest.id', baseline?.snapshot);
-      if (system in baselines) expect(JSON.stringify(baseline?.measurement)).not.toContain('"unmeasured"');
-      // The script of a release without baselines cannot measure.
-      const service =
-        system in baselines ? { state: 'running' } : { unmeasured: expect.stringContaining('system access') };
-      expect(baseline?.measurement.services[0]).toMatchObject(service);
+      expect(JSON.stringify(baseline?.measurement)).not.toContain('"unmeasured"');
+      expect(baseline?.measurement.services[0]).toMatchObject({ state: 'running' });
     },
   );
 
-  it.runIf(JOBS in snapshots)(
-    'its host jobs are rehearsed, and refreshed through the script that it installed',
-    async () => {
-      await good('rehearse', JOBS, '--by', 'Kim Lee');
-      const host = await startHost('board', {});
-      await installJob(host, NEW_VERSION);
-      const { snapshot } = await refresh(host, JOBS);
-      const settings = expect.objectContaining({ sha256: hash('sha256', jobSettingsOf(NEW_VERSION)) });
-      expect(snapshot).toHaveProperty('files', expect.arrayContaining([settings]));
-    },
-  );
+  it.runIf(JOBS in snapshots)('its host jobs are rehearsed', async () => {
+    await good('rehearse', JOBS, '--by', 'Kim Lee');
+  });
 
-  it.runIf('pantry' in snapshots)('its server system is refreshed through the script that it installed', async () => {
+  it.runIf(hasCurrentKeys)('its host jobs are refreshed through the script that it installed', async () => {
+    const host = await startHost('board', {});
+    await installJob(host, NEW_VERSION);
+    const { snapshot } = await refresh(host, JOBS);
+    const settings = expect.objectContaining({ sha256: hash('sha256', jobSettingsOf(NEW_VERSION)) });
+    expect(snapshot).toHaveProperty('files', expect.arrayContaining([settings]));
+  });
+
+  it.runIf(hasCurrentKeys)('its server system is refreshed through the script that it installed', async () => {
     const host = await startHost('pantry', { systemd: 'bare' });
     await installPantry(host, NEW_VERSION);
     const { snapshot } = await refresh(host, 'pantry');

@@ -2,6 +2,7 @@
  * The fourth home folder of a release, with systems that were read from production, a kit, a recovery plan and an audit
  * pack. Its files contain absolute paths, so its location is fixed.
  */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
@@ -40,6 +41,12 @@ export const HostAccess = z.object({
   identity: z.string(),
 });
 export type HostAccess = z.infer<typeof HostAccess>;
+
+export const readAccess = (system: string): HostAccess =>
+  HostAccess.parse(JSON.parse(readFileSync(inSystems('access', `${system}.json`), 'utf8')));
+
+/** The read-only keys of the other releases are too old. To remove one from this list, name the upgrade step. */
+export const RELEASES_WITH_CURRENT_KEYS: readonly string[] = ['5895efd'];
 
 /** The content of `systems.json`. */
 export const RecordedSystems = z.object({

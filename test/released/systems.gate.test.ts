@@ -15,6 +15,9 @@ import { missingIn, readFormerChecks, readShown } from './shipped.ts';
 import { readLatestBaseline, readSnapshotContents } from './snapshot-contents.ts';
 import {
   inSystems,
+  JOBS,
+  readAccess,
+  RELEASES_WITH_CURRENT_KEYS,
   RecordedSystems,
   SYSTEM_VIEWS,
   SYSTEMS_HOME,
@@ -23,11 +26,23 @@ import {
   systemsLaptop,
 } from './systems-home.ts';
 import { whatIsGone } from './what-is-gone.ts';
+import { subjectOfProject } from '../../electron/engine/platforms/compose/read/subject.ts';
+import { subjectOfUnits } from '../../electron/engine/platforms/systemd/read/subject.ts';
+import { JOBS_SUBJECT } from '../../electron/engine/platforms/jobs/read/subject.ts';
+import { SERVER_SUBJECT } from '../../electron/engine/platforms/server/read/subject.ts';
+import { capabilitiesOf, PROTOCOL } from '../../electron/engine/snapshots/sources/script/read-script.ts';
 
 const RELEASES = releasesWith('systems.json');
 const Checks = z.object({ checks: z.array(z.object({ id: z.string(), outcome: z.string(), summary: z.string() })) });
 const PlanStatus = z.looseObject({ state: z.string(), changes: z.array(z.object({ topic: z.string() })) });
 const Intact = z.array(z.looseObject({ problems: z.tuple([]) })).min(1);
+
+const SUBJECTS = {
+  board: subjectOfProject({ compose: 'board' }),
+  ledger: subjectOfUnits([]),
+  [JOBS]: JOBS_SUBJECT,
+  pantry: SERVER_SUBJECT,
+};
 
 /** These fields are sentences or ages, so only their types must stay. */
 const FREE_FIELDS = new Set(['because', 'answer', 'fix', 'label', 'place', 'contents', 'before', 'after', 'lost_s']);
@@ -124,6 +139,16 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     await writeStepFiles(kit, system, steps, readFileSync(inSystems('key.txt'), 'utf8'));
     expect(shellCheck(kit)).toBe('');
   });
+
+  it.runIf(RELEASES_WITH_CURRENT_KEYS.includes(release)).each(Object.entries(SUBJECTS))(
+    'the read-only key of %s has every capability that is needed today',
+    (system, subject) => {
+      const { script } = readAccess(system);
+      const installed = /^capabilities='(.*)'$/mu.exec(script)?.[1]?.split(' ') ?? [];
+      expect(capabilitiesOf(subject).filter((one) => !installed.includes(one))).toEqual([]);
+      expect(script).toMatch(new RegExp(`^protocol='?${PROTOCOL}'?$`, 'mu'));
+    },
+  );
 
   it('its systems pass the linter', async () => {
     expect(JSON.parse(await good('runbook', 'lint', 'systems', '--json'))).toHaveProperty(

@@ -46,7 +46,7 @@ export function accessCommand(): CliCommand {
     .option('-y, --yes', 'install the key of a whole server, which can read every file, without asking')
     .option(...BY_OPTION)
     .note(
-      'Without --install, prints the forced command for the key, or the manifest of the role, to stdout, and the installation steps to stderr. Nothing is changed in production.\nFor a host, run it again if the system mounts new paths, or if a refresh reports that the script is outdated.',
+      'Without --install, prints the forced command for the key, or the manifest of the role, to stdout, and the installation steps to stderr. Nothing is changed in production.\nFor a host, run it again if the system mounts new paths, or if a refresh reports that the key is too old.',
     )
     .example('blackstart system access shop > blackstart-read-shop')
     .example('blackstart system access --all --install')

@@ -59,18 +59,10 @@ export function refreshCommand(): CliCommand {
         const results: RefreshResult[] = [];
         const refreshAll = async (signal: AbortSignal, reads: SharedReads): Promise<void> => {
           for (const system of systems) {
-            let isScriptOutdated = false;
-            const onOutdatedScript = (): void => {
-              isScriptOutdated = true;
-            };
-            const request = { by: actorName(options.by), checkOnly: options.check, signal, onOutdatedScript };
+            const request = { by: actorName(options.by), checkOnly: options.check, signal };
             const result = await refreshSystem(folder, system, { ...request, onProgress: copyProgress(terminal) });
             signal.throwIfAborted();
             printResult(terminal, result);
-            if (isScriptOutdated)
-              terminal.line(
-                `The read-only key's script is from an earlier release, so newer readings were left out. To update it, run: blackstart system access ${result.system}`,
-              );
             results.push(result);
             if (options.skipChecks === true) continue;
             const onStart = (): void => terminal.progress(`Checking the prerequisites of ${result.system}…`);

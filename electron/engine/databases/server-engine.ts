@@ -28,8 +28,8 @@ export interface ServerEngine<T = DatabaseTarget> {
   needsCommand?: true;
 
   /**
-   * Parses the output of `readScript`, also that of released versions, which remain installed. An unchanged server must
-   * give an equal result, apart from sizes, or it would count as drift.
+   * Parses the output of `readScript`. An unchanged server must give an equal result, apart from sizes, or it would
+   * count as drift.
    * @returns null if the output is not valid.
    */
   parse(id: string, output: string): DatabaseReading | null;

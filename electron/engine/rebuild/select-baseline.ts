@@ -2,7 +2,7 @@
 import { isMeasuredService } from '../baselines/services/measured.ts';
 import { BaselineStore, type SelectedBaseline } from '../baselines/store.ts';
 
-/** Returns null without one, and if the read-only script of an earlier release could not measure any service. */
+/** Returns null without one, and if it has no measured service. */
 export function selectBaseline(
   dataDir: string,
   snapshot: { system: string; id: string },

@@ -21,7 +21,7 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 export async function refreshSystem(
   folder: DataFolder,
   { path, definition }: Pick<OwnSystemFile, 'path' | 'definition'>,
-  { onOutdatedScript, ...options }: RefreshOptions & Pick<SourceRequest, 'onOutdatedScript'>,
+  options: RefreshOptions,
 ): Promise<RefreshResult> {
   const { system, snapshot: settings } = definition;
   if (settings === undefined)
@@ -33,7 +33,6 @@ export async function refreshSystem(
     definition,
     baseDir: dirname(path),
     onTime: createTimeRecorder(folder),
-    onOutdatedScript,
   };
   const measure = (reading: Reading) => measureProduction(folder, { system, request, reading, signal: options.signal });
   const { result } = await trySnapshot(

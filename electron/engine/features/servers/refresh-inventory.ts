@@ -18,9 +18,6 @@ import type { Deployment } from '../../../contract/snapshot.ts';
 import { addressOfCluster } from '../../../contract/cluster-address.ts';
 import { fillerOf, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 
-const OUTDATED_KEY =
-  'Its read-only key is too old to list the whole server. To update it, run: blackstart system access --all --install';
-
 interface Server {
   server: string;
   place: TargetOf<'ssh'> | TargetOf<'kubernetes'>;
@@ -30,7 +27,7 @@ interface InventoryReader extends Pick<Server, 'place'> {
   /** Returns null if the login may not list the whole site. */
   read(signal: AbortSignal): Promise<ServerInventory | null>;
   /** The problem to record in that case. */
-  ifDenied: string | null;
+  ifDenied?: string | undefined;
 }
 
 export function itemsOf(settings: SnapshotSettings, deployment: Deployment | null): string[] {
@@ -97,7 +94,6 @@ function readerOfHost(folder: DataFolder, request: SourceRequest): InventoryRead
   return {
     place: access.place,
     read: (signal) => ProductionHost.use(access, subject, signal, readServerInventory),
-    ifDenied: OUTDATED_KEY,
   };
 }
 
@@ -114,11 +110,11 @@ function readerOfCluster(folder: DataFolder, request: SourceRequest, server: str
     place,
     read: (signal) => inCluster.inventory(folder, request, earlier?.items ?? [], signal),
     // A team that has only ever seen its own namespace is not responsible for the others.
-    ifDenied: earlier === undefined ? null : denied,
+    ifDenied: earlier === undefined ? undefined : denied,
   };
 }
 
-/** Any one of the systems' logins is enough, so a server is only outdated if all of its keys are. */
+/** Any one of the systems' logins is enough. */
 async function refreshServer(folder: DataFolder, server: string, files: OwnSystemFile[], signal: AbortSignal) {
   for (const { path, definition } of files) {
     const { snapshot: settings } = definition;
@@ -130,7 +126,7 @@ async function refreshServer(folder: DataFolder, server: string, files: OwnSyste
     try {
       const found = await reader.read(signal);
       if (found !== null) return recordInventory(folder, site, found);
-      if (reader.ifDenied !== null) recordFailure(folder, site, reader.ifDenied);
+      if (reader.ifDenied !== undefined) recordFailure(folder, site, reader.ifDenied);
     } catch (thrown) {
       if (signal.aborted) return;
       if (!(thrown instanceof EngineError)) throw thrown;

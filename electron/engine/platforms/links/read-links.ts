@@ -49,7 +49,7 @@ export async function withLinks(
   excluded: readonly string[],
 ): Promise<Reading> {
   const { deployment } = reading;
-  if (deployment.host === null || !host.knows('neighbours')) return withOutsideAddresses(reading);
+  if (deployment.host === null) return withOutsideAddresses(reading);
   const [listing, instances] = await Promise.all([host.ask('neighbours'), listInstances(host, deployment)]);
   const unlisted = withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
   if (listing.status !== 0 || 'unmeasured' in instances) return withOutsideAddresses(unlisted);

@@ -147,9 +147,7 @@ async function listUnitsInUse(host: ProductionHost): Promise<Pick<ServerListing,
   }
 }
 
-/** Returns null if the host's forced command is from a release without these requests. */
-export async function listServer(host: ProductionHost): Promise<ServerListing | null> {
-  if (!host.knows('inventory')) return null;
+export async function listServer(host: ProductionHost): Promise<ServerListing> {
   const [sockets, inventory] = await Promise.all([host.ask('sockets'), host.ask('inventory')]);
   const listed = parseListing(inventory.stdout.toString(), sockets.stdout.toString());
   const { units, problems } = await listUnitsInUse(host);

@@ -12,10 +12,8 @@ export interface ServerInventory {
   problems: string[];
 }
 
-/** Returns null if the host's forced command is too old. */
-export async function readServerInventory(host: ProductionHost): Promise<ServerInventory | null> {
+export async function readServerInventory(host: ProductionHost): Promise<ServerInventory> {
   const listing = await listServer(host);
-  if (listing === null) return null;
   const items = judgeItems(listing);
   const cut = items.length > MAX_ITEMS ? [`Only the first ${MAX_ITEMS} of ${items.length} items are listed.`] : [];
   return { items: items.slice(0, MAX_ITEMS), problems: [...new Set(listing.problems), ...cut] };

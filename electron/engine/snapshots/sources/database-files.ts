@@ -63,10 +63,9 @@ function parseFile(line: string): FoundFile[] {
   return isDatabaseId(engine) ? [{ engine, path, owner }] : [];
 }
 
-/** With the read script of an earlier release, the files stay a part of their folder. */
 export async function withDatabaseFiles(reading: Reading, host: ProductionHost): Promise<Reading> {
   const search = async (holder: DataItem): Promise<DataItem[]> => {
-    if (holder.path === null || !host.knows('database_files')) return [];
+    if (holder.path === null) return [];
     const { stdout } = await host.ask('database_files', [holder.path], { timeoutMs: 900_000 });
     return itemsOf(holder, nonEmptyLines(stdout.toString()).flatMap(parseFile));
   };

@@ -33,8 +33,8 @@ export interface HostAccess {
   baseDir?: string | undefined;
   /** Receives the host's Unix time in milliseconds at each login. */
   onTime?: ((host: string, time: number) => void) | undefined;
-  /** Called for each reading that the installed script is too old for. That is no gap, because production is unchanged. */
-  onOutdatedScript?: (() => void) | undefined;
+  /** Named in the advice to install its read-only key again. */
+  system?: string | undefined;
   onRequest?: ((request: HostRequest) => void) | undefined;
 }
 

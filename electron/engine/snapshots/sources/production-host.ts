@@ -17,11 +17,11 @@ import {
   type ShellAccess,
 } from './host-access.ts';
 import {
+  capabilitiesOf,
   encodeRequest,
   GREETING,
   type HostAnswer,
   PROTOCOL,
-  PROTOCOL_1_CAPABILITIES,
   readScript,
   REFUSED,
   type Subject,
@@ -45,8 +45,6 @@ const STREAM = { maxBytes: SNAPSHOT_LIMITS.imageBytes, timeoutMs: 1_800_000 };
 /** Limits the sum of all answers, because they are held in memory. */
 const SESSION_BYTES = 512 * 1024 ** 2;
 const LOGIN_LINES = 1_000;
-/** A script of protocol 1 greets with a digest of its code in place of the protocol number. */
-const PROTOCOL_1 = /^[0-9a-f]{16}$/u;
 
 // Recognises a firewall that limits new SSH connections. `ufw limit` refuses the sixth within 30 seconds.
 
@@ -71,7 +69,7 @@ export class ProductionHost {
   readonly #login: Login;
   readonly #onRequest: HostAccess['onRequest'];
   readonly #onTime: HostAccess['onTime'];
-  readonly #onOutdatedScript: HostAccess['onOutdatedScript'];
+  readonly #reinstallHint: string;
   readonly #signal: AbortSignal;
   readonly #mark = randomBytes(16).toString('hex');
   #unread: Buffer = Buffer.alloc(0);
@@ -87,8 +85,7 @@ export class ProductionHost {
     this.#signal = signal;
     this.#onRequest = access.onRequest;
     this.#onTime = access.onTime;
-    // Any other login is sent today's script.
-    this.#onOutdatedScript = access.identity === undefined ? undefined : access.onOutdatedScript;
+    this.#reinstallHint = `To install the current script, run: blackstart system access ${access.system ?? 'NAME'} --install`;
     this.#login = logIn(access, launcher);
     signal.addEventListener('abort', this.#stop);
   }
@@ -135,7 +132,10 @@ export class ProductionHost {
       const { exitCode, stderr } = await host.#login.ended;
       if (exitCode !== 0)
         throw new EngineError('bad', `Copying from ${host.address} failed (${lastWords(stderr)}).`, {
-          hint: exitCode === REFUSED ? UPDATE_SCRIPT : 'Check the connection and the free space there, then try again.',
+          hint:
+            exitCode === REFUSED
+              ? host.#reinstallHint
+              : 'Check the connection and the free space there, then try again.',
         });
     } finally {
       await host.#close();
@@ -158,20 +158,10 @@ export class ProductionHost {
     }
   }
 
-  /**
-   * Whether the host's script has a verb or a capability, such as `database:postgres`. An earlier release may have
-   * installed it. The reader then leaves that reading out, and a refresh advises installing the script again.
-   */
-  knows(capability: string): boolean {
-    const isKnown = this.#capabilities.has(capability);
-    if (!isKnown) this.#onOutdatedScript?.();
-    return isKnown;
-  }
-
   /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */
   ask(verb: string, args: readonly string[] = [], options: AnswerOptions = {}): Promise<HostAnswer> {
     // An unknown verb would end the script, and with it all later requests.
-    if (!this.knows(verb))
+    if (!this.#capabilities.has(verb))
       return Promise.resolve({ status: REFUSED, stdout: Buffer.of(), stderr: `not allowed: ${verb}`, isRefused: true });
     this.#onRequest?.({ verb, args });
     this.#login.write(encodeRequest(this.#mark, verb, args));
@@ -197,26 +187,20 @@ export class ProductionHost {
       if (/^\d{1,11}$/u.test(time)) this.#onTime?.(this.address, Number(time) * 1000);
       this.#isStarted = true;
       this.#capabilities = new Set(capabilities);
-      if (protocol === PROTOCOL && digest === subjectDigest(subject)) return;
-      if (PROTOCOL_1.test(protocol) && (await this.#startProtocol1(subject))) return;
-      throw this.#wrongScript();
+      const isCurrent = protocol === PROTOCOL;
+      if (isCurrent && digest !== subjectDigest(subject)) throw this.#wrongScript('belongs to another system');
+      if (isCurrent && capabilitiesOf(subject).every((one) => this.#capabilities.has(one))) return;
+      throw this.#wrongScript('is too old for this version of Blackstart');
     }
     this.#stop();
     throw await this.#login.failure();
   }
 
-  async #startProtocol1({ protocol1 }: Subject): Promise<boolean> {
-    if (protocol1 === undefined) return false;
-    this.#capabilities = new Set([...PROTOCOL_1_CAPABILITIES, ...protocol1.verbs]);
-    return protocol1.matches((verb, args) => this.ask(verb, args));
-  }
-
-  #wrongScript(): EngineError {
-    return new EngineError(
-      'refused',
-      `The forced command on ${this.address} is for another version of Blackstart or another system.`,
-      { reason: 'outdated-script', hint: UPDATE_SCRIPT },
-    );
+  #wrongScript(fault: string): EngineError {
+    return new EngineError('refused', `The read-only key on ${this.address} ${fault}.`, {
+      reason: 'outdated-script',
+      hint: this.#reinstallHint,
+    });
   }
 
   async #readUntil(
@@ -260,9 +244,7 @@ export class ProductionHost {
   }
 
   async #lost(): Promise<EngineError> {
-    const { exitCode, stderr } = await this.#login.ended;
-    // A script of protocol 1 for another platform ends at the first request.
-    if (exitCode === REFUSED) return this.#wrongScript();
+    const { stderr } = await this.#login.ended;
     return new EngineError('bad', `The connection to ${this.address} was lost (${lastWords(stderr)}).`, {
       reason: 'unreachable',
       hint: 'Check the network, then try again.',
@@ -283,5 +265,3 @@ export class ProductionHost {
     await this.#login.ended;
   }
 }
-
-const UPDATE_SCRIPT = 'Install the current script on the host. To print it, run: blackstart system access NAME';

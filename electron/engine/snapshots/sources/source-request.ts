@@ -46,7 +46,6 @@ export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSetti
   /** It is read in place of production. */
   copy?: ServerCopy | undefined;
   onTime?: HostAccess['onTime'];
-  onOutdatedScript?: HostAccess['onOutdatedScript'];
 }
 
 /** Returns a function that substitutes the defaults of the system's parameters. */
@@ -72,7 +71,7 @@ export function readOnlyLoginOf(
 
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
-  const { settings, definition, baseDir, onTime, onOutdatedScript } = request;
+  const { settings, definition, baseDir, onTime } = request;
   if (request.copy !== undefined) return { folder, place: 'laptop', shell: request.copy.shell };
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
@@ -93,6 +92,6 @@ export function accessTo(folder: SourceFolder, request: SourceRequest): HostAcce
     identity: readOnlyLoginOf(folder, request),
     baseDir,
     onTime,
-    onOutdatedScript,
+    system: definition.system,
   };
 }

@@ -112,7 +112,7 @@ const resource = (kind: string, group: string) => ({
 const issuer = (name: string, manager: string, spec = {}): LiveObject =>
   manifest('GearIssuer gears.example/v1', name, { spec }, { managedFields: [{ manager }] });
 
-/** @param more Null reads it as the role of an earlier release does. */
+/** @param more Null reads it as a login does that may not list CRDs. */
 function readNamespace(namespace: string, more: LiveObject[] | null = []) {
   const clusterWide = {
     definitions: parseDefinitions(DEFINITIONS.map(({ metadata }) => metadata.name).join('\n')),

@@ -140,7 +140,7 @@ beforeAll(async () => {
 afterAll(() => lab.close(), 120_000);
 
 it(
-  'reads the same with the read-only role, and no less than before with that of an earlier release',
+  'reads the same with the read-only role, and the namespace itself with one that may not list CRDs',
   SLOW,
   async () => {
     const { runtime, gaps } = await read('prod');

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ConfigFiles } from '../../../../electron/engine/snapshots/sources/config-files.ts';
 import { parseFrom } from '../../../../electron/engine/platforms/discover.ts';
@@ -150,7 +150,7 @@ describe.runIf(process.platform === 'linux').each(['released', 'current'])('an i
 
   function scriptOf(system: System): string {
     if (age === 'current') return readScript(subjects[system], { paths: [], images: [], units: [] });
-    const archive = join(import.meta.dirname, '../../../released/56d4f55/systems.tar.xz');
+    const archive = join(import.meta.dirname, '../../../released/5895efd/systems.tar.xz');
     const args = ['-xOf', archive, '--wildcards', `*access/${system}.json`];
     const { stdout } = spawnSync('tar', args, { encoding: 'utf8' });
     return z.object({ script: z.string() }).parse(JSON.parse(stdout)).script;
@@ -170,17 +170,14 @@ describe.runIf(process.platform === 'linux').each(['released', 'current'])('an i
     return { folder: sourceFolder({ PATH: `${bin}:/usr/bin:/bin`, HOME: root }), place: { ssh: 'stand-in.invalid' } };
   }
 
-  it.each(['board', 'ledger'] as const)('of %s keeps answering after a verb that it does not know', async (system) => {
+  it.each(['board', 'ledger'] as const)('of %s is too old once the reader has another verb', async (system) => {
     const later = { ...subjects[system], verbs: `${subjects[system].verbs}\ndo_later() { :; }` };
-    const onOutdatedScript = vi.fn();
-    const access = { ...withSshStandIn(system), identity: join(root, 'key'), onOutdatedScript };
-    await ProductionHost.use(access, later, signal, async (host) => {
-      expect(host.knows('database:postgres')).toBe(true);
-      expect(onOutdatedScript).not.toHaveBeenCalled();
-      expect(host.knows('later')).toBe(false);
-      expect(onOutdatedScript).toHaveBeenCalled();
-      expect(await host.ask('later')).toMatchObject({ isRefused: true });
-      expect(await host.ask('facts')).toMatchObject({ status: 0 });
+    const access = { ...withSshStandIn(system), system };
+    const answer = await ProductionHost.use(access, subjects[system], signal, (host) => host.ask('facts'));
+    expect(answer.status).toBe(0);
+    await expect(ProductionHost.use(access, later, signal, () => expect.fail())).rejects.toMatchObject({
+      reason: 'outdated-script',
+      hint: expect.stringContaining(`system access ${system} --install`),
     });
   });
 

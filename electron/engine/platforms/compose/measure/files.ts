@@ -38,7 +38,7 @@ interface Use {
 
 const LIMITS = { maxBytes: 128 * 1024 ** 2, timeoutMs: 900_000 };
 
-/** Lists what a container has written outside its mounts. The read script of an earlier release can do that too. */
+/** Lists what a container has written outside its mounts. */
 export async function measureLayer(
   host: ProductionHost,
   { settings, site, references, now }: MeasureRequest,

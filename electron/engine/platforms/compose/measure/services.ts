@@ -6,12 +6,7 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { type PublishedPort, SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
 import { isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
-import {
-  type Instance,
-  type InstanceMount,
-  type Instances,
-  OUTDATED_SCRIPT,
-} from '../../../snapshots/sources/measure/services/instance.ts';
+import type { Instance, InstanceMount, Instances } from '../../../snapshots/sources/measure/services/instance.ts';
 import { readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
@@ -75,7 +70,6 @@ async function listVolumes(host: ProductionHost): Promise<Volume[]> {
 }
 
 export async function listContainers(host: ProductionHost, { workloads }: Deployment): Promise<Instances> {
-  if (!host.knows('processes')) return { unmeasured: OUTDATED_SCRIPT };
   const [answer, volumes] = await Promise.all([host.ask('containers'), listVolumes(host)]);
   const all = z.array(RunningContainer).safeParse(jsonOf(answer)).data;
   if (all === undefined) return { unmeasured: 'The container engine did not list the containers.' };

@@ -28,7 +28,7 @@ export async function readDefinition(running: RunningProject, traces: RebuildTra
   if (isDerived && !traces.holds.some(({ kind }) => kind === 'service')) return deriveDefinition(running, null);
   const managed = isMissing || traces.isRebuilt ? await findManagedFiles(host, location, containers) : null;
   if (managed !== null) return { ...(await readFiles(running, location, managed)), origin: 'manager' };
-  if (isMissing && host.knows('defaults')) return deriveDefinition(running, main);
+  if (isMissing) return deriveDefinition(running, main);
   return { ...(await readFiles(running, location, onHost)), ...(isDerived && { origin: 'stack' }) };
 }
 

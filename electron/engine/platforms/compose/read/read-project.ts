@@ -3,7 +3,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { type DatabaseServer, SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
-import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
+import { readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { filesOn, type HostFiles } from '../../../snapshots/sources/host-files.ts';
@@ -187,8 +187,6 @@ async function queryDatabase(host: ProductionHost, service: RoledService): Promi
   const expected = expectedServer(service);
   const { container } = service;
   if (expected === null) return [];
-  // The read script of an earlier release cannot query every engine.
-  if (!host.knows(`database:${engineOfServer(expected).id}`)) return [{ ...assumedDatabase(expected), gaps: [] }];
   if (container?.State.Running !== true) return [readDatabase(expected, null)];
   const ask = (how: string) => host.ask('database', [container.Id, how]);
   const { id } = engineOfServer(expected);

@@ -16,8 +16,6 @@ const MEASURING_VERBS = [
   scriptFile(new URL('../measure/databases.sh', import.meta.url)),
 ];
 
-const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;
-
 export function subjectOfProject({
   compose,
   container,
@@ -34,17 +32,5 @@ export function subjectOfProject({
       ...(isRootless && { rootless: 'yes' }),
     },
     ...(isRootless && { launcher: ENTER_ROOTLESS }),
-    protocol1: {
-      verbs: 'projects containers engine images volumes networks changes hashes database save'.split(' '),
-      async matches(ask) {
-        if (isRootless) return false;
-        const [version, containers] = await Promise.all([ask('engine'), ask('containers')]);
-        const installedFor = version.stdout.includes('podman') ? 'podman' : 'docker';
-        if (version.status === 0 && installedFor !== engine) return false;
-        // Without containers there is nothing to compare, but then the reader fails too.
-        const projects = containers.stdout.toString().match(PROJECT_LABEL);
-        return projects === null || projects.includes(compose);
-      },
-    },
   };
 }

@@ -87,7 +87,7 @@ async function listCluster(kubectl: ProductionCluster, earlier: readonly ServerI
   const configs = await tryListing(kubectl, ['--namespace=kube-system'], [CHART_CONFIGS]);
   for (const one of namespaces) if (one.name === 'kube-system') one.objects = [...one.objects, ...configs.items];
   const found = namespaces.flatMap((one) => itemsOfNamespace(one, earlier));
-  // The role of an earlier release may not list them, which does not mean that they are gone.
+  // A login may not be allowed to list them, which does not mean that they are gone.
   const prefix = ITEM_ID.object('kube-system', 'helmchartconfig.');
   const unread = earlier.filter(({ id }) => configs.refused.length > 0 && id.startsWith(prefix));
   const inventory = { items: [...new Set([...found, ...unread])], problems: [] };

@@ -14,7 +14,7 @@ import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { podReader } from './running-values.ts';
 import { requireRunningKeys } from './stale-values.ts';
 
-/** An earlier release promised not to enter a pod, although the context may be an administrator's. */
+/** The context may be an administrator's, so only a read-only role tries to enter a pod without the setting. */
 export const mayExec = ({ exec, identity }: KubernetesSettings): boolean => exec ?? identity !== undefined;
 
 export function kubernetesSource(

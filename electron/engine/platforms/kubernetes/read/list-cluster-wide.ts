@@ -44,7 +44,7 @@ export function candidateOf(namespace: string, stored: readonly LiveObject[], ro
 }
 
 /**
- * Returns undefined if CRDs may not be listed, as with the role of an earlier release.
+ * Returns undefined if CRDs may not be listed, as with a login that is limited to its namespace.
  * @param scoped The cluster-scoped resources that the cluster serves.
  */
 export async function listClusterWide(

@@ -76,7 +76,6 @@ export async function measureDisk(
   host: ProductionHost,
   deployment: Pick<Deployment, 'storage'>,
 ): Promise<MeasuredDisk | undefined> {
-  if (!host.knows('state_disk')) return undefined;
   const layout = parseLayout((await host.ask('layout')).stdout.toString());
   const owners = await readPackageOwners(host, layout.merged);
   const skipped = [...new Set([...layout.unlisted, ...layout.engineFolders, ...listFoldersToSkip(deployment)])];

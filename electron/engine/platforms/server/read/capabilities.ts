@@ -11,7 +11,7 @@ export async function readCapabilities(
   data: readonly DataItem[],
 ): Promise<NonNullable<WholeServer['capabilities']>> {
   const folders = data.flatMap(({ path }) => path ?? []);
-  if (folders.length === 0 || !host.knows('file_capabilities')) return [];
+  if (folders.length === 0) return [];
   const { stdout } = await host.ask('file_capabilities', folders, SLOW_ANSWER);
   const records = [...stdout.toString().matchAll(RECORD)];
   const files = records.map(([, digest = '', value = '', path = '']) => ({ path, value, digest }));

@@ -14,7 +14,7 @@ export interface DiskEntry extends PlannedFile {
   stamp: string;
   /** Hard links share their space. */
   diskBytes: number;
-  /** Only set for a file with several names. The read script of version 0.3.0 may not print it. */
+  /** Only set for a file with several names. */
   inode?: string;
   isSparse?: true;
 }

@@ -1,10 +1,6 @@
 /** Lists the units of a system with their state. */
 import type { Deployment, Workload } from '../../../../contract/snapshot.ts';
-import {
-  type Instance,
-  type Instances,
-  OUTDATED_SCRIPT,
-} from '../../../snapshots/sources/measure/services/instance.ts';
+import { type Instance, type Instances, OUT_OF_SCOPE } from '../../../snapshots/sources/measure/services/instance.ts';
 import { type ProcessUser, readProcesses } from '../../../snapshots/sources/measure/services/processes.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { parseListen, portsAmong } from '../read/sockets.ts';
@@ -14,7 +10,7 @@ export async function listUnitInstances(host: ProductionHost, deployment: Deploy
   const units = await Promise.all(
     deployment.workloads.map(async (workload) => ({ workload, answer: await host.ask('unit_state', [workload.name]) })),
   );
-  if (units.some(({ answer }) => answer.isRefused)) return { unmeasured: OUTDATED_SCRIPT };
+  if (units.some(({ answer }) => answer.isRefused)) return { unmeasured: OUT_OF_SCOPE };
   if (units.some(({ answer }) => answer.status !== 0)) return { unmeasured: 'systemd did not report its units.' };
   const instances = units.flatMap(({ workload, answer }) => {
     const unit = new Properties(answer.stdout.toString());

@@ -1,6 +1,6 @@
 /**
  * Selects the files of the host's proxy that belong in a service's own snapshot. No side effects. `platforms/links/` cannot
- * do this: it reads neither Apache, HAProxy nor Unix sockets, and the read-only keys of earlier releases refuse its requests.
+ * do this: it reads neither Apache, HAProxy nor Unix sockets.
  */
 import { posix } from 'node:path';
 import type { Endpoint } from './sockets.ts';

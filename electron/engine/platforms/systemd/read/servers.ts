@@ -4,7 +4,7 @@ import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import { databaseNamedBy } from '../../../snapshots/inventory/recognise.ts';
 import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
-import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
+import { readDatabase } from '../../../snapshots/sources/read-database.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type EngineWithServer, SERVER_ENGINES } from '../../../databases/registry.ts';
 import { outsideDatabase } from '../../links/connection-settings.ts';
@@ -63,8 +63,6 @@ export async function readServer(
   const stated = server.expect({ environment: new Map(), command: service.commands[0] ?? [] }).facts;
   const facts = server.packaged === undefined ? { ...stated, port: Number(port) } : {};
   const expected = { id, engine, databases: [], facts };
-  // The read script of an earlier release cannot query every engine.
-  if (!host.knows(`database:${kind}`)) return { ...assumedDatabase(expected), gaps: [] };
   const answer = service.isActive ? await host.ask('server', [id, engine, port]) : null;
   const read = readDatabase(expected, answer);
   const words = new Set(settings.match(/[\w$-]+/gu));

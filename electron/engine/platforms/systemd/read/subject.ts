@@ -12,19 +12,9 @@ const MEASURING_VERBS = [
   scriptFile(new URL('../measure/databases.sh', import.meta.url)),
 ];
 
-const PROTOCOL_1_VERBS = `systemd units unit unit_text environment process sockets forwarding cron trace interpreter
-owners packages accounts groups server survey ids digest program running_digest running`;
-
 export function subjectOfUnits(units: readonly string[]): Subject {
   return {
     verbs: [SYSTEMD_VERBS, ...MEASURING_VERBS].join('\n\n'),
     variables: { units: units.join('\n') },
-    protocol1: {
-      verbs: PROTOCOL_1_VERBS.split(/\s/u),
-      async matches(ask) {
-        const answers = await Promise.all(units.map((unit) => ask('unit', [unit])));
-        return answers.every(({ isRefused }) => !isRefused);
-      },
-    },
   };
 }

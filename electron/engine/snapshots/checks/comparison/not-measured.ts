@@ -3,14 +3,11 @@ import type { ProductionComparison } from '../../../../contract/production-compa
 import { isFromLocalFile, type SnapshotSettings } from '../../../../contract/system.ts';
 import { iso } from '../../../../contract/wording.ts';
 import { notCompared } from '../../../baselines/rows.ts';
-import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 export function howToMeasure(system: string, settings: SnapshotSettings): string {
   if (isFromLocalFile(settings))
     return 'To read it from its server, add it under a new name: blackstart system add NAME --from ssh://USER@HOST';
-  const refresh = `blackstart system refresh ${system}`;
-  if (settings.identity === undefined || modelOf(settings).site === 'cluster') return `To measure it, run: ${refresh}`;
-  return `Install the current read-only script (blackstart system access ${system}), then run: ${refresh}`;
+  return `To measure it, run: blackstart system refresh ${system}`;
 }
 
 export function withoutBaseline(system: string, settings: SnapshotSettings, now: number): ProductionComparison {

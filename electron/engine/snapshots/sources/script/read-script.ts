@@ -6,8 +6,7 @@
  * then COUNT arguments, one on each line. The answer is the verb's output, `\nMARK STATUS `, its error output and
  * `\nMARK `. With the mark `-`, the output is not framed and the script ends.
  *
- * Installed scripts outlive releases. A released verb therefore keeps its arguments, and its reader accepts its old
- * output. Anything else is a new verb or capability, which the reader tests with `ProductionHost.knows`.
+ * An installed script is refused at login if it lacks one of today's capabilities, so no reader has to ask for them.
  */
 import { hash } from 'node:crypto';
 import { shellText } from '../../../../contract/quoting.ts';
@@ -20,7 +19,7 @@ export interface HostAnswer {
   status: number;
   stdout: Buffer;
   stderr: string;
-  /** True if the request is outside the scope of the forced command, or newer than it. */
+  /** True if the request is outside the scope of the forced command. */
   isRefused: boolean;
 }
 
@@ -32,12 +31,6 @@ export interface Subject {
   variables: Readonly<Record<string, string>>;
   /** An argv prefix for the shell that runs the script over SSH. */
   launcher?: readonly string[];
-  /** A script of protocol 1 greets with neither its subject nor its verbs. Without this, it is refused. */
-  protocol1?: {
-    verbs: readonly string[];
-    /** Finds out from the script's answers whether it was installed for this subject. */
-    matches(ask: (verb: string, args?: readonly string[]) => Promise<HostAnswer>): Promise<boolean>;
-  };
 }
 
 /** What a forced command may read, apart from what the project's containers use. */
@@ -60,10 +53,7 @@ export const LISTING_BYTES = 400_000;
 /** The verbs for files whose first argument must be in the scope. */
 export const PATH_VERBS = ['stat', 'list', 'link', 'read', 'size', 'search'];
 
-/** What every script of protocol 1 knows. This list never changes. */
-export const PROTOCOL_1_CAPABILITIES =
-  'facts stat folders list link read size search database:postgres database:mysql'.split(' ');
-/** What today's script knows besides its verbs. */
+/** What the script knows besides its verbs. */
 const CAPABILITIES = SERVER_ENGINES.map(({ id }) => `database:${id}`);
 
 const GUARDS = scriptFile(new URL('./guards.sh', import.meta.url));
@@ -102,10 +92,15 @@ const DATABASE_SCRIPTS = [
   'esac; }',
 ].join('\n');
 
+const codeOf = ({ verbs }: Subject): string =>
+  [GUARDS, DATABASE_SCRIPTS, FILE_VERBS, TREE_VERBS, SERVER_VERBS, verbs, SERVE].join('\n\n');
+
+const verbsOf = (subject: Subject): string[] => codeOf(subject).match(/(?<=^do_)\w+(?=\(\))/gmu) ?? [];
+
+export const capabilitiesOf = (subject: Subject): string[] => [...verbsOf(subject), ...CAPABILITIES];
+
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {
-  const code = [GUARDS, DATABASE_SCRIPTS, FILE_VERBS, TREE_VERBS, SERVER_VERBS, subject.verbs, SERVE].join('\n\n');
-  const verbs = code.match(/(?<=^do_)\w+(?=\(\))/gmu) ?? [];
   const variables = {
     ...subject.variables,
     restricted: scope === null ? '' : 'yes',
@@ -113,18 +108,18 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     images: asLines(scope?.images),
     related: asLines(scope?.units),
     routing: asLines(scope?.routing),
-    verbs: asLines(verbs),
+    verbs: asLines(verbsOf(subject)),
     greeting: GREETING,
     protocol: PROTOCOL,
     subject: subjectDigest(subject),
-    capabilities: [...verbs, ...CAPABILITIES].join(' '),
+    capabilities: capabilitiesOf(subject).join(' '),
     refused_status: REFUSED,
     listing_bytes: LISTING_BYTES,
     // The extra byte shows that a file is too large.
     file_bytes: SNAPSHOT_LIMITS.fileBytes + 1,
   };
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(String(value))}`);
-  return [...assignments, code].join('\n');
+  return [...assignments, codeOf(subject)].join('\n');
 }
 
 export function encodeRequest(mark: string, verb: string, args: readonly string[]): string {

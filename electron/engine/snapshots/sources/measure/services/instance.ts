@@ -10,7 +10,7 @@ export const SERVICE_VERBS = [
   scriptFile(new URL('../../script/neighbour-verbs.sh', import.meta.url)),
 ].join('\n\n');
 
-export const OUTDATED_SCRIPT =
+export const OUT_OF_SCOPE =
   'The script of the read-only key does not cover this. Install it again: blackstart system access NAME';
 
 export interface InstanceMount extends Omit<MeasuredMount, 'access'> {

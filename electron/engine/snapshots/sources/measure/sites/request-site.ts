@@ -7,7 +7,7 @@ import { readHostFacts } from '../../host-facts.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { isLoopback, type SocketAddress } from '../../../../base/platform/socket-address.ts';
 import type { MeasureRequest } from '../request.ts';
-import { type Instance, OUTDATED_SCRIPT } from '../services/instance.ts';
+import { type Instance, OUT_OF_SCOPE } from '../services/instance.ts';
 import { commonPart, parseCertificate, parsePage } from './parse-page.ts';
 
 export type SiteAddress = Pick<
@@ -164,7 +164,7 @@ export async function requestPage(
     const ask = (authority: string) =>
       host.ask('site', [...target, hasTls ? 'https' : 'http', authority, origins, seconds, scheme]);
     const answer = await ask(url.host);
-    if (answer.isRefused) return { ...closed, unmeasured: OUTDATED_SCRIPT };
+    if (answer.isRefused) return { ...closed, unmeasured: OUT_OF_SCOPE };
     if (answer.status === NOT_INSTALLED) return { ...closed, unmeasured: 'Install curl on the host.' };
     const first = parsePage(answer.stdout.toString(), url, request.key);
     if (first === null) continue;
