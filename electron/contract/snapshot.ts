@@ -465,7 +465,7 @@ export const SnapshotManifest = Deployment.extend({
   format: z.literal(1),
   system: Id,
   taken_at: Time,
-  /** The engines that were looked for. Earlier releases only looked for SQL servers. */
+  /** The engines that were looked for. */
   engines: many(Text).optional(),
   /** Missing in the snapshots of releases that also stored stopped systems, and folders in doubt as programs. */
   rules: Count.optional(),

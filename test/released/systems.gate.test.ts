@@ -31,10 +31,12 @@ import { subjectOfUnits } from '../../electron/engine/platforms/systemd/read/sub
 import { JOBS_SUBJECT } from '../../electron/engine/platforms/jobs/read/subject.ts';
 import { SERVER_SUBJECT } from '../../electron/engine/platforms/server/read/subject.ts';
 import { capabilitiesOf, PROTOCOL } from '../../electron/engine/snapshots/sources/script/read-script.ts';
+import { SystemRow } from '../../electron/contract/home.ts';
 
 const RELEASES = releasesWith('systems.json');
 const Checks = z.object({ checks: z.array(z.object({ id: z.string(), outcome: z.string(), summary: z.string() })) });
 const PlanStatus = z.looseObject({ state: z.string(), changes: z.array(z.object({ topic: z.string() })) });
+const Systems = z.object({ systems: z.array(SystemRow) });
 const Intact = z.array(z.looseObject({ problems: z.tuple([]) })).min(1);
 
 const SUBJECTS = {
@@ -76,6 +78,10 @@ beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
 /** These releases called a key good that had decrypted only their own sample. The corrected verdict has its own test. */
 const SAMPLE_VERDICT = /^\.(?:state|keys\[0\]\.(?:state|sets|matrix)|history\[0\]\.level)\b/u;
 
+/** Their snapshot checks had other rules, so the views that show these results have changed. */
+const RELEASES_WITH_EXPIRED_CHECKS = ['56d4f55', 'af35d23'];
+const SHOWS_CHECKS = /^(?:status|systems|show .*)$/u;
+
 it('has releases with snapshots', () => {
   expect(RELEASES).toEqual(expect.arrayContaining(['56d4f55', 'af35d23', '567724a', '5895efd']));
 });
@@ -83,7 +89,10 @@ it('has releases with snapshots', () => {
 describe.each(RELEASES)('the systems of release %s', (release) => {
   const { at, views, runbooks, snapshots, baselines } = RecordedSystems.parse(readRecorded(release, 'systems.json'));
   const systems = Object.keys(snapshots);
-  const recordedViews = Object.entries(SYSTEM_VIEWS).filter(([name]) => name in views);
+  const hasExpiredChecks = RELEASES_WITH_EXPIRED_CHECKS.includes(release);
+  const recordedViews = Object.entries(SYSTEM_VIEWS).filter(
+    ([name]) => name in views && !(hasExpiredChecks && SHOWS_CHECKS.test(name)),
+  );
   const laptop = systemsLaptop();
   const { call, good } = laptop;
 
@@ -107,6 +116,12 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     expect(status, stderr).toBe(isOutdatedPlan ? 1 : views[name]?.status);
     const gone = whatIsGone(comparable(JSON.stringify(views[name]?.said)), comparable(stdout));
     expect(name === 'keys' ? gone.filter((line) => !SAMPLE_VERDICT.test(line)) : gone).toEqual([]);
+  });
+
+  it.runIf(hasExpiredChecks)('its systems are listed, and their snapshot checks must run again', async () => {
+    const listed = Systems.parse(JSON.parse((await call('status', '--json')).stdout)).systems;
+    expect(listed.map(({ system }) => system).toSorted()).toEqual(systems.toSorted());
+    expect(listed.find(({ system }) => system === 'board')?.prerequisites.images.state).toBe('not-checked');
   });
 
   it('its ceremony, which decrypted only a sample, counts as a test of the shares and of no backup', async () => {

@@ -11,7 +11,6 @@ import { judgeContents } from '../../../electron/engine/snapshots/checks/judge-c
 import { findUncovered } from '../../../electron/engine/snapshots/checks/judge-coverage.ts';
 import type { BackupListing } from '../../../electron/engine/snapshots/checks/data/backup-samples.ts';
 import { judgeServerRestores } from '../../../electron/engine/snapshots/checks/judge-server-restores.ts';
-import { withEnginesOf } from '../../../electron/engine/snapshots/store/earlier-engines.ts';
 import type { Reading } from '../../../electron/engine/snapshots/store/source.ts';
 import { liveDeployment, readWith } from '../platforms/kubernetes/read/captured-namespace.ts';
 
@@ -45,13 +44,10 @@ describe.each([
     expect(uncovered(reading, targets)).toEqual([]);
   });
 
-  it('keeps the verdict of a system that restores or excludes its volume, without drift', async () => {
+  it('keeps the verdict of a system that restores or excludes its volume', async () => {
     const reading = await read(service);
     expect(uncovered(reading, [VOLUME])).toEqual([]);
     expect(uncovered(reading, [], ['volume:store'])).toEqual([]);
-    const { deployment, values } = withEnginesOf({ data: [] }, reading);
-    expect(deployment).toMatchObject({ data: [{ id: 'volume:store', files_of: null }], database_servers: [] });
-    expect(values.database_accounts).toEqual({});
   });
 });
 

@@ -12,12 +12,12 @@ import { afterSandboxRestores, SANDBOX_RESTORED, SandboxRestore } from './sandbo
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED, SANDBOX_RESTORED] as const;
 
-/** Entries without `subjects` were written by an earlier version. They only apply to the exact runbook text. */
 const OfCheck = z.object({
   runbook: z.string(),
   sha256: z.string(),
   check: z.string(),
-  subjects: z.array(z.string()).optional(),
+  /** The first release recorded none, so its results and overrides no longer apply to any check. */
+  subjects: z.array(z.string()).default([]),
 });
 export const CheckRecorded = OfCheck.extend({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
@@ -69,15 +69,14 @@ export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOT
     const { type, data, wall: at, seq } = event;
     if (type === 'check.result') {
       const result = { ...CheckRecorded.parse(data), at, seq };
-      for (const key of result.subjects ?? [textKey(result)]) results.set(key, result);
+      for (const key of result.subjects) results.set(key, result);
     } else if (type === CHANGES_ACCEPTED) {
       for (const [key, result] of results) results.set(key, { ...result, ...afterAccepting(result, event) });
     } else if (type === SANDBOX_RESTORED) {
       sandboxRestores.push(SandboxRestore.parse(data));
     } else if (type === 'readiness.override') {
       const { by, reason, ...named } = OverrideRecorded.parse(data);
-      for (const subject of named.subjects ?? [''])
-        overrides.set(`${textKey(named)}\n${subject}`, { by, reason, at, seq });
+      for (const subject of named.subjects) overrides.set(`${textKey(named)}\n${subject}`, { by, reason, at, seq });
     }
   }
   return { results, overrides, sandboxRestores };
@@ -94,9 +93,9 @@ export function findRecorded(
   const { exact, ageless } = check.subject;
   const text = textKey(nameInRecord(check));
   const other = ageless === null ? undefined : results.get(ageless);
-  const result = newest([results.get(exact), results.get(text), holdsAtAge(other, check.block) ? other : undefined]);
-  const word = newest([exact, ''].map((subject) => overrides.get(`${text}\n${subject}`)));
-  const isEnded = word === null || word.seq < (result?.seq ?? 0);
+  const result = newest([results.get(exact), holdsAtAge(other, check.block) ? other : undefined]);
+  const word = overrides.get(`${text}\n${exact}`);
+  const isEnded = word === undefined || word.seq < (result?.seq ?? 0);
   return {
     result: result && afterSandboxRestores(result, sandboxRestores),
     override: isEnded ? null : { by: word.by, reason: word.reason, at: word.at },

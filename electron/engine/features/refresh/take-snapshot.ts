@@ -15,7 +15,6 @@ import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-snapshot.ts';
 import type { StartTimes } from '../../snapshots/store/upgrades.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
-import { withEnginesOf } from '../../snapshots/store/earlier-engines.ts';
 import type { MeasuredProduction } from '../../baselines/baseline.ts';
 import { recordBaseline } from './record-baseline.ts';
 import { sightingsOf } from '../../snapshots/store/host-history.ts';
@@ -107,8 +106,7 @@ export async function trySnapshot(
     if (latest !== null) store.recordHosts(system, sightingsOf(reading.deployment, now, reading.backupNames));
     const stopped = findStopped(latest, reading, options.settings);
     if (stopped.length > 0) return record(asStopped(resultOf('stopped', latest), stopped, store.history(system).last));
-    const compared = options.checkOnly === true && latest !== null ? withEnginesOf(latest, reading) : reading;
-    const state = await describeReading(folder.dataDir, compared, latest);
+    const state = await describeReading(folder.dataDir, reading, latest);
     // An image that could not be copied last time is no change in production.
     const comparable = withoutImages(state, latest?.omitted_images);
     changes = latest === null ? [] : compareSnapshots(latest, comparable).slice(0, SNAPSHOT_LIMITS.items);

@@ -12,7 +12,9 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { readAcceptances, withAcceptances } from '../../findings/acceptances.ts';
 import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
-import { withCurrentRules } from './earlier-rules.ts';
+
+/** Recorded with each result. Increment it when a check becomes stricter, so that earlier passes expire. */
+export const CHECK_RULES = 2;
 
 /** Returns the evidence that says which state a result is about. */
 export function stateOfSnapshots(
@@ -71,6 +73,6 @@ export function currentResultsIn(dataDir: string, journal: JournalReader): Revis
     if (isCurrent && result.outcome === 'fail') return result;
     const corruption = snapshot === null ? [] : findKnownCorruption(store, system, snapshot, prerequisite);
     if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));
-    return isCurrent ? withCurrentRules(store, probe, result) : null;
+    return isCurrent && evidence['rules'] === CHECK_RULES ? result : null;
   };
 }

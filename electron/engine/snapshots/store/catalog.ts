@@ -24,6 +24,7 @@ import { compactSightings, HostSighting, listStays, sightingsOf, withBackupNames
 import type { HostStay } from '../../backups/names/host-stays.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { hasMainRoleStopped, RunningState, runsRole } from './stopped.ts';
+import { upgradeManifest } from './upgrade-manifest.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
@@ -76,8 +77,10 @@ const MANIFESTS = new Map<string, { text: string; manifest: SnapshotManifest | u
 
 /** The result is shared and must not be changed. */
 function parseManifest(system: string, text: string): SnapshotManifest | undefined {
-  if (MANIFESTS.get(system)?.text !== text)
-    MANIFESTS.set(system, { text, manifest: SnapshotManifest.safeParse(parseJson(text)).data });
+  if (MANIFESTS.get(system)?.text !== text) {
+    const stored = SnapshotManifest.safeParse(parseJson(text)).data;
+    MANIFESTS.set(system, { text, manifest: stored && upgradeManifest(stored) });
+  }
   return MANIFESTS.get(system)?.manifest;
 }
 

@@ -35,7 +35,6 @@ import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading } from '../../../support/snapshots.ts';
 import type { Production } from '../../../../electron/engine/features/system-plan/match-contents.ts';
-import { withCurrentRules } from '../../../../electron/engine/snapshots/checks/earlier-rules.ts';
 
 useCheapScryptStandIn();
 
@@ -300,20 +299,6 @@ it.each<[string, Files]>([
   expect((await shop.check('backups')).evidence).toMatchObject({
     without_differences: { outcome: 'fail', summary: expect.stringContaining('--backup-for /srv/spool=') },
   });
-});
-
-it('corrects the result of an earlier release for that step, unless the folder has had files', async () => {
-  const revise = () => {
-    const probe = shop.runbook.checks.find(({ id }) => id === 'snapshot-backups')?.block;
-    if (probe?.kind !== 'snapshot') return expect.fail();
-    return withCurrentRules(shop.store, probe, { outcome: 'pass', summary: '', evidence: {} }).outcome;
-  };
-  restore({ spool: '.' });
-  await measure({ spool: {} });
-  expect(revise()).toBe('fail');
-  await measure({ spool: WEST });
-  await measure({ spool: {} });
-  expect(revise()).toBe('pass');
 });
 
 it('judges the part that is restored, and not a stray copy of it', async () => {

@@ -11,7 +11,7 @@ import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
 import { dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { serviceImages } from './images.ts';
-import { archivingServers, ownFilesOf, projectOf } from './project.ts';
+import { archivingServers, projectOf } from './project.ts';
 import { IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, ORIGINAL_IMAGE } from '../own-files.ts';
 import { readProjectVariables } from '../../../snapshots/compose-file/env-files.ts';
 import { interpolate } from '../../../snapshots/compose-file/variables.ts';
@@ -25,7 +25,7 @@ export function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): Com
   const { folder } = projectOf(snapshot);
   const read = (path: string): string =>
     Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
-  const parts = ownFilesOf(snapshot).flatMap((file) =>
+  const parts = projectOf(snapshot).files.flatMap((file) =>
     parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })),
   );
   return new ComposeModel(parts, { paths: posix, expand: (text) => text, read });

@@ -19,13 +19,13 @@ import {
   VARIABLES_FILE,
 } from '../own-files.ts';
 import { serviceImages } from './images.ts';
-import { archivingServers, composeOptions, ownFilesOf, projectOf } from './project.ts';
+import { archivingServers, composeOptions, projectOf } from './project.ts';
 import { anonymousVolumes } from './resources.ts';
 import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 
 /** The project's own files stay as they are if Compose finds an override file by itself. */
 function holdFileOf(snapshot: Snapshot): string {
-  const [main = '', ...others] = ownFilesOf(snapshot);
+  const [main = '', ...others] = projectOf(snapshot).files;
   return others.at(-1) ?? defaultOverrideOf(projectOf(snapshot).folder, main) ?? main;
 }
 
@@ -67,7 +67,7 @@ export const writeHolds: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
   const { folder } = projectOf(snapshot);
   const file = holdFileOf(snapshot);
-  const test = `${composeLine(snapshot, ownFilesOf(snapshot).includes(file) ? [] : [file])} config`;
+  const test = `${composeLine(snapshot, projectOf(snapshot).files.includes(file) ? [] : [file])} config`;
   const lines = holdsOf(context).map((hold) => holdLine(hold, folder));
   const result = await context.run(nulSeparated([folder, file, HOLD_MARK, test, ...lines]));
   if (result.stdout !== '') context.print(result.stdout.trim());

@@ -4,7 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { ComposeProject, DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
-import { IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE } from '../own-files.ts';
+import { IMAGES_FILE, NO_ARCHIVING_FILE } from '../own-files.ts';
 
 /** @throws EngineError `refused` if a name could be mistaken for an option. */
 export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
@@ -18,16 +18,10 @@ export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
 
 /** Returns the servers that archive WAL in production, or could not be asked. */
 export function archivingServers(snapshot: Snapshot): DatabaseServer[] {
-  // An earlier release took the paused archiving of a rebuilt site for production's setting.
-  const wasPaused = projectOf(snapshot).files.some((path) => posix.basename(path) === NO_ARCHIVING_FILE);
-  return snapshot.database_servers
-    .map((server) => (wasPaused && server.is_archiving === false ? { ...server, is_archiving: undefined } : server))
-    .filter((server) => engineOfServer(server).server.archiving !== undefined && server.is_archiving !== false);
+  return snapshot.database_servers.filter(
+    (server) => engineOfServer(server).server.archiving !== undefined && server.is_archiving !== false,
+  );
 }
-
-/** An earlier release also stored the files that it had generated on a rebuilt site. */
-export const ownFilesOf = (snapshot: Snapshot): string[] =>
-  projectOf(snapshot).files.filter((path) => !isGenerated(path));
 
 /** Returns the name of the container from `docker run` that the snapshot stands for, as a list. */
 export const standaloneNames = (snapshot: Snapshot): string[] =>
@@ -38,7 +32,7 @@ const overridesOf = (snapshot: Snapshot): string[] =>
 
 export function composeOptions(snapshot: Snapshot, overrides: readonly string[] = overridesOf(snapshot)): string {
   const { project, folder, env_files, profiles, engine } = projectOf(snapshot);
-  const own = ownFilesOf(snapshot);
+  const own = projectOf(snapshot).files;
   const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
   const isElsewhere = engine === 'docker' && posix.dirname(own[0] ?? '') !== folder;
   return [
