@@ -1,0 +1,65 @@
+/** Keeps docs/dev/limits.md complete: a new limit on a search has to be classified. */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { toSlashes } from '../../electron/engine/base/platform/paths.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..');
+const ENGINE = join(ROOT, 'electron', 'engine');
+const JUDGING_LAYERS = '{backups,baselines,checks,databases,keys,platforms,rds,rebuild,snapshots}/**/*.ts';
+const CUT = /(?:slice\((?:0, |-)|splice\(|LIMIT \$\{)([A-Z][A-Z_]+(?:\.\w+)?)/gu;
+const CUTS_TEXT =
+  /SHOWN|NAMED|LISTED|LENGTH|CHARACTERS|TEXT|BYTES|DIGITS|WORDS|LINE|\.(?:text|path|name|length|logLines)$/u;
+
+/** These only shorten a display, a history or a batch, and decide no result. */
+const DISPLAY_ONLY = [
+  'backups/comparison/compare-copies.ts',
+  'backups/comparison/kept-counts.ts',
+  'backups/comparison/rows/judge-rows.ts',
+  'backups/formats/borg/borg.ts',
+  'backups/formats/stream-selection.ts',
+  'backups/plan/plan.ts',
+  'backups/restore-points/detect-other-content.ts',
+  'backups/restore-points/missing-copies.ts',
+  'backups/restore/prepare-database.ts',
+  'backups/stored-data/verify-chain.ts',
+  'baselines/catalog.ts',
+  'baselines/files/content-rows.ts',
+  'baselines/host/compare-disks.ts',
+  'baselines/rows.ts',
+  'baselines/store.ts',
+  'keys/register/key-source.ts',
+  'platforms/hand-over.ts',
+  'platforms/jobs/platform.ts',
+  'platforms/kubernetes/measure/stat-records.ts',
+  'platforms/kubernetes/measure/workloads.ts',
+  'platforms/old-address.ts',
+  'platforms/server/platform.ts',
+  'platforms/server/rebuild/inspect-server.ts',
+  'platforms/systemd/read/discover-services.ts',
+  'rds/recover-database.ts',
+  'rebuild/database-tasks.ts',
+  'rebuild/expired-certificates.ts',
+  'rebuild/failed-services.ts',
+  'snapshots/checks/data/server-software.ts',
+  'snapshots/checks/statement.ts',
+  'snapshots/sources/gaps.ts',
+  'snapshots/store/catalog.ts',
+  'snapshots/store/omitted-images.ts',
+];
+
+const cutting = globSync(JUDGING_LAYERS, { cwd: ENGINE })
+  .map((path) => toSlashes(path))
+  .filter((path) => {
+    const cuts = [...readFileSync(join(ENGINE, path), 'utf8').matchAll(CUT)];
+    return cuts.some(([, name = '']) => !CUTS_TEXT.test(name));
+  });
+
+it('every file that cuts a list or a query short is classified', () => {
+  const page = readFileSync(join(ROOT, 'docs', 'dev', 'limits.md'), 'utf8');
+  expect(cutting.filter((path) => !page.includes(`\`${path}\``) && !DISPLAY_ONLY.includes(path))).toEqual([]);
+});
+
+it('every file that is listed as display only still has a limit', () => {
+  expect(DISPLAY_ONLY.filter((path) => !cutting.includes(path))).toEqual([]);
+});
