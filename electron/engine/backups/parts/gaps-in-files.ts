@@ -6,7 +6,13 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { asLoss, asWarning, type Caveats } from '../core/caveats.ts';
 import { isLog } from '../names/transient-data.ts';
 import type { BackupContext } from '../core/context.ts';
-import { type RestoredFiles, commonFolder, isAvailable, listWholeBackup } from '../core/restored-files.ts';
+import {
+  type RestoredFile,
+  type RestoredFiles,
+  commonFolder,
+  isAvailable,
+  listWholeBackup,
+} from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -21,7 +27,7 @@ const MIN_OF_VAULT = 3;
 const DEEPEST_LINK = 4;
 const PCT_CONF = /(?<=^(?:[^/]+\/)?)etc\/vzdump\/pct\.conf$/u;
 const MAX_PCT_BYTES = 1024 * 1024;
-/** Limited because a streamed backup must write files to disk to verify them against a checksum list. */
+/** A streamed backup must write files to disk to verify them against a checksum list. A restore cannot wait for more. */
 const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
 export async function findGapsInFiles(
@@ -113,9 +119,7 @@ async function verifyChecksumLists(
     if (held.length === 0) continue;
     // A job may still write to its log after it has listed the checksums.
     const others = held.filter(({ file }) => file.name !== name && isJudged(file.name) && !isLog(file.name));
-    const few = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
-    const readsAgain = keepsFiles === true && files.streamed?.canFetch(few.map(({ file }) => file.name)) === true;
-    const checked = few.filter(({ file }) => readsAgain || isAvailable(files, file.name));
+    const { checked, leftOut } = selectChecked(others, files, keepsFiles === true);
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;
     for (const { entry, file } of checked)
@@ -129,8 +133,32 @@ async function verifyChecksumLists(
     const isForeign = held.length * 2 < files.list.length - lists.length && absent > held.length;
     const missing = `The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`;
     if (absent > 0) caveats.push(isForeign ? asWarning(missing) : asLoss(missing));
+    if (leftOut > 0)
+      caveats.push(
+        asWarning(
+          `This laptop has too little free space to compare ${countOf(leftOut, 'file', 'files')} with ${list}. Free up space, and test the backup again`,
+        ),
+      );
     if (differing > 0)
       caveats.push(asLoss(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`));
   }
   return caveats;
+}
+
+/** @returns `leftOut` counts what a restore test cannot compare. A restore leaves the comparison to the test. */
+function selectChecked<T extends { file: RestoredFile }>(
+  listed: readonly T[],
+  files: RestoredFiles,
+  keepsFiles: boolean,
+): { checked: readonly T[]; leftOut: number } {
+  const { streamed } = files;
+  if (streamed === undefined) return { checked: listed, leftOut: 0 };
+  const fit = (some: readonly T[]): boolean => streamed.canFetch(some.map(({ file }) => file.name));
+  const isSmall = listed.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES;
+  const onDisk = listed.filter(({ file }) => streamed.isOnDisk(file.name));
+  if (streamed.isRestore) return { checked: isSmall && keepsFiles && fit(listed) ? listed : onDisk, leftOut: 0 };
+  if (isSmall) return { checked: listed, leftOut: 0 };
+  // A large part is compared with the list while it is read.
+  const wanted = listed.filter(({ file }) => streamed.largePart(file.name) === undefined);
+  return fit(wanted) ? { checked: wanted, leftOut: 0 } : { checked: onDisk, leftOut: wanted.length - onDisk.length };
 }
