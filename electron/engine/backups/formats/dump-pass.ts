@@ -22,6 +22,8 @@ export interface OwnedDump {
   /** For a full-server dump, the databases that it creates and, for MongoDB, each DATABASE.COLLECTION. */
   databases?: readonly string[];
   collections?: readonly string[];
+  /** The path of MongoDB's oplog, which may be compressed. */
+  oplog?: string | undefined;
 }
 
 /** How the logins in a dump differ from those that an older snapshot has created. */

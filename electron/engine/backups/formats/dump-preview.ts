@@ -22,6 +22,7 @@ export async function peekContent(
   input: BackupInput,
   context: BackupContext,
   take: (head: Buffer) => void,
+  isEnough = (size: number): boolean => size >= HEAD_BYTES,
 ): Promise<void> {
   const peek = async (): Promise<void> => {
     const chunks: AsyncIterable<Buffer> = (await openContent(input, context)).content;
@@ -29,7 +30,7 @@ export async function peekContent(
     for await (const chunk of chunks) {
       take(chunk);
       size += chunk.length;
-      if (size >= HEAD_BYTES) return;
+      if (isEnough(size)) return;
     }
   };
   await peek().catch(() => {});

@@ -12,6 +12,7 @@ import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { BackupContext } from '../core/context.ts';
 import { hashWithProgress } from '../core/hash-with-progress.ts';
 import { type OwnedDump, WITHOUT_OWNERS } from '../formats/dump-pass.ts';
+import { writeSelectedOplog } from '../formats/mongodump/oplog.ts';
 import { createdEntry, roleScript } from '../formats/postgres-dump/role-script.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { ServerClient } from '../contents/server-client.ts';
@@ -26,6 +27,8 @@ interface Demands {
   content: Content;
   /** Empty to keep the owners from the backup. */
   owner: string;
+  /** The database whose oplog entries are replayed. Defaults to all. */
+  database?: string;
   rows?: StageRequest['backup']['rows'];
 }
 
@@ -50,6 +53,10 @@ export async function prepareDatabase(
   const amount = tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts';
   const late = (staged.sent?.lateRoles ?? []).map((role) => createdEntry(owned, role, 'NOLOGIN'));
   const facts = { ...early, amount, late_roles: late.slice(0, MAX_NOTED_ROLES).join('') };
+  if (owned.collections !== undefined)
+    notes.push(
+      ...(await writeSelectedOplog(owned.oplog, join(context.scratchDir, STAGED.oplog), demands.database ?? '', context)),
+    );
   if (dialect === undefined) return { facts, notes };
   if (dialect.client === undefined)
     return { facts: { ...facts, staged_sha256: await hashWithProgress(data, context) }, notes };

@@ -45,7 +45,13 @@ export interface LoadTarget {
 }
 
 /** Input files in the staging folder. */
-export const STAGED = { data: 'data', roles: 'roles.sql', counts: 'counts.sql', collections: 'collections' } as const;
+export const STAGED = {
+  data: 'data',
+  roles: 'roles.sql',
+  counts: 'counts.sql',
+  collections: 'collections',
+  oplog: 'oplog.bson',
+} as const;
 
 export const ROLES_BY_HAND = 'Instead of running roles.sql, create the roles that the dump refers to.';
 export const COUNTS_BY_HAND = 'Instead of running counts.sql, count the rows in the main tables.';

@@ -1,7 +1,7 @@
 /** The options and the output of mongorestore. */
 import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { type LoadTarget, script } from '../core/load-target.ts';
+import { type LoadTarget, script, stagedFile } from '../core/load-target.ts';
 
 export const SYSTEM_DATABASES = ['admin', 'config', 'local'];
 
@@ -25,6 +25,18 @@ export function restoreCommand(target: LoadTarget, form: string, options: readon
   const restore = target.withLogin(['mongorestore', ...MONGORESTORE_OPTIONS, ...options]);
   return script([RESTORE], form, ...restore);
 }
+
+const REPLAY = scriptFile(new URL('./replay.sh', import.meta.url));
+
+export const replayOplog = (target: LoadTarget): StepAction => ({
+  title: 'Replay the oplog (if the dump has one)',
+  run: target.onMachine(script([REPLAY], ...target.withLogin(['mongorestore', ...MONGORESTORE_OPTIONS])), true),
+  stdin: stagedFile(target, 'oplog'),
+  hides_rows: 'mongodb',
+  on_failure: {
+    left: 'The dump is loaded, but lacks writes that were made while it was taken. Replaying them requires the role root.',
+  },
+});
 
 /** mongorestore exits with 0 even if it has skipped every file. */
 export const HAS_DOCUMENTS: StepAction['verify'] = [

@@ -72,7 +72,10 @@ export const mongodb = {
     onlyAdds: ({ database }) => database === undefined,
     describeInput: () => ({
       data: "the archive, or a tar archive of the dump folder's contents,",
-      others: ['In the file "collections", write one DATABASE COLLECTION line per collection.'],
+      others: [
+        'In the file "collections", write one DATABASE COLLECTION line per collection.',
+        'Use the oplog of the dump as "oplog.bson", or an empty file if it has none.',
+      ],
     }),
     summarize: summarizeRestore,
   },

@@ -12,7 +12,7 @@ import {
   stagedFile,
 } from '../core/load-target.ts';
 import { NOTHING_REPLACED } from '../core/require-empty.ts';
-import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
+import { MONGORESTORE_OPTIONS, replayOplog, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
 import { replaceInMongoDb } from './replace.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 
@@ -49,6 +49,7 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
       load('archive', 'an archive', target.client([...restore, '--archive'], true)),
       load('folder', 'a folder', target.onMachine(restoreCommand(target, 'folder'), true)),
     ]),
+    replayOplog(target),
   ];
 }
 

@@ -7,7 +7,7 @@ import type { StepAction } from '../../../contract/step.ts';
 import { type LoadTarget, stagedFile, keptName, onFailure, incompleteDatabase } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
 import { type LoadCommand, savedDumpOf } from '../core/saved-dump.ts';
-import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS, SYSTEM_DATABASES } from './clients.ts';
+import { MONGORESTORE_OPTIONS, replayOplog, restoreCommand, HAS_DOCUMENTS, SYSTEM_DATABASES } from './clients.ts';
 import { mongoScript } from './connect.ts';
 
 /** Each program gets the target's database and the staging name. For all databases, that name is a prefix. */
@@ -101,5 +101,6 @@ export function replaceInMongoDb(target: LoadTarget): StepAction[] {
         capture: keptName(target),
       },
     ]),
+    replayOplog(target),
   ];
 }

@@ -60,6 +60,12 @@ else
   ln -s "$BACKUP" data
 fi
 
+# This script cannot select entries, and those of other databases must not reach the target.
+: > oplog.bson
+if [ -s "$BACKUP/oplog.bson" ] || [ -s "$BACKUP/oplog.bson.gz" ] || grep -aqx ' oplog' listed; then
+  echo 'Warning: this script does not replay the oplog. For the writes made during the dump, use mongorestore --oplogReplay.' >&2
+fi
+
 # Every server has data in its own databases and collections.
 sed 's/ system\.buckets\./ /' listed | grep -avE '^(admin|config|local)? | system\.' > collections || fail 'The dump has no collections.'
 fact databases "$(cut -d ' ' -f 1 collections | sort -u | paste -sd ' ')"

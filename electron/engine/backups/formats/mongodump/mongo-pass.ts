@@ -1,24 +1,33 @@
 /** Passes a mongodump archive to mongorestore, and verifies every document on the way. */
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { mongoErrorMessage } from '../../../databases/mongodb/clients.ts';
 import { DumpedTables } from '../../core/dumped-tables.ts';
 import { UNNAMED } from '../../core/dump-summary.ts';
 import type { BackupInspection } from '../../core/inspection.ts';
 import type { DumpPass } from '../dump-pass.ts';
 import { MongoArchive, type MongoReading } from './read-mongo-archive.ts';
+import { OPLOG } from './oplog.ts';
 import { mongoSeries } from './restore-mongodump.ts';
 import { describeCollections, isOfApplication } from './write-mongodump.ts';
 
-/** @param judge Throws RestoreFailed unless the dump has documents. */
+/**
+ * @param judge Throws RestoreFailed unless the dump has documents.
+ * @param oplog If set, the entries of the oplog are also written to this new file.
+ */
 export function mongoPass(
   content: AsyncIterable<Buffer>,
   judge: (reading: MongoReading) => BackupInspection,
+  oplog?: string,
 ): DumpPass {
-  const archive = new MongoArchive();
+  const entries: Buffer[] = [];
+  const archive = new MongoArchive(oplog === undefined ? undefined : (entry) => void entries.push(Buffer.from(entry)));
+  if (oplog !== undefined) writeFileSync(oplog, '');
 
   async function* data(): AsyncGenerator<Buffer> {
     let held: Buffer = Buffer.alloc(0);
     for await (const chunk of content) {
       archive.push(chunk);
+      if (oplog !== undefined && entries.length > 0) appendFileSync(oplog, Buffer.concat(entries.splice(0)));
       yield held;
       held = chunk;
     }
@@ -33,7 +42,10 @@ export function mongoPass(
       const { collections, version } = archive.soFar;
       return {
         databases: new Map([[UNNAMED, countDocuments(archive)]]),
-        owned: describeCollections('archive', [...collections.keys()]),
+        owned: {
+          ...describeCollections('archive', [...collections.keys()]),
+          oplog: (collections.get(OPLOG)?.documents ?? 0) > 0 ? oplog : undefined,
+        },
         dumpedFrom: { name: 'MongoDB', series: mongoSeries(version) },
       };
     },

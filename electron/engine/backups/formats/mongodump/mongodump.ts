@@ -29,11 +29,18 @@ import { openContent } from '../../layers/open-content.ts';
 import { peekContent, PREVIEW_FROM_BYTES, previewOf } from '../dump-preview.ts';
 import { type BackupInput, folderOfInput, sizeOfInput } from '../../core/backup-input.ts';
 import { RestoreFailed } from '../../core/restored.ts';
-import { type DumpPass, ExportNeeded } from '../dump-pass.ts';
+import { type DumpPass, type DumpSelection, ExportNeeded } from '../dump-pass.ts';
+import { OPLOG } from './oplog.ts';
+import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
 import { mongoPass } from './mongo-pass.ts';
 
 const CAUTION = 'The dump specifies its own database names and adds to any existing data. Use an empty server.';
-const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
+const ARCHIVE = loadedByClient(({ input }) => ({
+  into: 'mongodb',
+  form: 'archive',
+  input,
+  caution: `${CAUTION} If it was made with --oplog, add --oplogReplay.`,
+}));
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
 /** Metadata files are only a few kilobytes, so a huge file cannot be metadata. */
@@ -79,19 +86,37 @@ export const mongodump: SequentialFormat = {
 
   async transfer(input, context, work) {
     if (folderOfInput(input) !== null) throw new ExportNeeded();
-    return work(() => openPass(input, context)).catch((thrown: unknown) => {
+    const oplogFor = ({ kind }: DumpSelection): string | undefined =>
+      kind === 'none' ? undefined : join(createTemporaryFolder(context.scratchDir), 'oplog.bson');
+    return work((selection) => openPass(input, context, oplogFor(selection))).catch((thrown: unknown) => {
       if (!(thrown instanceof BsonFault)) throw thrown;
       throw new RestoreFailed(describeBsonFault(thrown).detail, thrown.fault);
     });
   },
 
-  restore: (input, context, options) =>
-    restoreMongodump(folderOfInput(input) ?? (() => openPass(input, context)), context, options),
+  async restore(input, context, options) {
+    const dump = folderOfInput(input) ?? {
+      open: () => openPass(input, context),
+      hasOplog: await hasOplog(input, context),
+    };
+    return restoreMongodump(dump, context, options);
+  },
 };
 
-async function openPass(input: BackupInput, context: BackupContext): Promise<DumpPass> {
+async function hasOplog(input: BackupInput, context: BackupContext): Promise<boolean> {
+  const archive = new MongoArchive();
+  await peekContent(
+    input,
+    context,
+    (head) => archive.push(head),
+    () => archive.hasHeader,
+  );
+  return archive.hasDocuments(OPLOG);
+}
+
+async function openPass(input: BackupInput, context: BackupContext, oplog?: string): Promise<DumpPass> {
   const opened = await openContent(input, context);
-  return mongoPass(opened.content, (reading) => requireListed(judgeArchive(reading, opened)));
+  return mongoPass(opened.content, (reading) => requireListed(judgeArchive(reading, opened)), oplog);
 }
 
 async function inspectArchive(input: BackupInput, context: BackupContext): Promise<BackupInspection> {

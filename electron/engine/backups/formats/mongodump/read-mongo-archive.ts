@@ -5,6 +5,7 @@
  */
 import { Crc64, CRC64_XZ_POLYNOMIAL } from '../../core/crc.ts';
 import { dataFileNames, parseMongoMetadata } from './mongo-metadata.ts';
+import { OPLOG } from './oplog.ts';
 import { BsonFault, DocumentStream, readDocument, type BsonValue } from './bson.ts';
 
 export const ARCHIVE_MAGIC = 0x8199e26d;
@@ -41,9 +42,20 @@ export class MongoArchive {
   #place: 'magic' | 'header' | 'metadata' | 'segment' | 'documents' = 'magic';
   #current: Namespace | null = null;
   #version: string | null = null;
+  readonly #onOplogEntry: (document: Buffer) => void;
+
+  /** @param onOplogEntry The document is only valid during the call. */
+  constructor(onOplogEntry: (document: Buffer) => void = () => {}) {
+    this.#onOplogEntry = onOplogEntry;
+  }
 
   get soFar(): Pick<MongoReading, 'collections' | 'version'> {
     return { collections: this.#namespaces, version: this.#version };
+  }
+
+  /** True once the list of collections has been read. */
+  get hasHeader(): boolean {
+    return this.#place === 'segment' || this.#place === 'documents';
   }
 
   /** Returns false for a view. */
@@ -139,6 +151,7 @@ export class MongoArchive {
     namespace.crc.update(document);
     namespace.documents += 1;
     namespace.bytes += document.length;
+    if (namespace === this.#namespaces.get(OPLOG)) this.#onOplogEntry(document);
   }
 
   #namespaceOf(header: Map<string, BsonValue>): Namespace {

@@ -15,12 +15,15 @@ import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
 import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
 import type { InspectedRestore } from '../../core/inspection.ts';
+import { findOplogIn } from './oplog.ts';
 import type { DumpPass } from '../dump-pass.ts';
 
 /** Returns the release series, such as "7.0" for "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
 
-type FolderOrArchive = string | (() => Promise<DumpPass>);
+type FolderOrArchive = string | { open(): Promise<DumpPass>; hasOplog: boolean };
+
+const REPLAY = '--oplogReplay';
 
 export function restoreMongodump(
   dump: FolderOrArchive,
@@ -48,11 +51,12 @@ async function restoreOn(
     );
     requireMatch(choice, (dumpedFrom?.series ?? series) === series);
     context.progress('restoring into a temporary server');
-    const pass = typeof dump === 'string' ? null : await dump();
+    const pass = typeof dump === 'string' ? null : await dump.open();
+    const replay = typeof dump !== 'string' && dump.hasOplog ? [REPLAY] : [];
     stream = pass && new SentStream(pass.data);
     const { ok, stderr } = await (stream === null
       ? scratch.mongorestore(folderOptions(scratch.dumpFolder ?? ''))
-      : scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { stream } }));
+      : scratch.mongorestore([...OPTIONS, ...replay, '--archive'], { stdin: { stream } }));
     if (!ok && saysDiskFull(scratch.log())) throw diskFull();
     if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
     // mongorestore skips unexpected files and still exits with 0.
@@ -89,6 +93,7 @@ export function folderOptions(path: string): string[] {
     `--dir=${path}`,
     ...(isFolder(path) && listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
     ...(database === null ? [] : [`--db=${database}`]),
+    ...(database === null && findOplogIn(path) !== undefined ? [REPLAY] : []),
   ];
 }
 

@@ -6,10 +6,12 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { copyTree } from '../../contents/copy-tree.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { type OwnedDump, WITHOUT_OWNERS } from '../dump-pass.ts';
+import { findOplogIn } from './oplog.ts';
 import { soleDatabaseOf } from './restore-mongodump.ts';
 
 export async function writeMongodump(path: string, file: string, context: BackupContext): Promise<OwnedDump> {
-  return describeCollections('folder', await writeFolder(path, file, context));
+  const collections = await writeFolder(path, file, context);
+  return { ...describeCollections('folder', collections), oplog: findOplogIn(file) };
 }
 
 /** admin, config and local exist on every server, and the oplog does not belong to a database. */

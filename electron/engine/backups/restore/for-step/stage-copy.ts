@@ -109,7 +109,16 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
-        ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
+        ? await prepareDatabase(
+            staged,
+            {
+              content: databaseContentOf(into),
+              owner,
+              database: order.all_databases === true ? '' : order.target,
+              rows: order.backup.rows,
+            },
+            context,
+          )
         : await finishFiles(staged, order, context);
     const caveats = staging.nodes.flatMap(({ node }) => caveatsOf(listWarnings(node)));
     return { ...describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now()), caveats };
