@@ -55,7 +55,12 @@ export async function prepareDatabase(
   const facts = { ...early, amount, late_roles: late.slice(0, MAX_NOTED_ROLES).join('') };
   if (owned.collections !== undefined)
     notes.push(
-      ...(await writeSelectedOplog(owned.oplog, join(context.scratchDir, STAGED.oplog), demands.database ?? '', context)),
+      ...(await writeSelectedOplog(
+        owned.oplog,
+        join(context.scratchDir, STAGED.oplog),
+        demands.database ?? '',
+        context,
+      )),
     );
   if (dialect === undefined) return { facts, notes };
   if (dialect.client === undefined)
