@@ -9,10 +9,12 @@ exec 3<&0
   exec 2>/dev/null >"$state/input"
   read -r self _ </proc/self/stat
   echo "$self" >"$state/feeder"
-  tee "$state/copy" <&3 | head -c -${#END_MARKER} &
-  last=$(tail -c ${#END_MARKER} <"$state/copy")
+  # The tail of uutils would open a named pipe again, and wait forever if its writer has already finished.
+  head -c -${#END_MARKER} <"$state/copy" &
+  last=$(tee "$state/copy" <&3 | tail -c ${#END_MARKER})
   if wait $!; then
-    [ "$last" != "$END_MARKER" ] || exit
+    # From a pipe, that tail may also print more bytes than it was asked for.
+    case $last in *"$END_MARKER") exit ;; esac
     [ ! -p "$state/input" ] || stop "$state"
   fi
   while [ -p "$state/input" ]; do
