@@ -27,10 +27,19 @@ export function withoutSecretLoader(argv: readonly string[]): readonly string[] 
   return isLoader && argv.length > 4 ? withoutSecretLoader(argv.slice(4)) : argv;
 }
 
+/** sudo logs the value of each variable that it is told to keep, so root loads the secrets itself. */
+const withLoadedSecrets = (command: PlacedCommand): PlacedCommand => ({
+  ...withPlainSettings(command),
+  argv: toArgv(command),
+  env: {},
+});
+
+export const withSudo = (command: PlacedCommand): PlacedCommand => asAccount(withLoadedSecrets(command), 'root', false);
+
 /** Uses sudo only if the login is not root. */
 export function asRoot(command: PlacedCommand): PlacedCommand {
-  const inner = withPlainSettings(command);
-  const sudo = asAccount({ ...inner, argv: [] }, 'root', false).argv.join(' ');
+  const inner = withLoadedSecrets(command);
+  const sudo = withSudo({ argv: [], env: {} }).argv.join(' ');
   return { ...inner, argv: ['sh', '-c', `[ "$(id -u)" = 0 ] || exec ${sudo} "$@"; exec "$@"`, 'sh', ...inner.argv] };
 }
 

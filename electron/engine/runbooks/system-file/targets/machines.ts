@@ -1,7 +1,7 @@
 /** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
 import type { TargetOf } from '../../../../contract/system.ts';
 import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
-import { asAccount, withPlainSettings } from '../../../base/shell/placed-command.ts';
+import { withPlainSettings } from '../../../base/shell/placed-command.ts';
 import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/target-behaviour.ts';
 import {
   asRoot,
@@ -10,6 +10,7 @@ import {
   refuseSecretFiles,
   rootlessPrefix,
   secretCannotEnter,
+  withSudo,
 } from './command-wrappers.ts';
 import {
   composeProgram,
@@ -39,7 +40,7 @@ export function sshHost(
     enter(command) {
       // A rebuild's login is a parameter. It may be root, on a host without sudo.
       const isNewLogin = /^\{\{\w+\}\}$/u.test(ssh);
-      const elevate = () => (isNewLogin ? asRoot(command) : asAccount(command, 'root', false));
+      const elevate = () => (isNewLogin ? asRoot(command) : withSudo(command));
       const prefix = isRootless === true && (isNewLogin || sudo !== true) ? rootlessPrefix(command) : [];
       const words = [...prefix, ...toArgv(sudo === true ? elevate() : command)];
       const argv = ['ssh', `${TARGET_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
