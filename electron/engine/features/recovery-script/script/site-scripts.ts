@@ -18,12 +18,11 @@ const ED25519_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 export const ROTATE_SECRETS =
   'After an attack, every secret of the old site counts as stolen, and the new site has the same ones. Before the cutover, rotate the passwords, API tokens, SSH keys, TLS and CA keys, and the credentials of the backup storage. Do not simply replace a master key: its data must be re-encrypted.';
 
-/**
- * The command that starts a script as root. It names the variables, because sudo-rs ignores `-E`. None of them may hold
- * a secret, since sudo logs their values.
- */
-export const startCommand = (file: string): string =>
-  `sudo -H --preserve-env=SSH_AUTH_SOCK,SSH_OPTIONS,KUBECONFIG bash ${file}`;
+/** None of them may hold a secret, because sudo logs their values. */
+const KEPT_VARIABLES = ['SSH_AUTH_SOCK', 'SSH_OPTIONS', 'KUBECONFIG'].map((name) => `${name}="$${name}"`).join(' ');
+
+/** Starts a script as root. sudo-rs ignores `-E`, and that of Debian 13 also ignores `--preserve-env` with names. */
+export const startCommand = (file: string): string => `sudo -H env ${KEPT_VARIABLES} bash ${file}`;
 
 export interface ScriptedSystem extends Pick<SystemSteps, 'procedures' | 'programs'> {
   id: string;
