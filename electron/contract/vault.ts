@@ -9,10 +9,15 @@ export const UNSEAL_ESCROW = 'vault-unseal';
 
 export const VaultSeal = z.object({
   type: z.string().max(100),
-  /** A digest of the encrypted root key. A rekey changes it. */
+  /** A digest of the encrypted root key. A rekey changes it, and so does OpenBao's rotation of the root key. */
   id: z.string().max(64),
+  /** A digest of the encrypted copy of the unseal key. Only a rekey changes it. */
+  shares_id: z.string().max(64).optional(),
 });
 export type VaultSeal = z.infer<typeof VaultSeal>;
+
+/** Two seals that have one of these in common belong to the same unseal keys. */
+export const idsOfSeal = ({ id, shares_id }: VaultSeal): string[] => (shares_id === undefined ? [id] : [id, shares_id]);
 
 export const VaultSecretName = z.object({
   /** As for `vault kv get`, with the mount first. */

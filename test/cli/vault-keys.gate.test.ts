@@ -1,14 +1,16 @@
 // @needs conda, restic
 /** Unseal keys, snapshots and secrets of a real Vault, which is stopped before anything is read. */
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { SampleProof } from '../../electron/contract/escrow-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
+import { STORED_KEYS } from '../../electron/engine/keys/vault/seal.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS } from '../support/conda-programs.ts';
 import { ENROLL } from '../support/hosts/operator.ts';
@@ -75,6 +77,16 @@ function putSnapshot(bytes: Buffer, ago: number): void {
   writeFileSync(file, bytes);
   const seconds = (Date.now() - ago * DAY_MS) / 1000;
   utimesSync(file, seconds, seconds);
+}
+
+/** OpenBao cannot be installed. Its `sys/rotate/root` changes this entry too, and leaves the one of the shares alone. */
+function rootRotationStandIn(snapshot: Buffer): Buffer {
+  const sumOfState = (tar: Buffer): string => hash('sha256', execFileSync('tar', ['-xO', 'state.bin'], { input: tar }));
+  const tar = gunzipSync(snapshot);
+  const before = sumOfState(tar);
+  tar.write('another root key', tar.indexOf(STORED_KEYS) + STORED_KEYS.length + 20);
+  tar.write(sumOfState(tar), tar.indexOf(before));
+  return gzipSync(tar);
 }
 
 function enroll(which: keyof typeof shares, ...more: string[]) {
@@ -241,11 +253,20 @@ describe('a system whose backup has its password in Vault', () => {
     for (const secret of [TOKEN, 'für restic', ...shares.first]) expect(filesWith(here.data, secret)).toEqual([]);
   });
 
+  const keysAtNight = async () => {
+    const { status, json } = await here.run('prove', '--all', '--json');
+    return { status, ...z.object({ keys: z.array(z.object({ text: z.string() })).default([]) }).parse(json()) };
+  };
+
+  it('needs a ceremony, but no new keys, after a rotation of the root key', async () => {
+    putSnapshot(rootRotationStandIn(bytesOf('first')), 0);
+    expect((await keysAtNight()).keys).toEqual([]);
+    const tested = await here.run('prove', 'snapshots', '--no-save', '--json');
+    expect(tested.json()).toMatchObject({ outcome: 'unknown' });
+    expect(tested.stdout).toContain('A key ceremony opens it');
+  });
+
   it('is Not ready after a rekey, until the new keys have opened a snapshot', async () => {
-    const keysAtNight = async () => {
-      const { status, json } = await here.run('prove', '--all', '--json');
-      return { status, ...z.object({ keys: z.array(z.object({ text: z.string() })).default([]) }).parse(json()) };
-    };
     expect((await keysAtNight()).keys).toEqual([]);
     for (const ago of [3, 2, 1]) putSnapshot(bytesOf('second'), ago);
     const { status, keys } = await keysAtNight();

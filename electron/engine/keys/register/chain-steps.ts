@@ -2,6 +2,7 @@
 import type { ChainStep, SampleProof } from '../../../contract/escrow-register.ts';
 import type { BackupPlace, CopyPosition, TriedKey } from './backup-access.ts';
 import type { KeyVersion, RegisteredKey } from './register-state.ts';
+import { hasSharesOf } from './replaced-keys.ts';
 
 export function afterSteps(steps: readonly ChainStep[], { copies, warnings }: TriedKey): TriedKey {
   return { copies: copies.map((copy) => ({ ...copy, via: [...steps, ...(copy.via ?? [])] })), warnings };
@@ -22,7 +23,7 @@ export function withoutOlderSeals(
 ): { proofs: SampleProof[]; warnings: string[] } {
   const kept = versions.filter((one) => one.version < version && one.retired === null);
   const openerOf = ({ which, seal }: SampleProof): KeyVersion | undefined =>
-    which === 'oldest' ? kept.find(({ openedSeals }) => seal !== undefined && openedSeals.has(seal.id)) : undefined;
+    which === 'oldest' ? kept.find((one) => seal !== undefined && hasSharesOf(one, seal)) : undefined;
   return {
     proofs: proofs.filter((proof) => openerOf(proof) === undefined),
     warnings: proofs.flatMap((proof) => {

@@ -1,5 +1,6 @@
 /** A pure reducer from journal events to the state of the register. */
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
+import { idsOfSeal } from '../../../contract/vault.ts';
 import type { z } from 'zod';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import {
@@ -171,7 +172,7 @@ const TAKERS: EventReducers = {
   'escrow.kit-key': markKitKey,
   'escrow.seal-opened': (registerState, { key, version, seal }) =>
     void findVersion(registerState, key, version)?.openedSeals.add(seal),
-  'escrow.seal-seen': (registerState, seen) => void registerState.keys.get(seen.key)?.seals.set(seen.set, seen),
+  'escrow.seal-seen': takeSeenSeal,
   'escrow.source': (registerState, { key, run }) => {
     const found = registerState.keys.get(key);
     if (found !== undefined) Object.assign(found, { source: run, compared: null });
@@ -202,6 +203,14 @@ const KEY_SAMPLE = 'key-sample.tar.age';
 function markKitKey(register: EscrowRegisterState, { key }: { key: string }): void {
   const found = register.keys.get(key);
   if (found !== undefined) found.opensKit = true;
+}
+
+/** A ceremony of an earlier release has only recorded the seal's first id. */
+function takeSeenSeal(registerState: EscrowRegisterState, seen: z.infer<typeof SealSeenEvent>): void {
+  const found = registerState.keys.get(seen.key);
+  found?.seals.set(seen.set, seen);
+  for (const { openedSeals } of found?.versions ?? [])
+    if (openedSeals.has(seen.seal.id)) for (const id of idsOfSeal(seen.seal)) openedSeals.add(id);
 }
 
 function takeCompared(
@@ -418,7 +427,7 @@ function takeSamples(
     found.sampledAt = wall;
   }
   for (const { set, which, verdict, seal } of backups) {
-    if (seal !== undefined && verdict === 'opens') found.openedSeals.add(seal.id);
+    if (seal !== undefined && verdict === 'opens') for (const id of idsOfSeal(seal)) found.openedSeals.add(id);
     if (seal !== undefined && set !== null && which === 'newest') noteSeal(register, { key, set, seal });
   }
   for (const sample of backups) takeAttempt(found, sample, id, wall);

@@ -98,7 +98,7 @@ export interface KeyVersion {
   changed: { at: string; why: string } | null;
   /** When an earlier release last opened its own sample, which is no backup. */
   sampledAt?: string;
-  /** The ids of the Vault seals that it has opened. */
+  /** Both ids of each Vault seal that it has opened. */
   openedSeals: Set<string>;
   drilledAt: string | null;
   rehearsed: Map<string, { at: string; run: string }>; // Keyed by set.

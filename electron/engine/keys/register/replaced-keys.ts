@@ -1,9 +1,9 @@
 /** Raises the alarms for a key that was replaced without a word: a rekeyed Vault, or another value in a secret manager. */
 import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
-import { describeOutsideSeal, SHAMIR_SEAL } from '../../../contract/vault.ts';
+import { describeOutsideSeal, idsOfSeal, SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import type { KeptBackups } from './events.ts';
-import { type RegisteredKey, currentVersion } from './register-state.ts';
+import { type KeyVersion, type RegisteredKey, currentVersion } from './register-state.ts';
 
 const dayOf = (time: string): string => time.slice(0, 10);
 
@@ -15,11 +15,14 @@ function describeKept(older: readonly KeptBackups[]): string {
   return parts.length === 0 ? '' : ` The old key is still needed for ${joinWithAnd(parts)}.`;
 }
 
+export const hasSharesOf = ({ openedSeals }: KeyVersion, seal: VaultSeal): boolean =>
+  idsOfSeal(seal).some((id) => openedSeals.has(id));
+
 /** False until the key has opened a snapshot, because nothing says then which seal is its own. */
 export function isRekeyed({ versions, seals }: RegisteredKey, set: string): boolean {
   const seal = seals.get(set)?.seal;
-  const opened = versions.filter(({ retired }) => retired === null).flatMap(({ openedSeals }) => [...openedSeals]);
-  return seal?.type === SHAMIR_SEAL && opened.length > 0 && !opened.includes(seal.id);
+  const openers = versions.filter(({ retired, openedSeals }) => retired === null && openedSeals.size > 0);
+  return seal?.type === SHAMIR_SEAL && openers.length > 0 && !openers.some((one) => hasSharesOf(one, seal));
 }
 
 function sealAlarms(key: RegisteredKey): EscrowAlarm[] {

@@ -1,12 +1,13 @@
 /** Notices without any share that a key was replaced: Vault's seal has changed, or a secret manager has another value. */
 import { isDeepStrictEqual } from 'node:util';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
+import { idsOfSeal, SHAMIR_SEAL, type VaultSeal } from '../../../contract/vault.ts';
 import { openSnapshot } from '../vault/open-snapshot.ts';
 import type { VaultSnapshot } from './backup-access.ts';
 import { compareWithSource, describeKept, type SourceSetting } from './key-source.ts';
 import { type RegisteredKey, currentGeneration, currentVersion } from './register-state.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from './register.ts';
+import { hasSharesOf } from './replaced-keys.ts';
 import { listVaultSets } from './vault-snapshots.ts';
 
 /** @throws EngineError */
@@ -17,13 +18,13 @@ async function readSealOf({ nodePath }: EscrowRegisterHost, snapshot: VaultSnaps
 }
 
 /**
- * Returns how many of the snapshots, latest first, have the seal of the latest. A seal never returns, so a bisection
+ * Returns how many of the snapshots, latest first, have the unseal keys of the latest. Keys never return, so a bisection
  * reads only a few. An unreadable one counts as older.
  */
 async function countWithSeal(
   host: EscrowRegisterHost,
   snapshots: readonly VaultSnapshot[],
-  id: string,
+  latest: VaultSeal,
 ): Promise<number> {
   let known = 1;
   let limit = snapshots.length;
@@ -31,7 +32,7 @@ async function countWithSeal(
     const middle = Math.floor((known + limit) / 2);
     const snapshot = snapshots[middle];
     const seal = snapshot && (await readSealOf(host, snapshot).catch(() => null));
-    if (seal?.id === id) known = middle + 1;
+    if (seal && idsOfSeal(seal).some((id) => idsOfSeal(latest).includes(id))) known = middle + 1;
     else limit = middle;
   }
   return known;
@@ -45,8 +46,8 @@ async function watchSeal(
   const snapshots = await host.backups.listVaultSnapshots(place, false);
   if (snapshots[0] === undefined) return;
   const seal = await readSealOf(host, snapshots[0]);
-  const isKnown = seal.type !== SHAMIR_SEAL || versions.some(({ openedSeals }) => openedSeals.has(seal.id));
-  const count = isKnown ? snapshots.length : await countWithSeal(host, snapshots, seal.id);
+  const isKnown = seal.type !== SHAMIR_SEAL || versions.some((version) => hasSharesOf(version, seal));
+  const count = isKnown ? snapshots.length : await countWithSeal(host, snapshots, seal);
   const older = describeKept(set.title, snapshots.slice(count));
   const seen = { key, set: set.id, seal, since: older && (snapshots[count - 1]?.made_at ?? null), older };
   if (!isDeepStrictEqual(seals.get(set.id), seen)) host.journal.append(toEscrowEvent('escrow.seal-seen', seen));

@@ -5,7 +5,7 @@ import { LARGEST_ENTRY_BYTES, type VaultEntry } from './entries.ts';
 import { unknownFormat, VaultFault } from './faults.ts';
 import { KvReader } from './kv.ts';
 import { isMountTable, readMounts } from './mounts.ts';
-import { KEYRING, readSeal, SEAL_CONFIG, STORED_KEYS } from './seal.ts';
+import { KEYRING, readSeal, SEAL_CONFIG, STORED_KEYS, UNSEAL_KEY } from './seal.ts';
 
 const MOUNTED = /^logical\/([^/]+)\/(.*)$/su;
 /** Sorts directly after every path in `core/`. */
@@ -40,7 +40,7 @@ export class SnapshotReader {
     let keptBytes = 0;
     for (await this.#advance(); this.#next !== undefined && this.#next.path < END_OF_CORE; await this.#advance()) {
       const { path, value } = this.#next;
-      if (![SEAL_CONFIG, STORED_KEYS, KEYRING].includes(path) && !isMountTable(path)) continue;
+      if (![SEAL_CONFIG, STORED_KEYS, KEYRING, UNSEAL_KEY].includes(path) && !isMountTable(path)) continue;
       keptBytes += path.length + value.length;
       if (keptBytes > LARGEST_ENTRY_BYTES) throw unknownFormat('its mount table is too large');
       this.#core.set(path, Buffer.from(value));
