@@ -5,10 +5,20 @@ import { buildOnce, contentsOf, supportFile } from './cache.ts';
 const SUITES = { 12: 'bookworm', 13: 'trixie', sid: 'sid' };
 export type DebianVersion = keyof typeof SUITES;
 
-/** The index of sid expires within days, so a mirror of an earlier day only works with this machine's settings. */
+/**
+ * The index of sid expires within days, so a mirror of an earlier day only works with this machine's settings.
+ * A package named as NAME/SUITE adds that suite, with a priority that keeps the other packages from following.
+ */
 const BUILD_ROOT = `mkdir -p files/etc/apt/apt.conf.d
 apt-config dump Acquire::Check-Valid-Until Acquire::Check-Date >files/etc/apt/apt.conf.d/dates
-exec bash "$0" "$PWD" "$@"`;
+for suite in $(printf '%s\\n' "$@" | sed -n 's|^[a-z][^/]*/||p' | sort -u); do
+  mkdir -p files/etc/apt/sources.list.d files/etc/apt/preferences.d
+  awk -v suite="$suite" '{ $3 = suite; print }' "$1/files/etc/apt/sources.list" >"files/etc/apt/sources.list.d/$suite.list"
+  printf 'Package: *\\nPin: release n=%s\\nPin-Priority: 100\\n' "$suite" >"files/etc/apt/preferences.d/$suite"
+done
+bash "$0" "$PWD" "$@"
+# An upgrade of the SSH server creates host keys.
+rm -f files/etc/ssh/ssh_host_*`;
 
 /** Builds a Debian root with these packages, and returns it as the `lowerdir` option of an overlay mount. */
 export async function debianRoot(version: DebianVersion, packages: readonly string[]): Promise<string> {

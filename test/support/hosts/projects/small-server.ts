@@ -12,6 +12,8 @@ export const SMALL_SERVER = {
   secret: 'made-up-secret-5d1c7e',
 };
 
+export const SMALL_SERVER_PACKAGES = ['nftables', 'nginx-light', 'cron', 'acl'];
+
 export const firewallFor = (ports: string): string => `table inet firm
 delete table inet firm
 table inet firm {
@@ -39,8 +41,7 @@ const SITE = 'server { listen 80; listen 8081; root /var/www/html; }\n';
 
 /** Its name is depot. Port 8081 listens, but the firewall closes it. */
 export async function startSmallServer(lab: HostLab, backups: string, options: HostOptions = {}): Promise<Host> {
-  const packages = ['nftables', 'nginx-light', 'cron', 'acl'];
-  const host = await lab.startHost({ name: 'depot', systemd: 'bare', packages, ...options });
+  const host = await lab.startHost({ name: 'depot', systemd: 'bare', packages: SMALL_SERVER_PACKAGES, ...options });
   await host.write('/etc/nftables.conf', firewallFor('22, 80, 8080'));
   await host.write('/etc/nginx/sites-available/default', SITE);
   await host.write('/var/www/html/index.html', SMALL_SERVER.page);
