@@ -131,6 +131,8 @@ const RESTORE = {
   fetch_rate: Count,
   fetched_bytes: Count,
   resumed_at: Count,
+  /** The restic repository was opened without a password. */
+  no_password: z.boolean(),
   /** The files were read and counted, but not written. The restore is not timed in that case. */
   streamed: z.boolean(),
   /** Whether all temporary database servers were isolated from the network. Absent if none was started. */

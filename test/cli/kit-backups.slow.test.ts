@@ -1,8 +1,8 @@
-// @needs age, restic, borg, rclone, root, sqlite3
+// @needs age, conda, borg, rclone, root, sqlite3
 /** Packs a kit with backups of several kinds, deletes the originals, and restores them on another laptop. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -11,6 +11,7 @@ import { KIT_PATHS } from '../../electron/engine/runbooks/kit/kit-layout.ts';
 import { listKitBackups } from '../../electron/engine/runbooks/kit/kit-contents.ts';
 import { encryptTo } from '../../electron/engine/snapshots/store/key.ts';
 import { errorOf } from '../support/command-folder.ts';
+import { DOWNLOAD_MS, installPrograms, programFolder } from '../support/conda-programs.ts';
 import { ENROLL } from '../support/hosts/operator.ts';
 import { ageBackup } from '../support/paper-sheets.ts';
 import { linkSystem, runWell } from '../support/planned-company.ts';
@@ -30,8 +31,10 @@ useCheapScryptStandIn();
 
 const ORDER = 'twelve lanterns';
 const PASSWORD = 'password-of-the-repositories';
-const first = bareLaptop({ RCLONE_CONFIG_FAR_TYPE: 'local' });
-const second = bareLaptop();
+const RESTIC = 'restic=0.18';
+const PATH = [programFolder(RESTIC), process.env['PATH']].join(delimiter);
+const first = bareLaptop({ PATH, RCLONE_CONFIG_FAR_TYPE: 'local' });
+const second = bareLaptop({ PATH });
 const nas = join(first.folder, 'nas');
 const live = join(second.folder, 'live');
 const drive = join(second.folder, 'kit');
@@ -43,6 +46,7 @@ const BACKUPS = {
   plain: `at: '${nas}/plain', engine: folder`,
   remote: `at: 'rclone://far/${nas}/remote/shop.tar'`,
   restic: `at: '${nas}/restic', key: password`,
+  open: `at: '${nas}/open'`,
   borg: `at: '${nas}/borg'`,
   locked: `at: '${nas}/locked', key: password`,
   dump: `at: '${nas}/dump/shop-*.sql.gz'`,
@@ -72,6 +76,9 @@ echo later >later.txt
 tar -g ../state -cf ../chain/shop-2026-03-02.tar .
 restic -q --no-cache -r ../restic backup .
 cp orders.txt ../restic/notes.txt
+unset RESTIC_PASSWORD
+restic -q --no-cache --insecure-no-password -r ../open init
+restic -q --no-cache --insecure-no-password -r ../open backup .
 export BORG_PASSPHRASE=
 borg init -e repokey ../borg
 borg create -C none ../borg::first .
@@ -84,7 +91,7 @@ const shell = (script: string, cwd: string): string =>
   execFileSync('sh', ['-ec', script], {
     cwd,
     encoding: 'utf8',
-    env: { PATH: process.env['PATH'], HOME: first.home, RESTIC_PASSWORD: PASSWORD },
+    env: { PATH, HOME: first.home, RESTIC_PASSWORD: PASSWORD },
   });
 const copyOf = (name: string) => listKitBackups(drive).find(({ backup }) => backup === name);
 const locationOf = (name: string): string => copyOf(name)?.location ?? '';
@@ -115,13 +122,14 @@ function writeShop(ageKey: string): void {
 }
 
 beforeAll(async () => {
+  await installPrograms(RESTIC);
   for (const folder of [join(nas, 'sealed'), join(first.folder, 'shop'), live]) mkdirSync(folder, { recursive: true });
   resticInitStandIn(join(nas, 'restic'), PASSWORD);
   shell(MAKE_BACKUPS, nas);
   writeShop(await ageBackup(join(nas, 'sealed')));
   await linkSystem(first, 'shop');
   await runWell(first, 'credentials', 'set', 'blackstart/snapshot-key', '--value-file', first.write('key', SAMPLE_KEY));
-});
+}, DOWNLOAD_MS);
 afterAll(() => [first, second].forEach((one) => one.remove()));
 
 it('says which backups are only on this laptop', async () => {
@@ -138,8 +146,8 @@ it('copies the latest backups with their time, and none in plain text', async ()
   expect(backupGaps(await pack(first, drive, '--with-backups'))).toEqual([]);
   expect(await lackingSystems()).toEqual([]);
   expect(filesWith(drive, ORDER)).toEqual([]);
-  // The dump is compressed, and the Borg repository has an empty passphrase.
-  for (const file of [locationOf('dump'), join(locationOf('borg'), 'config')])
+  // The dump is compressed, and these repositories have no password.
+  for (const file of [locationOf('dump'), ...['borg', 'open'].map((name) => join(locationOf(name), 'config'))])
     expect(readFileSync(file, 'latin1')).toMatch(/^age-encryption/u);
   expect(readFileSync(join(locationOf('locked'), 'config'), 'utf8')).toMatch(/^\[repository\]/u);
   expect(globSync('**/*:*', { cwd: drive })).toEqual([]);

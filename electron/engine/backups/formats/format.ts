@@ -196,7 +196,7 @@ export interface RepositoryFormat extends FormatDescriptor {
   repository: {
     /** For example, "restic repository". */
     title: string;
-    /** True if the repository always requires a password. It needs no `cipher.answer`. */
+    /** True if the repository has a password, unless it opens without one. It needs no `cipher.answer`. */
     isAlwaysEncrypted: boolean;
     /**
      * True if the tool can read through rclone. Other remote repositories are downloaded in full for a restore test.

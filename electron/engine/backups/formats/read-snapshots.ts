@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';
 import { timeFacts } from '../core/age.ts';
+import type { Caveats } from '../core/caveats.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RepositoryRestorePoint, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
@@ -39,7 +40,7 @@ export interface SnapshotReader {
 
 export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader) => Promise<T>;
 
-export interface OpenedSnapshot {
+export interface OpenedSnapshot extends Pick<Caveats, 'loss'> {
   /** Minimum number of bytes that a restore writes. */
   size: number;
   /** Set if the tool can stream files without extracting them. Without `check`, it must verify them. */
@@ -139,10 +140,11 @@ async function readLatest(
     snapshots: snapshots.length,
     ...timeFacts(newest.madeMs, context.clock.now()),
   });
-  const { size, ...opened } = await reader.open(newest);
+  const { size, loss, ...opened } = await reader.open(newest);
   reading.note({ size });
   if (size === 0) return reading.fail('listed', reader.program, faultEmpty('the backup is empty (0 bytes)'));
-  reading.set('listed', levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
+  const listed = levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`);
+  reading.set('listed', { ...listed, loss });
   if (!reading.wants('intact')) return;
   const intact = levelVerified(reader.program, reader.intact);
   const selectable = isStreamedRestore(task) ? opened.selectable : undefined;

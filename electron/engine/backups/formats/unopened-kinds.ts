@@ -15,6 +15,8 @@ export interface UnopenedKind {
   isDatabase: boolean;
   advice: string;
   directory?: CopiedDirectory;
+  /** True if its folder also has the marks of a format that can be opened. */
+  isLookAlike?: boolean;
   /** True if it may not be a backup at all, so it only causes a warning. */
   isDoubtful?: boolean;
   /**
@@ -70,6 +72,16 @@ export const DUPLICATI = ofOtherTool(
   'Run: duplicati-cli restore URL "*" --restore-path=FOLDER --restore-permissions=true',
 );
 
+/** Its keys and its index are named as restic's are. */
+export const BORG_2: UnopenedKind = {
+  ...ofOtherTool(
+    'Borg 2 repository',
+    { folder: /\/(?:archives|packs\/[\da-f]{2})\/[\da-f]{64}$/u },
+    'Run there, with Borg 2: borg --repo REPOSITORY extract ARCHIVE',
+  ),
+  isLookAlike: true,
+};
+
 const PBS_GROUP = '/(?:vm|ct|host)/[^/]+';
 const PBS_SNAPSHOT = String.raw`${PBS_GROUP}/\d{4}-\d\d-\d\dT\d\d.\d\d.\d\dZ`;
 /** In a namespace, a listing may end at the snapshot's folder. */
@@ -100,6 +112,7 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     'Connect to the repository, then run: kopia restore SNAPSHOT FOLDER',
   ),
   DUPLICATI,
+  BORG_2,
   ofOtherTool(
     'Proxmox Backup Server datastore',
     { folder: new RegExp(PBS_FILE, 'u'), members: new RegExp(`${PBS_FILE}|${PBS_GROUP}/owner$`, 'u') },

@@ -10,6 +10,7 @@ import { readLatest } from './read-newest.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { joinPieces, type TakenCopy, type TakenFile, type TakenFolder } from './taken-copy.ts';
 import { openRemote } from '../sources/remote/open-remote.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import type { RemoteFiles } from '../sources/stored-folder.ts';
 import { emptyBackupFacts } from '../core/spec.ts';
 import type { CheckVerdict } from '../core/outcome.ts';
@@ -29,7 +30,7 @@ export async function readRemote(task: ReadTask, format: Format): Promise<CheckV
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
     return backupFailed('missing', `No backup found at ${spec.at}.`, emptyBackupFacts(spec));
-  if (format.repository.readsRemotes === true) return format.repository.read(task);
+  if (format.repository.readsRemotes === true && isRemoteAddress(spec.at)) return format.repository.read(task);
   const taken = takeFolder(repository, spec.credentials);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const { path, facts } = await taken.fetch(folder, context);

@@ -8,6 +8,7 @@ import { findRestorePoints } from '../restore-points/find-restore-points.ts';
 import { identifyCopy, resultOfUnopened } from '../restore-points/identify-copy.ts';
 import { backupFailed } from '../core/fault.ts';
 import { repositoryOf } from '../formats/formats.ts';
+import { hasPassword } from './describe-backup.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
 import { withPlace } from '../restore-points/with-place.ts';
 import { unknown, type CheckVerdict } from '../core/outcome.ts';
@@ -62,7 +63,7 @@ export async function buildSpec(
     full_size: typeof fullSize === 'number' ? `${fullSize}B` : fullSize,
     cipher:
       check?.cipher ??
-      (answer === undefined && repositoryOf(engine)?.isAlwaysEncrypted !== true
+      (answer === undefined && !hasPassword(engine, backup.is_encrypted)
         ? undefined
         : { secret: context.passwordSecret ?? BACKUP_SECRET, answer }),
   });

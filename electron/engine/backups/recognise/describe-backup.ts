@@ -10,6 +10,10 @@ export function describeBackup(title: string, [newest, ...older]: readonly Dated
   return `${title}, ${formatBytes(newest.size)}, created ${formatAgo(newest.made_at, now)}${others}`;
 }
 
+/** @param isEncrypted What the listing of the repository has shown. Without one, its format decides. */
+export const hasPassword = (engine: BackupEngine | undefined, isEncrypted?: boolean): boolean =>
+  repositoryOf(engine)?.isAlwaysEncrypted === true && isEncrypted !== false;
+
 /** Returns the format properties that the UI needs. */
 export function traitsOf(
   engine: BackupEngine,
@@ -18,7 +22,7 @@ export function traitsOf(
   const { content, mayHoldDatabases = false } = FORMATS[engine];
   return {
     units: content.units,
-    is_encrypted: cipher !== undefined || repositoryOf(engine)?.isAlwaysEncrypted === true,
+    is_encrypted: cipher !== undefined,
     may_hold_databases: mayHoldDatabases,
   };
 }

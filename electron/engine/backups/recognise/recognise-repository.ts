@@ -55,6 +55,7 @@ export async function recogniseRepository(
     ...closed,
     engine,
     ...traitsOf(engine, closed.cipher),
+    is_encrypted: listed.spec.cipher !== undefined,
     version,
     copies,
     host_note: listed.hostNote,

@@ -39,7 +39,7 @@ const KINDS_INSIDE = ENGINES.flatMap((engine) => {
 type FolderKind = Omit<JoinedFolder['folder'], 'marks'>;
 
 const rankOf = ({ engine, unopened }: FolderKind): number =>
-  Number(engine !== null) + Number(unopened?.isLoosePiece === undefined);
+  unopened?.isLookAlike === true ? 3 : Number(engine !== null) + Number(unopened?.isLoosePiece === undefined);
 const marksOf = ({ engine, unopened }: FolderKind): Marks =>
   engine === null ? (unopened?.marks ?? {}) : FORMATS[engine].marks;
 

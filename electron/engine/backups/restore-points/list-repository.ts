@@ -9,6 +9,7 @@ import type { RepositoryRestorePoint, RepositoryFormat, RepositoryListing } from
 import { specFor, type BackupSpec } from '../core/spec.ts';
 import type { BackupLocation } from '../sources/location.ts';
 import { isReadAsRemote, openRemote } from '../sources/remote/open-remote.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { InconclusiveError, type CheckVerdict } from '../core/outcome.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -44,14 +45,29 @@ export type ListedRepository = {
  * @throws InconclusiveError if this laptop is at fault
  */
 export async function listRepository(
-  { source, engine, format, marks }: FoundRepository,
+  found: FoundRepository,
   place: BackupLocation,
   context: BackupContext,
   secret: string,
 ): Promise<ListedRepository> {
-  const { isAlwaysEncrypted, look } = format.repository;
-  const known = (await look?.(source, marks, place, context)) ?? { source };
-  const isEncrypted = isAlwaysEncrypted || known.cipher !== undefined;
+  const { isAlwaysEncrypted } = found.format.repository;
+  const listed = await listWithSecret(found, place, context, { secret, hasPassword: isAlwaysEncrypted });
+  if (listed.state !== 'locked' || !isAlwaysEncrypted) return listed;
+  // Nothing but a try shows that the repository was created without a password.
+  return listWithSecret(found, place, context, { secret, hasPassword: false }).catch((thrown: unknown) => {
+    if (thrown instanceof InconclusiveError) return listed;
+    throw thrown;
+  });
+}
+
+async function listWithSecret(
+  { source, engine, format, marks }: FoundRepository,
+  place: BackupLocation,
+  context: BackupContext,
+  { secret, hasPassword }: { secret: string; hasPassword: boolean },
+): Promise<ListedRepository> {
+  const known = (await format.repository.look?.(source, marks, place, context)) ?? { source };
+  const isEncrypted = hasPassword || known.cipher !== undefined;
   const spec = {
     ...specFor(known.source, engine),
     ...(isEncrypted ? { cipher: { secret, answer: known.cipher } } : {}),
@@ -112,7 +128,8 @@ async function listRemoteRestorePoints(
   { repository }: RepositoryFormat,
   context: BackupContext,
 ): Promise<RepositoryListing | CheckVerdict> {
-  if (repository.readsRemotes === true) return repository.copies(spec, context);
+  // The copy in a kit must first be decrypted.
+  if (repository.readsRemotes === true && isRemoteAddress(spec.at)) return repository.copies(spec, context);
   const entries = await openRemote(spec.at, spec.credentials, context).list(spec.at);
   const files = entries.filter(({ closed }) => closed === undefined);
   const all = files.map(({ at }) => at);

@@ -2,12 +2,12 @@
 import { z } from 'zod';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { requireSecret } from '../core/context.ts';
 import { levelVerified } from '../core/ladder.ts';
 import { exactTiming } from '../core/reading.ts';
 import { type ListedEntry, planExtraction } from '../formats/plan-extraction.ts';
 import { parseNode } from '../formats/restic/list-nodes.ts';
-import { type Repository, withRestic } from '../formats/restic/repository.ts';
+import { findRepairLoss } from '../formats/restic/repair-loss.ts';
+import { readPassword, type Repository, withRestic } from '../formats/restic/repository.ts';
 import { factsOfSnapshot, fetchSnapshots } from '../formats/restic/snapshots.ts';
 import { pathPattern } from '../names/selection.ts';
 import { parentOf } from '../streamed/entry-tree.ts';
@@ -51,13 +51,14 @@ export async function fetchSnapshot(task: FetchTask): Promise<FetchedBackup> {
   // Before 0.18, restic restores every attribute.
   await sanitizeFetched(work, { filtersAttributes: tree.attributes.hasOthers });
   const madeMs = Date.parse(snapshot.time);
+  const intact = levelVerified('restic restore --verify', 'restic verified the files against the repository');
   return {
     ...tree,
     omitted,
     label: `The snapshot ${snapshot.id.slice(0, 8)}`,
     facts: { ...found.facts, ...factsOfSnapshot(snapshot, [snapshot], bytesIn(nodes), context.clock.now()) },
     timing: exactTiming(madeMs, [madeMs]),
-    intact: levelVerified('restic restore --verify', 'restic verified the files against the repository'),
+    intact: { ...intact, loss: await findRepairLoss(snapshot, async () => nodes) },
     hasCapabilities: tree.attributes.hasCapabilities,
   };
 }
@@ -71,9 +72,9 @@ async function identify(repository: Repository) {
 }
 
 function credentialsOf({ spec, context }: FetchTask, { env }: ResticLocation): string {
-  const password = requireSecret(context, spec.cipher?.secret ?? '', 'the repository cannot be opened');
+  const password = readPassword(spec, context);
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value.trim()}`);
-  return [Buffer.from(password.bytes()).toString('base64'), ...variables].join('\n');
+  return [Buffer.from(password ?? []).toString('base64'), ...variables].join('\n');
 }
 
 const withoutLocalCa = (options: readonly string[]): string[] =>

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Lists or restores a snapshot. Arguments: `list` and the repository id, or `restore` and the size; then the snapshot
-# and restic's options. Stdin has the password in base64, and then a line for each environment variable.
+# and restic's options. Stdin has the password in base64, if any, and then a line for each environment variable.
 task=$1 expected=$2 snapshot=$3
 shift 3
-unset RESTIC_REPOSITORY_FILE RESTIC_PASSWORD_COMMAND AWS_SESSION_TOKEN
+unset RESTIC_REPOSITORY_FILE RESTIC_PASSWORD RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND AWS_SESSION_TOKEN
 read -r encoded
 while IFS= read -r variable; do
   export "${variable?}"
@@ -13,7 +13,8 @@ password() {
   printf %s "$encoded" | base64 -d
 }
 lock
-set -- "$@" --password-file /dev/stdin --no-lock --no-cache
+set -- "$@" --no-lock --no-cache
+if [ -n "$encoded" ]; then set -- "$@" --password-file /dev/stdin; else set -- "$@" --insecure-no-password; fi
 [ ! -s "${work:?}/ca.pem" ] || set -- "$@" --cacert "$work/ca.pem"
 
 if [ "$task" = list ]; then

@@ -14,6 +14,13 @@ export interface PipeResult {
   words: string;
 }
 
+interface PipeSetting {
+  cwd: string;
+  env: Environment;
+  host: { env: Environment; marker: string; signal?: AbortSignal };
+  onErrorOutput?: ((text: string) => void) | undefined;
+}
+
 /**
  * Yields the program's stdout and returns its exit result. Errors from the source are rethrown.
  * @param program an absolute path
@@ -22,7 +29,7 @@ export async function* pipeThroughProgram(
   source: ByteSource,
   program: string,
   args: readonly string[],
-  run: { cwd: string; env: Environment; host: { env: Environment; marker: string; signal?: AbortSignal } },
+  run: PipeSetting,
 ): AsyncGenerator<Buffer, PipeResult> {
   const { signal } = run.host;
   signal?.throwIfAborted();
@@ -40,6 +47,7 @@ export async function* pipeThroughProgram(
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     said = (said + text).slice(0, MAX_STDERR_LENGTH);
+    run.onErrorOutput?.(text);
   });
   let fault: { thrown: unknown } | null = null;
   const fed = feed(source, child).catch((thrown: unknown) => {

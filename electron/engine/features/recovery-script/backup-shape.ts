@@ -76,10 +76,11 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
     depends_on: chain = [],
     barman_cloud: isCloud = false,
     endpoint = null,
+    no_password = false,
   } = factsOf(evidence);
   const named = levelOfName(engine, copy.name);
   const isFolder = named.isFolder && layers.length === 0 && sha256 == null;
-  const level = { ...named, isFolder, layers, cipher, evidence: { barman_cloud: isCloud, endpoint } };
+  const level = { ...named, isFolder, layers, cipher, evidence: { barman_cloud: isCloud, endpoint, no_password } };
   return [
     {
       at: source.at,

@@ -6,6 +6,7 @@ import type { BackupSource } from '../../../contract/prove.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { repositoryOf } from '../../backups/formats/formats.ts';
+import { hasPassword } from '../../backups/recognise/describe-backup.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
 import {
   type LastLevel,
@@ -273,7 +274,7 @@ export class BackupOpener {
     const isLocked = level.layers.some((layer) => ['age', 'gpg', 'openssl'].includes(layer));
     const hasCipher = level.cipher?.kind === 'openssl-enc' || !level.layers.includes('openssl');
     const planned = planOpen({ at, source: this.#source, hasPassphrase: false, way: [level], taken: null });
-    const needsKey = isLocked || repositoryOf(level.engine)?.isAlwaysEncrypted === true;
+    const needsKey = isLocked || hasPassword(level.engine, level.evidence.no_password !== true);
     if (planned === null || !hasCipher || (needsKey && this.#backup.key === undefined))
       throw new NoPrintedCommand(
         `The backup at ${showWord(this.#source.at)} is encrypted, and the system file does not say how. Restore it with the tool that created it.`,

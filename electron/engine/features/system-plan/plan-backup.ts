@@ -4,7 +4,8 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { checkIdOfBackup, Backup } from '../../../contract/system.ts';
-import { FORMATS, repositoryOf } from '../../backups/formats/formats.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { hasPassword } from '../../backups/recognise/describe-backup.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
@@ -41,9 +42,10 @@ function levelsOf({ proof: { backup, tree } }: Opened): Pick<RestoreTestNode, 'e
 }
 
 export function isEncrypted(tried: Opened): boolean {
-  const hasKey = hasPassphrase(tried) || tried.proof.backup.source.key_file !== undefined;
+  const { backup } = tried.proof;
+  const hasKey = hasPassphrase(tried) || backup.source.key_file !== undefined;
   return levelsOf(tried).some(({ engine, cipher }) => {
-    if (repositoryOf(engine)?.isAlwaysEncrypted === true || cipher !== undefined) return true;
+    if (hasPassword(engine, engine !== backup.engine || backup.is_encrypted) || cipher !== undefined) return true;
     return hasKey && engine !== undefined && FORMATS[engine].mayHavePassword === true;
   });
 }

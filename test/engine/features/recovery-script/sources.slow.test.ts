@@ -159,6 +159,14 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     expect(invoice()).toBe('restored\n');
   });
 
+  it('come from restic without a password', async () => {
+    const env = { PATH: await installPrograms('restic=0.18') };
+    const { at, shell, recover, invoice } = laptop(env);
+    shell('r="restic --no-cache -q --insecure-no-password --repo=$PWD/nas"; $r init; cd source; $r backup .');
+    await recover({ backup: { at: at('nas'), only: '.' }, chosen: 'latest', listed: '1 snapshots', env });
+    expect(invoice()).toBe('restored\n');
+  });
+
   it('come from restic at an s3: address', async () => {
     const store = await openBucket('steps-address');
     const { shell, recover, invoice } = laptop({

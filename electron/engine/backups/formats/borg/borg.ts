@@ -22,9 +22,10 @@ import {
   readSnapshots,
   type SnapshotReader,
 } from '../read-snapshots.ts';
+import { BORG_2 } from '../unopened-kinds.ts';
 import { RecentResult } from '../recent-result.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
-import type { CheckVerdict } from '../../core/outcome.ts';
+import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';
 import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 import { isRepositoryAddress, parseRepositoryAddress } from '../../../../contract/repository-address.ts';
 import { withBackend } from '../../sources/repository/with-backend.ts';
@@ -46,6 +47,7 @@ interface BorgListing {
   /** The devices and FIFOs, which are never extracted. */
   specials: string[];
   size: number;
+  loss?: string;
 }
 
 const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
@@ -63,8 +65,7 @@ export async function listArchive(
   const listing: BorgListing = { entries: [], specials: [], size: 0 };
   const links = new Set<string>();
   for (const [, letter = '', bytes, health, path = ''] of listed.matchAll(ITEM)) {
-    if (health === 'broken')
-      throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
+    if (health === 'broken') listing.loss = 'a repair replaced lost data in its files with zeros';
     if (pathsTo(path).some((above) => links.has(above)))
       throw new FaultError(
         'the archive contains a path through a symlink, which could be written outside the target folder',
@@ -127,6 +128,7 @@ export const borg: RepositoryFormat = {
 async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | CheckVerdict> {
   const at = localRepositoryPath(spec, 'Borg repository', context);
   const address = parseRepositoryAddress(spec.at);
+  if (address === null && isFolder(join(at, 'config'))) throw new InconclusiveError('unsupported', BORG_2.advice);
   if (address === null && !isFile(join(at, 'config')))
     return backupFailed(
       'missing',
@@ -232,9 +234,10 @@ async function withHosts(
 
 /** Flags, ACLs and extended attributes are not set on this laptop, where they could make a file impossible to delete. */
 async function openArchive(run: BorgRunner, archive: string, home: string, key: string): Promise<OpenedSnapshot> {
-  const { entries, specials, size } = await listings.of(key, () => listArchive(run, archive));
+  const { entries, specials, size, loss } = await listings.of(key, () => listArchive(run, archive));
   return {
     size,
+    loss,
     pass: run.passOver(archive),
     selectable: openSelectable({ run, archive, key, home, entries }),
     async restore(target, context) {

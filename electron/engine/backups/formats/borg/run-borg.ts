@@ -22,6 +22,9 @@ const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
 
+/** `borg extract` has then written every file. The archive's listing reports the loss. */
+const ONLY_REPAIRED_FILES = /^(?:.*: File has damaged \(all-zero\) chunks\..*\n)+$/u;
+
 /** Readers share Borg's lock, but take turns to acquire it. */
 const LOCK_WAIT = '--lock-wait=10';
 const BYPASS_LOCK = '--bypass-lock';
@@ -124,7 +127,7 @@ export function borgRunner(
       keepBytes: MAX_LISTED_BYTES,
     });
     if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
-    if (ok) return stdout.text;
+    if (ok || ONLY_REPAIRED_FILES.test(stderr.text)) return stdout.text;
     if (options.at(-1) !== LOCK_WAIT || !CANNOT_LOCK.test(stderr.text)) throw classify(stderr.text, args[0]);
     options.push(BYPASS_LOCK);
     return run(args, host, cwd);
@@ -139,7 +142,7 @@ export function borgRunner(
   });
   const print: BorgRunner['print'] = (args) => printedBy(printer(...args), context);
   const passOver: BorgRunner['passOver'] = (archive, filters = []) =>
-    streamTarOutput(printer('export-tar', ...filters, archive, '-'));
+    streamTarOutput((host) => printedBy(printer('export-tar', ...filters, archive, '-'), host));
   const importPaperKey = async (): Promise<void> => {
     if (paper === null) return;
     writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });

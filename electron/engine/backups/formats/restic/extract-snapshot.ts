@@ -13,7 +13,7 @@ import { isRoot } from '../../streamed/file-owners.ts';
 import { ownersWithAttributes } from '../tar/folder-attributes.ts';
 import { type FileOwners, filesInFolder } from '../../core/restored-files.ts';
 import type { Repository, RepositoryTask } from './repository.ts';
-import { classifyResticError, faultLine, outputOf } from './restic-errors.ts';
+import { faultLine, outputOf } from './restic-errors.ts';
 import type { Snapshot } from './snapshots.ts';
 import { listNodes } from './list-nodes.ts';
 
@@ -39,7 +39,7 @@ async function listedOwners(repository: Repository, { id }: Snapshot): Promise<F
 }
 
 export async function extractSnapshot(repository: RepositoryTask, newest: Snapshot, bytes: number): Promise<void> {
-  const { spec, reading, context, call, scratch } = repository;
+  const { reading, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
   reading.begin('restored');
@@ -48,7 +48,7 @@ export async function extractSnapshot(repository: RepositoryTask, newest: Snapsh
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
-    const found = classifyResticError(spec, outputOf(outcome));
+    const found = await repository.explain(outcome);
     const limit = CORRUPT_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outputOf(outcome)));
     if (limit !== null) throw limit;
     return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));

@@ -14,13 +14,17 @@ import {
 } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { FilePass } from '../../core/file-pass.ts';
+import { BORG_2 } from '../unopened-kinds.ts';
 import { printedBy, streamTarOutput } from '../tar/printed-tar.ts';
-import { backupFailed } from '../../core/fault.ts';
+import { backupFailed, FaultError } from '../../core/fault.ts';
 import { InconclusiveError, type CheckVerdict } from '../../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { ReadTask } from '../../core/reading.ts';
-import { errorOfOutput } from './restic-errors.ts';
+import type { FailedLevel } from '../../core/ladder.ts';
+import { PruneWatch } from './prune-watch.ts';
+import { NO_PASSWORD } from './restic-commands.ts';
+import { classifyResticError, errorOfOutput, outputOf } from './restic-errors.ts';
 import { parseRepositoryAddress, withoutLocalScheme } from '../../../../contract/repository-address.ts';
 import { type Backend, withBackend } from '../../sources/repository/with-backend.ts';
 import { hasRepository, keyVariablesOf, locateRemote, type ResticLocation, resticOptions } from './remote-location.ts';
@@ -38,6 +42,12 @@ export interface Repository {
   callIn(cwd: string, ...args: string[]): Promise<ToolOutcome>;
   /** Like `call`, but tests that share their reads also share the output, for as long as `state` is the same. */
   callOnce(state: string, ...args: string[]): Promise<ToolOutcome>;
+  /**
+   * Returns the fault for which a call has failed.
+   * @throws InconclusiveError if the repository is not to blame
+   */
+  explain(outcome: ToolOutcome, by?: string): Promise<FailedLevel>;
+  watch: PruneWatch;
   location: ResticLocation;
   /** Yields restic's output unmasked. Throws FaultError or InconclusiveError if restic fails. */
   print(host: BackupContext, ...args: string[]): AsyncIterable<Buffer>;
@@ -50,7 +60,7 @@ export type RepositoryTask = Repository & ReadTask;
 type Work<T> = (repository: Repository) => Promise<T>;
 
 /**
- * `cipher.secret` is the password. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
+ * `cipher.secret` is the password, if there is one. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
  * selects a single snapshot.
  */
 export async function withRestic<T>(
@@ -139,6 +149,7 @@ async function withLocalRestic<T>(
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined && !mayBeMissing)
     return backupFailed('missing', `No restic repository was found at ${path}.`, emptyBackupFacts(spec, path));
+  if (config?.isDirectory() === true) throw new InconclusiveError('unsupported', BORG_2.advice);
   if (config?.size === 0)
     return backupFailed(
       'damaged',
@@ -164,50 +175,76 @@ async function withUnlocked<T>(
   work: Work<T>,
 ): Promise<T> {
   const program = requireProgram('restic', context);
-  if (spec.cipher === undefined)
-    throw new InconclusiveError(
-      'refused',
-      'A restic repository requires a password. Set `cipher: {secret: NAME}` in the check.',
-    );
-  const missing = { path: spec.at, key_missing: spec.cipher.secret };
-  const secret = requireSecret(context, spec.cipher.secret, 'the repository cannot be opened', missing);
-  const hidden = createPrivateTemporaryFolder(context.scratchDir, secret.bytes().length);
+  const password = readPassword(spec, context);
+  const hidden = createPrivateTemporaryFolder(context.scratchDir, password?.length ?? 0);
   const scratch = createTemporaryFolder(context.scratchDir);
   try {
-    const password = join(hidden, 'password');
-    writeFileSync(password, secret.bytes(), { mode: 0o600 });
-    const always = [...resticOptions(place), '--password-file', password];
-    const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
-    const call: Repository['call'] = (host, ...args) =>
-      runProgram(host, { argv: [program, ...always, ...args], cwd: scratch, env });
-    const callOnce: Repository['callOnce'] = async (state, ...args) => {
-      const key = JSON.stringify([program, place.repository, digestSecret(secret.bytes()), state, args]);
-      const { outputs } = context.reads ?? context.joint ?? {};
-      const outcome = outputs?.get(key) ?? (await call(context, ...args));
-      if (outcome.ok) outputs?.set(key, outcome);
-      return outcome;
-    };
-    const printer = (...args: string[]) => ({
-      program,
-      words: [...always, ...args],
-      cwd: scratch,
-      env,
-      classify: (output: string) => errorOfOutput(spec, context.redactor.text(output)),
-    });
-    return await work({
-      spec,
-      context,
-      facts: { path: spec.at, ...place.facts },
-      location: place,
-      scratch,
-      call,
-      callIn: (cwd, ...args) => runProgram(context, { argv: [program, ...always, ...args], cwd, env }),
-      callOnce,
-      print: (host, ...args) => printedBy(printer(...args), host),
-      passOver: (id, folder = '') => streamTarOutput(printer('dump', '--archive', 'tar', id, `/${folder}`)),
-    });
+    const passwordFile = join(hidden, 'password');
+    if (password !== null) writeFileSync(passwordFile, password, { mode: 0o600 });
+    const always = [
+      ...resticOptions(place),
+      ...(password === null ? [NO_PASSWORD] : ['--password-file', passwordFile]),
+    ];
+    const identity = JSON.stringify([program, place.repository, password && digestSecret(password)]);
+    return await work(connect({ spec, context, location: place, scratch }, { program, always, identity }));
   } finally {
     rmSync(hidden, { recursive: true, force: true });
     await removeRestoredFolder(scratch);
   }
+}
+
+/** Returns null for a repository that has no password. */
+export function readPassword({ at, cipher }: BackupSpec, context: BackupContext): Uint8Array | null {
+  if (cipher === undefined) return null;
+  const missing = { path: at, key_missing: cipher.secret };
+  return requireSecret(context, cipher.secret, 'the repository cannot be opened', missing).bytes();
+}
+
+function connect(
+  place: Pick<Repository, 'spec' | 'context' | 'location' | 'scratch'>,
+  { program, always, identity }: { program: string; always: readonly string[]; identity: string },
+): Repository {
+  const { spec, context, location, scratch } = place;
+  const env = { ...location.env, TMPDIR: scratch, LC_ALL: 'C' };
+  const requestOf = (args: readonly string[], cwd = scratch) => ({ argv: [program, ...always, ...args], cwd, env });
+  const watch = new PruneWatch(spec.at, location.repository, (host, ...args) => runProgram(host, requestOf(args)));
+
+  const call: Repository['call'] = async (caller, ...args) => {
+    const { host, end } = watch.follow(caller);
+    return runProgram(host, requestOf(args)).finally(end);
+  };
+  const print: Repository['print'] = async function* (caller, ...args) {
+    const { host, onErrorOutput, end } = watch.follow(caller);
+    const classify = async (output: string): Promise<Error> => {
+      const error = errorOfOutput(spec, context.redactor.text(output));
+      if (error instanceof FaultError) await watch.requireUndisturbed(caller);
+      return error;
+    };
+    try {
+      yield* printedBy({ program, words: [...always, ...args], cwd: scratch, env, classify, onErrorOutput }, host);
+    } finally {
+      end();
+    }
+  };
+  return {
+    ...place,
+    facts: { path: spec.at, ...location.facts, ...(spec.cipher === undefined && { no_password: true }) },
+    watch,
+    call,
+    callIn: (cwd, ...args) => runProgram(context, requestOf(args, cwd)),
+    async callOnce(state, ...args) {
+      const key = JSON.stringify([identity, state, args]);
+      const { outputs } = context.reads ?? context.joint ?? {};
+      const outcome = outputs?.get(key) ?? (await call(context, ...args));
+      if (outcome.ok) outputs?.set(key, outcome);
+      return outcome;
+    },
+    async explain(outcome, by) {
+      const failure = classifyResticError(spec, outputOf(outcome), by);
+      if (failure.fault !== 'wrong-key') await watch.requireUndisturbed(context);
+      return failure;
+    },
+    print,
+    passOver: (id, folder = '') => streamTarOutput((host) => print(host, 'dump', '--archive', 'tar', id, `/${folder}`)),
+  };
 }

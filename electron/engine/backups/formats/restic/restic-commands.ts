@@ -3,13 +3,15 @@ import { rcloneTarget } from '../../commands/fetch-commands.ts';
 import type { StockCommandInputs } from '../../commands/stock-command.ts';
 import { isRepositoryAddress } from '../../../../contract/repository-address.ts';
 
-type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
+type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string | null };
+
+export const NO_PASSWORD = '--insecure-no-password';
 
 export function resticRestore({ at, source, keyFile, copy, folder }: Repository): string[] {
   return [
     'restic',
     `--repo=${resticAddress(at, source.endpoint)}`,
-    `--password-file=${keyFile}`,
+    keyFile === null ? NO_PASSWORD : `--password-file=${keyFile}`,
     '--no-lock',
     '--no-cache',
     ...(source.region === undefined ? [] : [`--option=s3.region=${source.region}`]),

@@ -8,6 +8,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
 import { isRemoteLocation } from '../../../../contract/repository-address.ts';
+import { NO_PASSWORD } from './restic-commands.ts';
 
 const NETWORK_ERROR =
   /connection refused|no such host|no route to host|broken pipe|timed out|deadline exceeded|Bad Gateway|Service Unavailable|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|dial tcp|network is down|connection abort|Gateway Time-?out|reduce your request rate|EOF$/imu;
@@ -30,11 +31,14 @@ export function classifyResticError(
   text: string,
   by = 'restic',
 ): FailedLevel {
-  if (/wrong password|no key found/iu.test(text))
-    return levelFailed(by, {
-      fault: 'wrong-key',
-      detail: `the password in secret ${cipher?.secret ?? ''} is incorrect`,
-    });
+  if (/wrong password|no key found|an empty password/iu.test(text) || text.includes(`unknown flag: ${NO_PASSWORD}`)) {
+    if (cipher === undefined)
+      throw new InconclusiveError(
+        'refused',
+        'The restic repository does not open without a password. Set `cipher: {secret: NAME}` in the check. If it has no password, install restic 0.17 or later.',
+      );
+    return levelFailed(by, { fault: 'wrong-key', detail: `the password in secret ${cipher.secret} is incorrect` });
+  }
   if (saysDiskFull(text)) throw diskFull();
   if (/runtime: (?:out of|cannot allocate) memory/u.test(text))
     throw new InconclusiveError('no-memory', 'This laptop has too little memory for restic. Close other programs.');

@@ -1,6 +1,5 @@
 /** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
 import { basename } from 'node:path';
-import { z } from 'zod';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { RecentResult } from '../recent-result.ts';
@@ -12,14 +11,12 @@ import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { FILES } from '../../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import type { RestoredFiles } from '../../core/restored-files.ts';
-import { type CheckVerdict, InconclusiveError } from '../../core/outcome.ts';
+import type { CheckVerdict } from '../../core/outcome.ts';
 import { type ReadTask, exactTiming } from '../../core/reading.ts';
 import { streamSelection } from '../stream-selection.ts';
-import { isRemoteLocation } from '../../../../contract/repository-address.ts';
-import { parseJson } from '../../../base/platform/attempt.ts';
 import { resticRestore } from './restic-commands.ts';
 import { type Repository, type RepositoryTask, withRestic } from './repository.ts';
-import { classifyResticError, outputOf } from './restic-errors.ts';
+import { findRepairLoss } from './repair-loss.ts';
 import { askStats, factsOfSnapshot, fetchSnapshots, type Snapshot } from './snapshots.ts';
 import { extractSnapshot } from './extract-snapshot.ts';
 import { listNodes } from './list-nodes.ts';
@@ -37,9 +34,10 @@ export const restic: RepositoryFormat = {
     },
   },
   content: FILES,
-  stockCommands: ({ input, keyFile, ...places }) => [
-    { run: resticRestore({ ...places, at: input.file, keyFile: keyFile ?? 'PASSPHRASE_FILE' }) },
-  ],
+  stockCommands: ({ input, evidence, ...places }) => {
+    const keyFile = evidence.no_password === true ? null : (places.keyFile ?? 'PASSPHRASE_FILE');
+    return [{ run: resticRestore({ ...places, at: input.file, keyFile }) }];
+  },
   repository: {
     title: 'restic repository',
     isAlwaysEncrypted: true,
@@ -74,23 +72,38 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   reading.note(task.facts);
   reading.set('seen', levelVerified('config', 'repository found'));
   reading.begin('listed');
-  const listed = await fetchSnapshots(task);
+  const [listed] = await Promise.all([fetchSnapshots(task), task.watch.noteIndex(task.context)]);
   const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
   if ('ok' in listed) reading.set('listed', listed);
   else if (listed.copies[0] === undefined)
     reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshots${series}`));
-  else if (isStreamedRestore(task)) await readForRestore(task, listed.copies[0], listed.copies);
-  else {
-    const unlisted = await readSnapshot(task, listed.copies[0], listed.copies);
-    if (unlisted !== null) reading.set('listed', unlisted);
-  }
+  else await readLatest(task, listed.copies[0], listed.copies);
   return null;
 }
 
+const nodesOf = (task: RepositoryTask, { id }: Snapshot): ReturnType<typeof listNodes> =>
+  listings.of(`${task.spec.at} ${id}`, () => listNodes(task, id));
+
+async function readLatest(task: RepositoryTask, newest: Snapshot, snapshots: readonly Snapshot[]): Promise<void> {
+  const { reading } = task;
+  try {
+    const loss = await findRepairLoss(newest, () => nodesOf(task, newest));
+    const note = (size: number): void => noteSnapshot(task, { newest, snapshots, loss }, size);
+    if (isStreamedRestore(task)) return await readForRestore(task, newest, note);
+    const unlisted = await readSnapshot(task, newest, note);
+    if (unlisted !== null) reading.set('listed', unlisted);
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    reading.fail(reading.holds('listed') ? 'restored' : 'listed', 'restic', thrown);
+  }
+}
+
+/** Records the snapshot once its size is known. */
+type NoteSize = (size: number) => void;
+
 function noteSnapshot(
   { context, reading }: ReadTask,
-  newest: Snapshot,
-  snapshots: readonly Snapshot[],
+  { newest, snapshots, loss }: { newest: Snapshot; snapshots: readonly Snapshot[]; loss: string | undefined },
   size: number,
 ): void {
   reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
@@ -101,38 +114,29 @@ function noteSnapshot(
   reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
   const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
   if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
-  else reading.set('listed', levelVerified('restic snapshots', detail));
+  else reading.set('listed', { ...levelVerified('restic snapshots', detail), loss });
 }
 
 /** restic authenticates what it outputs, so a restore does not check the repository. */
-async function readForRestore(task: RepositoryTask, newest: Snapshot, snapshots: readonly Snapshot[]): Promise<void> {
+async function readForRestore(task: RepositoryTask, newest: Snapshot, note: NoteSize): Promise<void> {
   const { context, reading } = task;
-  try {
-    const nodes = await listings.of(`${task.spec.at} ${newest.id}`, () => listNodes(task, newest.id));
-    const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
-    noteSnapshot(task, newest, snapshots, bytes);
-    if (reading.isBroken) return;
-    if (await streamSelection(task, openSelectable(task, newest, nodes), 'restic dump')) return;
-    await withFreeSpace(context, bytes, (guarded) => extractSnapshot({ ...task, context: guarded }, newest, bytes));
-  } catch (thrown) {
-    if (!(thrown instanceof FaultError)) throw thrown;
-    reading.fail(reading.holds('listed') ? 'restored' : 'listed', 'restic', thrown);
-  }
+  const nodes = await nodesOf(task, newest);
+  const bytes = nodes.reduce((sum, { size }) => sum + size, 0);
+  note(bytes);
+  if (reading.isBroken) return;
+  if (await streamSelection(task, openSelectable(task, newest, nodes), 'restic dump')) return;
+  await withFreeSpace(context, bytes, (guarded) => extractSnapshot({ ...task, context: guarded }, newest, bytes));
 }
 
 /**
  * A streamed test checks the packs while it reads the files, and derives the size from them. Returns the failure if the
  * snapshot cannot be listed.
  */
-async function readSnapshot(
-  repository: RepositoryTask,
-  newest: Snapshot,
-  snapshots: readonly Snapshot[],
-): Promise<LevelResult | null> {
+async function readSnapshot(repository: RepositoryTask, newest: Snapshot, note: NoteSize): Promise<LevelResult | null> {
   const { context, reading } = repository;
   let checking: Promise<LevelResult> | null = null;
   const isIntact = async (size: number): Promise<boolean> => {
-    noteSnapshot(repository, newest, snapshots, size);
+    note(size);
     return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
   };
   try {
@@ -169,41 +173,15 @@ function stream(
   });
 }
 
-const ExclusiveLock = z.object({ exclusive: z.literal(true), time: z.string(), hostname: z.string() });
-/** restic renews its locks, and treats an older one as stale. */
-const STALE_MS = 30 * 60_000;
-const MAX_LOCKS = 10;
-
-/**
- * restic reads without a lock, so a concurrent `prune` can make an intact repository look corrupt.
- * @throws InconclusiveError `locked`
- */
-async function requireNoExclusiveLock({ call, context, spec }: Repository): Promise<void> {
-  const listed = await call(context, 'list', 'locks');
-  for (const id of listed.stdout.text.match(/^[\da-f]{64}$/gmu)?.slice(0, MAX_LOCKS) ?? []) {
-    const { stdout } = await call(context, 'cat', 'lock', id);
-    const lock = ExclusiveLock.safeParse(parseJson(stdout.text)).data;
-    if (lock !== undefined && Math.abs(context.clock.now() - Date.parse(lock.time)) < STALE_MS)
-      throw new InconclusiveError(
-        'locked',
-        `The repository ${spec.at} is locked by ${lock.hostname}, which may be pruning it. Try again when that job has finished.`,
-      );
-  }
-}
-
 /** Reads and authenticates every byte of every pack. */
 async function check(task: RepositoryTask): Promise<LevelResult> {
-  const { call, spec, context, reading } = task;
+  const { call, explain, spec, context, reading } = task;
   reading.begin('intact');
   const address = `${spec.endpoint ?? ''} ${spec.at}`;
   if (context.reads?.intact.has(address) !== true) {
     context.progress('verifying all packs in the repository');
     const outcome = await call(context, 'check', '--read-data');
-    if (!outcome.ok) {
-      const failure = classifyResticError(spec, outputOf(outcome), 'restic check --read-data');
-      if (isRemoteLocation(spec.at)) await requireNoExclusiveLock(task);
-      return failure;
-    }
+    if (!outcome.ok) return explain(outcome, 'restic check --read-data');
     context.reads?.intact.add(address);
   }
   return levelVerified('restic check --read-data', 'all packs were read and match their checksums');

@@ -5,6 +5,7 @@ import { parseJson } from '../../../base/platform/attempt.ts';
 import { FaultError } from '../../core/fault.ts';
 import { escapeName, XATTR } from '../../core/file-attributes.ts';
 import type { PassedEntry } from '../../core/file-pass.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
 import { notUnderstood, type ResticNode } from './list-nodes.ts';
 import type { Repository } from './repository.ts';
@@ -63,7 +64,8 @@ export class SnapshotTree {
         return await text(print(context, 'cat', 'tree', `${this.#snapshot.id}:/${folder}`));
       } catch (thrown) {
         // Older versions need one call for each folder on the way. A real fault shows there again.
-        if (!(thrown instanceof FaultError)) throw thrown;
+        const isLocked = thrown instanceof InconclusiveError && thrown.reason === 'locked';
+        if (!(thrown instanceof FaultError) && !isLocked) throw thrown;
         this.#readsByPath = false;
       }
     }

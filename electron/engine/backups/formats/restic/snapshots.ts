@@ -10,7 +10,8 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type SelectedSeries, selectSeries } from '../select-series.ts';
 import type { Repository } from './repository.ts';
-import { classifyResticError, outputOf } from './restic-errors.ts';
+import { notUnderstood } from './list-nodes.ts';
+import { isTaggedAsRepaired } from './repair-loss.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 
@@ -20,6 +21,7 @@ const Snapshots = z
       time: z.iso.datetime({ offset: true }),
       id: z.string(),
       tree: z.string(),
+      original: z.string().nullish(),
       paths: z.array(z.string()),
       hostname: z.string().default(''),
       tags: z.array(z.string()).nullish(),
@@ -28,7 +30,7 @@ const Snapshots = z
   )
   .nullable();
 export type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
-const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
+const Stats = z.object({ total_size: z.int() });
 
 /** Groups snapshots by host and paths, as restic does. */
 function seriesOf({ hostname, paths }: Snapshot): string[] {
@@ -97,17 +99,27 @@ export async function fetchSnapshots(
   const { spec, context } = repository;
   context.progress('opening the repository');
   const outcome = await listSnapshots(repository);
-  if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
-  const { copies, hostNote } = selectSeries(parseSnapshots(outcome.stdout.text), spec, context);
+  if (!outcome.ok) return repository.explain(outcome);
+  const all = parseSnapshots(outcome.stdout.text);
+  repository.watch.noteSnapshots(all.map(({ id }) => id));
+  const { copies, hostNote } = selectSeries(all, spec, context);
   const wanted = copies.filter(({ id }) => id.startsWith(spec.restore?.set ?? ''));
-  return { copies: wanted.toSorted((a, b) => b.madeMs - a.madeMs), hostNote };
+  // A repaired snapshot has the time of its original, which can no longer be restored.
+  const repairedFirst = wanted.toSorted((a, b) => Number(isTaggedAsRepaired(b)) - Number(isTaggedAsRepaired(a)));
+  return { copies: repairedFirst.toSorted((a, b) => b.madeMs - a.madeMs), hostNote };
 }
 
 export async function askStats(
-  { callOnce, spec }: Repository,
+  { callOnce, explain }: Repository,
   { id }: Snapshot,
 ): Promise<z.infer<typeof Stats> | LevelResult> {
   const outcome = await callOnce(id, 'stats', '--json', '--mode', 'restore-size', id);
-  if (!outcome.ok) return classifyResticError(spec, outputOf(outcome));
-  return Stats.parse(JSON.parse(outcome.stdout.text));
+  return outcome.ok ? parseStats(outcome.stdout.text) : explain(outcome);
+}
+
+/** restic 0.19.0 prints its progress before the result. */
+export function parseStats(output: string): z.infer<typeof Stats> {
+  const stats = Stats.safeParse(parseJson(/^\{.*/mu.exec(output)?.[0] ?? '')).data;
+  if (stats === undefined) throw notUnderstood();
+  return stats;
 }

@@ -6,7 +6,7 @@ import type { EntryVisitor } from '../../core/file-pass.ts';
 import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { ownersOnDisk } from '../../streamed/file-owners.ts';
 import { FileListing } from '../../transfer/file-listing.ts';
-import { streamTarOutput } from './printed-tar.ts';
+import { printedBy, streamTarOutput } from './printed-tar.ts';
 
 const PATTERNS = ['user.*', 'system.posix_acl_*', 'security.capability'];
 const CREATE = ['--create', '--xattrs', ...PATTERNS.map((pattern) => `--xattrs-include=${pattern}`)];
@@ -42,7 +42,9 @@ async function readAttributed(cwd: string, context: BackupContext): Promise<File
     text = text.slice(-ATTRIBUTE_LINE.length) + value.toString('latin1');
   }
   await listing.return({ exitCode: null, words: '' });
-  const pass = streamTarOutput({ program, words: [...CREATE, '--file=-', '.'], cwd, env: ENV });
+  const pass = streamTarOutput((host) =>
+    printedBy({ program, words: [...CREATE, '--file=-', '.'], cwd, env: ENV }, host),
+  );
   const visit: EntryVisitor = (entry) => {
     found.add(entry, 0);
     return null;

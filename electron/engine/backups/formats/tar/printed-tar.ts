@@ -17,13 +17,14 @@ interface Printer {
   env: Readonly<Record<string, string>>;
   stdin?: Uint8Array | undefined;
   /** Returns the error to throw if the program fails with this output. */
-  classify?(stderr: string): Error;
+  classify?(stderr: string): Error | Promise<Error>;
+  onErrorOutput?: ((text: string) => void) | undefined;
 }
 
 export async function* printedBy(printer: Printer, context: BackupContext): AsyncGenerator<Buffer> {
-  const { program, words, cwd, env, stdin } = printer;
+  const { program, words, cwd, env, stdin, onErrorOutput } = printer;
   const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
-  const end = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
+  const end = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context, onErrorOutput });
   if (end.exitCode === null)
     throw new InconclusiveError(
       'unsupported',
@@ -31,14 +32,16 @@ export async function* printedBy(printer: Printer, context: BackupContext): Asyn
     );
   if (end.exitCode !== 0)
     throw (
-      printer.classify?.(context.redactor.text(end.words)) ?? new NotStreamable('The program did not output all files.')
+      (await printer.classify?.(context.redactor.text(end.words))) ??
+      new NotStreamable('The program did not output all files.')
     );
 }
 
-export function streamTarOutput(printer: Printer): FilePass {
+/** @param print Yields a tar archive. */
+export function streamTarOutput(print: (context: BackupContext) => AsyncIterable<Buffer>): FilePass {
   return async (visit, context) => {
     context.progress('reading all files');
-    const source = new ByteSource(printedBy(printer, context));
+    const source = new ByteSource(print(context));
     try {
       if (!(await readMembers(source, visit)).ended)
         throw new NotStreamable('The tar stream has no end-of-archive marker.');

@@ -144,9 +144,10 @@ async function listFolder(at: string, store: SourceStore): Promise<Content> {
 }
 
 /** The restore points of a repository share their data, so all of them are copied. */
-async function listRepository({ at, engine }: BackupSpec, store: SourceStore): Promise<Content> {
+async function listRepository({ at, engine, cipher }: BackupSpec, store: SourceStore): Promise<Content> {
   const all = await listFolder(requireFileLocation(at).at, store);
-  const isEncrypted = engine === 'restic' || (engine === 'borg' && (await isEncryptedBorg(all, store)));
+  const isEncrypted =
+    engine === 'restic' ? cipher !== undefined : engine === 'borg' && (await isEncryptedBorg(all, store));
   if (!isEncrypted) return all;
   const own = engine === 'restic' ? RESTIC_FILES : BORG_FILES;
   const files = all.files

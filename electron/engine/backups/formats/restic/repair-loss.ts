@@ -1,0 +1,24 @@
+/** Finds out whether `restic repair snapshots` has removed data from a snapshot. No side effects. */
+import { formatBytes } from '../../../../contract/wording.ts';
+import type { ListedEntry } from '../plan-extraction.ts';
+import type { Snapshot } from './snapshots.ts';
+
+/** With `--forget`, restic does not add the tag. */
+export const isTaggedAsRepaired = ({ original, tags }: Snapshot): boolean =>
+  original != null && tags?.includes('repaired') === true;
+
+/**
+ * `copy`, `tag` and `rewrite` also record an original, but only a repair leaves the size of the backup standing while
+ * the files shrink. Versions before 0.17 neither record that size nor print it.
+ */
+export async function findRepairLoss(
+  snapshot: Snapshot,
+  listEntries: () => Promise<readonly ListedEntry[]>,
+): Promise<string | undefined> {
+  if (snapshot.original == null) return undefined;
+  const backedUp = snapshot.summary?.total_bytes_processed;
+  if (backedUp === undefined)
+    return isTaggedAsRepaired(snapshot) ? 'a repair removed lost data from its files' : undefined;
+  const left = (await listEntries()).reduce((sum, { size }) => sum + size, 0);
+  return left < backedUp ? `a repair removed ${formatBytes(backedUp - left)} of lost data from its files` : undefined;
+}
